@@ -1,9 +1,11 @@
 /**
- * Writes a node's detectors, calls and forecast to its journal, for the web UI. The sensor frames
- * themselves are too large to journal. Nothing here affects the lamps.
+ * Writes a node's detectors, calls, holds and forecast to its journal, for the web UI. The sensor
+ * frames themselves are too large to journal. Nothing here affects the lamps.
  */
+
 import { isCallActive } from '../machines/intersection-model/active-calls.ts';
 import type { Context as Phases } from '../machines/signal-control/phases.ts';
+import { listHolds } from '../machines/signal-control/phases-reasons.ts';
 import { crossingSensor } from '../machines/vehicle-detection/sensor-diagnostics.ts';
 import { isGreen, type Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Reading, SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
@@ -50,6 +52,7 @@ export const attachActivityJournal = (wiring: NodeWiring, options: ResolvedNodeO
         detectors: detection.listDetectors(),
         occupied: detection.occupied,
         calls: detection.listCalls(phases, clock.now()),
+        holds: phases ? listHolds(phases) : [],
       }),
       ...(isForecastStale && { forecast: computeNodeForecast(wiring.stateOf, clock.now()) ?? [] }),
     };

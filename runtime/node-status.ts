@@ -43,11 +43,11 @@ export class NodeStatusCollector {
       this.#electedTerm = event.term;
     } else if (event.type === 'orders.changed') this.#orders = event.orders;
     else if (event.type === 'phases.changed') {
-      // Count the termination reason (`endedBy`) of the previous green. Skip this for the first
-      // green, which has no predecessor.
-      if (this.#mode !== undefined) increment(this.#greenEnds, event.endedBy ?? 'forceOff');
       this.#mode = event.mode;
       increment(this.#greens, event.mode);
+    } else if (event.type === 'phases.terminated') {
+      for (const { reason, isWalk } of event.terminations)
+        if (!isWalk) increment(this.#greenEnds, reason);
     }
   }
 

@@ -24,6 +24,7 @@ import { importsOf, ROOT, readFolder, readSource, type Source } from './source-t
  * from the journal or the event bus.
  */
 const JOURNAL_ONLY_EVENTS: Record<string, string> = {
+  'phases.terminated': 'the event log, the metrics and the web UI',
   'progress.unreachable': 'raises an alarm',
   'progress.cleared': 'ends an alarm',
   'wire.refused': 'operators: the sender of a rejected message and the reason',

@@ -97,6 +97,9 @@ export const createJournal = (options: JournalOptions) => {
     } else if (fact.type === 'mode.changed') {
       const { mode, reason } = fact;
       write({ t, node, kind: 'mode', mode, ...(reason !== undefined && { reason }) });
+    } else if (fact.type === 'phases.terminated') {
+      const { intersection, terminations } = fact;
+      write({ t, node, kind: 'activity', intersection, terminations });
     } else if (fact.type === 'startup.changed') {
       write({ t, node, kind: 'startup', status: fact.status });
     } else if (!UNJOURNALED_FACTS.has(fact.type)) {

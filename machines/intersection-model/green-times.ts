@@ -3,10 +3,15 @@
  * `transition.ts`. Amber, red-amber and flashing green follow from these times (`timelines.ts`).
  * All times are in milliseconds on one clock.
  */
+
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
+import type { Termination } from '../../protocol/green-reasons.ts';
 import { timingTableOf } from './timing-table.ts';
 
 export type GreenLamp = 'green' | 'greenPermissive';
+
+/** Why a green ends: the event that a controller logs for it, and the rule that decided. */
+export type GreenEnd = Readonly<Required<Pick<Termination, 'reason' | 'rule'>>>;
 
 /** One protected or permissive green. Two greens that touch are displayed as one green. */
 export interface GreenTime {
@@ -18,6 +23,9 @@ export interface GreenTime {
   readonly sinceMs: number;
   /** Duration of the following amber, if it is longer than the signal group's amber. */
   readonly amberMs?: number;
+  /** The rule that began the green, and the reason for its scheduled end (`green-reasons.ts`). */
+  readonly startRule?: string;
+  readonly end?: GreenEnd;
 }
 
 /** The greens of every signal group in time order. The last green of a group is always kept. */
@@ -54,9 +62,15 @@ export const hasGreenAfter = (times: GreenTimes, group: string, atMs: number): b
   return last !== undefined && (last.untilMs === null || last.untilMs > atMs);
 };
 
-/** Returns the greens with a change to the last one. */
+/** Returns the greens with a change to the last one. An end that moves loses its reason. */
 export const withLast = (greens: readonly GreenTime[], change: Partial<GreenTime>): GreenTime[] =>
-  greens.map((green, k) => (k === greens.length - 1 ? { ...green, ...change } : green));
+  greens.map((green, k) => {
+    if (k < greens.length - 1) return green;
+    const { untilMs = green.untilMs } = change;
+    if (!green.end || untilMs === green.untilMs) return { ...green, ...change };
+    const { end: _, ...unexplained } = green;
+    return { ...unexplained, ...change };
+  });
 
 /** Returns the changed times, or the same object if `change` keeps the greens of every group. */
 export const mapGreenTimes = (

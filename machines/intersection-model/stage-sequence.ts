@@ -134,6 +134,15 @@ export const clearanceMs = (intersection: Intersection): number => {
   return Math.max(0, ...statedS, ...defaultsS) * 1000;
 };
 
+/** The rule that keeps a stage green. */
+export interface GreenHold {
+  readonly rule: string;
+  /** The signal groups that the rule applies to. Default: those of the stage. */
+  readonly groups?: string[];
+  /** True if the rule has set the green's `untilMs`, rather than leaving its end to the sensors. */
+  readonly setsEnd?: true;
+}
+
 /** One run of a stage. */
 export interface Green {
   readonly stage: Stage;
@@ -154,8 +163,8 @@ export interface Green {
   readonly postponedMs?: number;
   /** Id of the plan that determined the end of this green. */
   readonly plan?: string;
-  /** Reason why actuated or adaptive control terminated the previous green. */
-  readonly endedBy?: 'gapOut' | 'maxOut';
+  /** Why the green goes on. */
+  readonly hold?: GreenHold;
   /** Id of the call that this green serves. */
   readonly call?: string;
   /** When operators were last notified that this green serves `call`, if not at its start. */

@@ -4,9 +4,11 @@
  * otherwise after the minimum walk. A crossing that rests in walk ends with the stage change, which
  * then keeps the vehicles green during the clearance (`transition.ts`).
  */
+
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { restsInWalk } from '../../protocol/district/signal-rules.ts';
+import { forceOff } from './green-reasons.ts';
 import {
   type GreenTimes,
   hasGreenAfter,
@@ -20,6 +22,7 @@ import { type GroupTiming, timingTableOf } from './timing-table.ts';
 
 /** Time added to the minimum walk, because a late timer shortens the displayed walk. */
 const WALK_MARGIN_MS = 200;
+const WALK_END = forceOff('walkTime');
 
 /**
  * Ends each open walk at the time that `endOf` returns, but not before its minimum or before the
@@ -39,7 +42,7 @@ export const scheduleWalkEnds = (
       crossing === id ? (openGreenOf(times, turn)?.fromMs ?? []) : [],
     );
     const earliestMs = Math.max(open.sinceMs + timing.minGreenMs, ...turnsMs) + WALK_MARGIN_MS;
-    return withLast(greens, { untilMs: Math.max(endMs, earliestMs) });
+    return withLast(greens, { untilMs: Math.max(endMs, earliestMs), end: WALK_END });
   });
 };
 

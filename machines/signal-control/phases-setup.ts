@@ -1,4 +1,5 @@
 /** The guards and actions of the `phases` machine. Its statechart is in `phases.ts`. */
+
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isGreen, isLit } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted, ShowLampsRequest } from '../../protocol/cluster/event.ts';
@@ -9,6 +10,7 @@ import {
   isCallActive,
   nextBoundaryMs,
 } from '../intersection-model/active-calls.ts';
+import { timedBy, withRule } from '../intersection-model/green-reasons.ts';
 import { hasGreenAfter, lastGreenOf, pruneGreenTimes } from '../intersection-model/green-times.ts';
 import {
   buildExtendedSequence,
@@ -31,6 +33,7 @@ import {
   type PhasesInput,
 } from './phases-context.ts';
 import { assignWithMode, withMode } from './phases-mode.ts';
+import { listTerminations, summariseEnds } from './phases-reasons.ts';
 import { assessSchedule, computeFirstGreenMs } from './phases-start.ts';
 import { buildStatusMessages, currentFields, greenFields } from './phases-status.ts';
 import { ownProgramOf } from './plans/own-program.ts';
@@ -51,7 +54,7 @@ import {
   markServed,
   serveTransitCalls,
 } from './stages/preemption-calls.ts';
-import { canServe, redirectChange } from './stages/preemption-stage.ts';
+import { canServe, holdFor, redirectChange } from './stages/preemption-stage.ts';
 import { findMainStreet, plannedMinGreenMs, TIMER_MARGIN_MS } from './stages/splits.ts';
 import { COMMAND_LEAD_MS } from './stages/stage-change.ts';
 import { acknowledgementOf, createSubscriber, withSubscriber } from './status-subscribers.ts';
@@ -306,6 +309,13 @@ export const phasesSetup = setup({
       const status = { moment: 'taken' as const, ...fields };
       for (const message of buildStatusMessages(context, event.at, status)) enqueue.emit(message);
     }),
+    reportTerminations: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'lamps.shown');
+      const terminations = listTerminations(context, event.lamps, event.at);
+      if (!context.intersection || terminations.length === 0) return;
+      const intersection = context.intersection.id;
+      enqueue.emit({ type: 'phases.terminated', intersection, terminations });
+    }),
     /**
      * Stores the reported signal states. If the lamp driver started the green late, the green is
      * timed from its actual start.
@@ -346,7 +356,8 @@ export const phasesSetup = setup({
     sendRunningStage: enqueueActions(({ context, event: { at }, enqueue }) => {
       const { intersection, resumption } = context;
       if (!intersection || resumption?.kind !== 'running') return;
-      const { green: next, notAfterMs } = resumption;
+      const { notAfterMs } = resumption;
+      const next = { ...withRule(resumption.green, 'handover'), ...timedBy('handover') };
       const current = { ...next, fromMs: Math.min(at, next.fromMs), untilMs: at };
       const onCall = intersection.groups.flatMap((group) => (group.onCall ? [group.id] : []));
       const startsMs = Object.values(next.times).flatMap((greens) => greens[0]?.fromMs ?? []);
@@ -410,7 +421,7 @@ export const phasesSetup = setup({
       // the previous greens, and would reject the repeated sequence.
       const isCovered = context.next === null && neededMs <= current.untilMs + LATE_START_MS;
       const untilMs = isCovered ? current.untilMs : neededMs;
-      const held = { ...current, untilMs, call: call.id };
+      const held = { ...current, untilMs, call: call.id, ...holdFor(call) };
       enqueue.assign({ current: held, next: null });
       if (!isCovered) {
         const sequence = buildExtendedSequence(intersection, held, current.untilMs);
@@ -445,6 +456,10 @@ export const phasesSetup = setup({
       if (!state || !isSensorDriven(state)) return;
       const adapted = adaptGreen(state, event.at, timing.sequenceLeadMs);
       if (!adapted) return;
+      if ('hold' in adapted) {
+        enqueue.assign({ current: context.current && { ...context.current, ...adapted } });
+        return;
+      }
       const { intersection } = state;
       const { current, next, beforeMs } = adapted;
       enqueue.assign({ current, next });
@@ -578,7 +593,8 @@ export const phasesSetup = setup({
       const call = next.call ?? calls.find(isServed)?.id;
       const fields = { ...greenFields(next), ...(call !== undefined && { call }) };
       const { mode } = updated.mode.report;
-      const ended = next.endedBy !== undefined && { endedBy: next.endedBy };
+      const endedBy = summariseEnds(context, next);
+      const ended = endedBy !== undefined && { endedBy };
       enqueue.emit({ type: 'phases.changed', mode, greenS, ...fields, ...ended });
       for (const message of buildStatusMessages(updated, event.at, { moment: 'lit', ...fields })) {
         enqueue.emit(message);

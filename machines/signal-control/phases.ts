@@ -118,8 +118,8 @@ export const phasesMachine = phasesSetup.createMachine({
       actions: 'storeEstimate',
     },
     'lamps.shown': {
-      description: 'Records the signal states that the lamp driver reports.',
-      actions: 'storeLampStates',
+      description: 'Records the signal states, and reports why each green has ended.',
+      actions: ['reportTerminations', 'storeLampStates'],
     },
     'lamps.input': {
       description: 'Records a call or a preempt input from the cabinet.',

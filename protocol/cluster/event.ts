@@ -20,6 +20,7 @@ import { modeReportSchema } from '../control-mode.ts';
 import { CONTROLS, GROUPS_MAX, intersectionSchema } from '../district/district.ts';
 import { configuredPlanSchema } from '../district/plan.ts';
 import { discoverySchema, timingSchema } from '../district/timing.ts';
+import { terminationSchema } from '../green-reasons.ts';
 import { quorumStatusSchema } from '../quorum-status.ts';
 import { retimingExclusionsSchema } from '../retiming-exclusion.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
@@ -1287,9 +1288,8 @@ export const facts = {
    * A stage turned green. `plan` and `call` identify the signal plan or the call that the stage
    * serves, if any. `mode` is `adaptive` or `actuated` (timed by sensors), `coordinated` (timed by
    * the plan), `fixed` (timed by the plan, without clock synchronisation), `free` (no plan) or
-   * `preempted`. `endedBy` is set if the previous green gapped out (`gapOut`) or reached its
-   * maximum (`maxOut`). If `endedBy` is absent, the previous green was forced off by the plan, by a
-   * call, or by higher demand on another approach.
+   * `preempted`. `endedBy` is `maxOut` if a vehicle green of the previous stage maxed out, and
+   * `gapOut` if all that ended gapped out. `activity` lines have each signal group's reason.
    */
   'phases.changed': Type.Object({
     stage: text,
@@ -1298,6 +1298,11 @@ export const facts = {
     plan: Type.Optional(text),
     call: Type.Optional(text),
     endedBy: Type.Optional(Type.Enum(['gapOut', 'maxOut'])),
+  }),
+  /** The lamp driver has ended these greens as the controller decided. */
+  'phases.terminated': Type.Object({
+    intersection: text,
+    terminations: Type.Array(terminationSchema),
   }),
   /**
    * For several minutes, queues were much longer than adaptive control predicted. The intersection

@@ -1,8 +1,11 @@
 /**
- * The `activity` journal line: the detectors, calls and forecast of an intersection. A line contains
- * only the fields that have changed, because the list of detectors is long and rarely changes.
+ * The `activity` journal line: the detectors, calls, reasons and forecast of an intersection. A line
+ * contains only the fields that have changed, because the list of detectors is long and rarely
+ * changes.
  */
+
 import { isFlashing, type Lamps } from '../cabinet/lamp.ts';
+import { holdSchema, terminationSchema } from '../green-reasons.ts';
 import { type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 
@@ -44,10 +47,15 @@ export const activityFields = {
     }),
   ),
   terminations: Type.Optional(
-    Type.Array(
-      Type.Object({ group: Type.String(), reason: Type.Enum(['gapOut', 'maxOut', 'forceOff']) }),
-      { description: 'The greens that an NTCIP controller has just ended.' },
-    ),
+    Type.Array(terminationSchema, {
+      description:
+        'The greens that have just ended, each with its `reason`. A node adds the rules that ended it (`rule`) and began it (`startRule`), and marks walks (`isWalk`). Rule names may change between releases.',
+    }),
+  ),
+  holds: Type.Optional(
+    Type.Array(holdSchema, {
+      description: 'The `rule` that keeps `groups` green. Empty if the node times no green.',
+    }),
   ),
 };
 const activitySchema = Type.Object(activityFields);
@@ -58,7 +66,7 @@ export const isCycling = (lamps: Lamps): boolean =>
   Object.values(lamps).some((lamp) => !isFlashing(lamp) && lamp !== 'dark');
 
 /** The fields that keep their value until a later line replaces it. */
-export type DetectionState = Pick<ActivityRecord, 'detectors' | 'occupied' | 'calls'>;
+export type DetectionState = Pick<ActivityRecord, 'detectors' | 'occupied' | 'calls' | 'holds'>;
 
 /** Returns a function that reduces a state to the fields that differ from its previous argument. */
 export const createChangeFilter = (): ((state: DetectionState) => DetectionState) => {

@@ -53,6 +53,7 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'sensors.read',
   'arrivals.expected',
   'phases.assessed',
+  'phases.terminated',
   'mode.changed',
   'replica.appended',
 ]);
@@ -273,8 +274,8 @@ export const journalTable = {
     ...observedFields,
   }),
   /**
-   * The detectors, calls and signal forecast of an intersection. A line contains only the fields
-   * that have changed. Nodes write these lines with `--contents`, and `greenwave ntcip` always.
+   * The detectors, calls, reasons and signal forecast of an intersection. A line contains only the
+   * fields that have changed. Without `--contents`, a node writes only `terminations`.
    * `greenwave watch` writes only forecasts.
    */
   activity: Type.Object({ ...common, kind: Type.Literal('activity'), ...activityFields }),

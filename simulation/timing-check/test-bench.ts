@@ -13,7 +13,7 @@ import {
 } from '../../machines/vehicle-detection/arrivals.ts';
 import type { FallbackCycle } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Emitted, ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { Emitted, Fact, ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
@@ -50,6 +50,8 @@ export class TestBench {
   readonly refusals: string[] = [];
   /** The start and the control mode of every stage, as the controller reports them. */
   readonly stages: { readonly atMs: number; readonly stage: string; readonly mode: string }[] = [];
+  /** The controller's reports of its stages and terminations. */
+  readonly reports: { readonly atMs: number; readonly fact: Fact }[] = [];
   readonly #intersection: Intersection;
   readonly #lateMs: () => number;
   readonly #timers = new Map<string, ReturnType<VirtualClock['setTimeout']>>();
@@ -168,6 +170,8 @@ export class TestBench {
   }
 
   #handle(event: Emitted): void {
+    if (event.type === 'phases.changed' || event.type === 'phases.terminated')
+      this.reports.push({ atMs: this.clock.now(), fact: event });
     if (event.type === 'clock.wake') this.#setTimer(event.id, event.atMs);
     else if (event.type === 'lamps.show') this.#command(event);
     else if (event.type === 'fallback.requested') this.#setFallback(event.cycle);

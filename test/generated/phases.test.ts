@@ -792,8 +792,8 @@ given('a node; lamps.ready; wait', `
       r: [{lamp: red, untilMs: 25800}]}, notAfterMs: 5800}
     says clock.wake {id: phases:change, atMs: 5800}
     next = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; shown = {p: red, q: red};
-      startedMs = 5800
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; shown = {p: red, q: red}; startedMs = 5800
   lamps.shown, lamps green red → stays; shown = {p: green, q: red}
   lamps.shown, lamps red green → stays; shown = {p: red, q: green}
   lamps.scheduleReported → stays
@@ -899,7 +899,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown', `
       r: [{lamp: red, untilMs: 25800}]}, notAfterMs: 5800}
     says clock.wake {id: phases:change, atMs: 5800}
     next = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; startedMs = 5800
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; startedMs = 5800
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown, lamps flashingAmber flashingAmber', `
@@ -910,7 +911,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown, lamps flashingAmber fla
       r: [{lamp: red, untilMs: 25800}]}, notAfterMs: 5800}
     says clock.wake {id: phases:change, atMs: 5800}
     next = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; startedMs = 5800
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; startedMs = 5800
 `);
 
 given('a node with fixed-time control; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
@@ -963,9 +965,10 @@ given('a node with a fallback cycle; lamps.ready; wait', `
       r: [{lamp: red, untilMs: 28000}]}, notAfterMs: 1600, resumes: true, bridge: {originMs: 8000}}
     says clock.wake {id: phases:change, atMs: -20000}
     current = {stage: {id: P, green: [p]}, fromMs: -20000, untilMs: 600, times: {p: [{lamp: green,
-      fromMs: -20000, untilMs: null, sinceMs: -20000}], q: [], r: []}}; next = {stage: {id: P,
-      green: [p]}, fromMs: -20000, untilMs: 20000, times: {p: [{lamp: green, fromMs: -20000,
-      untilMs: null, sinceMs: -20000}], q: [], r: []}}; startedMs = -20000
+      fromMs: -20000, untilMs: null, sinceMs: -20000, startRule: handover}], q: [], r: []}, hold:
+      {rule: handover, setsEnd: true}}; next = {stage: {id: P, green: [p]}, fromMs: -20000, untilMs:
+      20000, times: {p: [{lamp: green, fromMs: -20000, untilMs: null, sinceMs: -20000, startRule:
+      handover}], q: [], r: []}, hold: {rule: handover, setsEnd: true}}; startedMs = -20000
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → startUp.waiting
     says clock.wake {id: phases:start, atMs: 1200}
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 (2) → allRed
@@ -974,7 +977,8 @@ given('a node with a fallback cycle; lamps.ready; wait', `
       r: [{lamp: red, untilMs: 21600}]}, notAfterMs: 1600, bridge: {originMs: 1600}}
     says clock.wake {id: phases:change, atMs: 1600}
     next = {stage: {id: P, green: [p]}, fromMs: 1600, times: {p: [{lamp: green, fromMs: 1600,
-      untilMs: null, sinceMs: 1600}], q: [], r: []}, untilMs: 13600}; startedMs = 1600
+      untilMs: null, sinceMs: 1600, startRule: startUp}], q: [], r: []}, untilMs: 13600, hold:
+      {rule: fixedTime, setsEnd: true}}; startedMs = 1600
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -1140,8 +1144,9 @@ given('a node; lamps.ready; wait; lamps.shown', `
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; next = null; lampControl =
-      running; mode.report.reason = noSensors; conditions.lampControl = running
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
+      noSensors; conditions.lampControl = running
 `);
 
 given('a node; lamps.ready; wait; orders.changed, orders x flash', `
@@ -1272,8 +1277,9 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; next = null; lampControl =
-      running; mode.report.reason = noSensors; conditions.lampControl = running
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
+      noSensors; conditions.lampControl = running
 `);
 
 given('a node; timekeeper.synced; lamps.ready; wait; orders.changed, orders x flash', `
@@ -1307,9 +1313,9 @@ given('a node; lamps.input, group p, input call; lamps.ready; wait; lamps.shown'
     says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800}], q: [], r: []}, untilMs: 17800}; next = null; walks = [];
-      walkCallsMs.p = null; lampControl = running; mode.report.reason = noSensors;
-      conditions.lampControl = running
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; next = null; walks = []; walkCallsMs.p = null; lampControl
+      = running; mode.report.reason = noSensors; conditions.lampControl = running
 `);
 
 given('a node; lamps.ready; wait; lamps.input; lamps.shown', `
@@ -1421,36 +1427,40 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
+      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS:
+      5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
   arrivals.expected, flows q 0.2, inside 1, lanes l q 1 5 → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS:
+      5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
   arrivals.expected, flows none, lanes none, sensing loops → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
-    expected = arrivals.expected {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck:
-      [], barred: [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason =
-      null; mode.sensorMode = adaptive; conditions.detection = good
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: loops, stepS: 1, lanes: [], flows: [], inside: 0, stuck: [], barred: [], overdue:
+      [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode =
+      adaptive; conditions.detection = good
   orders.changed → stays
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
@@ -1476,9 +1486,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
-    next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
-      22800}], r: []}, untilMs: 34800}
+    next = 330 characters, digest 29f1ecca3ad44f5a
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2', `
@@ -1576,12 +1584,14 @@ given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.sched
       24000}]}, notAfterMs: 5800}
     says clock.wake {id: phases:change, atMs: 5800}
     current.fromMs = 600; current.untilMs = 5800; current.times.p = [{lamp: green, fromMs: -20000,
-      untilMs: null, sinceMs: 600}]; next.stage.id = Q; next.stage.green = [q]; next.fromMs = 10800;
-      next.untilMs = 16000; next.times.p = [{lamp: green, fromMs: -20000, untilMs: 5800, sinceMs:
-      600}]; next.times.q = [{lamp: green, fromMs: 10800, untilMs: null, sinceMs: 10800}]; next.call
-      = local:q; preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 600, untilMs:
-      null, adjustedGreenStartMs: null}; lampControl = running; mode.report.reason = preemption;
-      conditions.lampControl = running; conditions.call = preemption
+      untilMs: null, sinceMs: 600, startRule: handover}]; next.stage.id = Q; next.stage.green = [q];
+      next.fromMs = 10800; next.untilMs = 16000; next.times.p = [{lamp: green, fromMs: -20000,
+      untilMs: 5800, sinceMs: 600, startRule: handover, end: {reason: forceOff, rule: preemption}}];
+      next.times.q = [{lamp: green, fromMs: 10800, untilMs: null, sinceMs: 10800, startRule:
+      preemption}]; next.hold.rule = preemptionHold; next.call = local:q; preemption = {id: local:q,
+      kind: local, group: q, rank: 10, fromMs: 600, untilMs: null, adjustedGreenStartMs: null};
+      lampControl = running; mode.report.reason = preemption; conditions.lampControl = running;
+      conditions.call = preemption
 `);
 
 given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; arrivals.expected, flows q 0.2, lanes l q 1 5', `
@@ -1594,7 +1604,7 @@ given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, 
   in green.undecided
   lamps.shown, lamps green red → stays
     current.fromMs = 600; current.times.p = [{lamp: green, fromMs: -20000, untilMs: null, sinceMs:
-      600}]; shown = {p: green, q: red}
+      600, startRule: handover}]; shown = {p: green, q: red}
 `);
 
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
@@ -1604,17 +1614,19 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
+      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
 `);
 
 given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.shown; wait', `
   in green.undecided
   arrivals.expected → green.sensing
-    expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
-      [{group: p, perS: 0.2}]; expected.at = 5800
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected.lanes = [{lane: l,
+      vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows = [{group: p, perS: 0.2}];
+      expected.at = 5800
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input', `
@@ -1648,9 +1660,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input', `
       false, keepsActuation: false}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
-    current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
-      green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
-      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: local:q}; preemption = {id:
+    current.untilMs = 11000; next = 352 characters, digest 15b5a8f9e8e6f4d2; preemption = {id:
       local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null, adjustedGreenStartMs:
       null}; mode.report.reason = preemption; conditions.call = preemption
 `);
@@ -1756,9 +1766,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
-    next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
-      22800}], r: []}, untilMs: 34800}
+    next = 331 characters, digest 60007a9bab7a5be0
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
@@ -1903,16 +1911,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = null;
-      mode.sensorMode = adaptive; conditions.detection = good
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
+      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
-    next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
-      22800}], r: []}, untilMs: 34800}
+    next = 330 characters, digest 29f1ecca3ad44f5a
   orders.changed, orders x stage Q → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: manual:Q, kind: manual, group: q, stage: Q, rank: 100, fromMs: 5800, untilMs:
@@ -1923,7 +1930,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; stall 2000',
   in green.undecided
   lamps.shown, lamps green red → stays
     current.fromMs = 7800; current.times.p = [{lamp: green, fromMs: 5800, untilMs: null, sinceMs:
-      7800}]; shown.p = green
+      7800, startRule: startUp}]; shown.p = green
 `);
 
 given('a node with fixed-time control; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
@@ -1957,6 +1964,7 @@ given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.sched
 given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; arrivals.expected, flows q 0.2, lanes l q 1 5; wait', `
   in green.undecided
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null
 `);
 
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
@@ -1986,9 +1994,7 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; arrivals.expec
   wait → green.decided
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
-    current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
-      green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
-      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: local:q}; preemption = {id:
+    current.untilMs = 11000; next = 352 characters, digest 15b5a8f9e8e6f4d2; preemption = {id:
       local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null, adjustedGreenStartMs:
       null}
 `);
@@ -2018,10 +2024,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       false, keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
-    current.call = fire; current.reportedMs = 5800; preemption = {id: fire, kind: district, group:
-      p, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode =
-      preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+    current.hold.rule = preemptionHold; current.call = fire; current.reportedMs = 5800; preemption =
+      {id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command priority.call bus, index 6', `
@@ -2056,8 +2062,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       {lamp: amber, untilMs: 17400}, {lamp: red, untilMs: 22400}], q: [{lamp: red, untilMs: 22400}],
       r: [{lamp: red, untilMs: 22400}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 13400}
-    current.untilMs = 14400; calls = [{id: bus, kind: transit, group: q, rank: 100, fromMs: 5800,
-      untilMs: 25800, adjustedGreenStartMs: 5800}]
+    current.untilMs = 14400; current.hold.rule = earlyGreen; calls = [{id: bus, kind: transit,
+      group: q, rank: 100, fromMs: 5800, untilMs: 25800, adjustedGreenStartMs: 5800}]
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; lamps.lost', `
@@ -2096,9 +2102,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       keepsActuation: false}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
-    current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
-      green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
-      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: manual:Q}; preemption = {id:
+    current.untilMs = 11000; next = 351 characters, digest 32be05835204dadc; preemption = {id:
       manual:Q, kind: manual, group: q, stage: Q, rank: 100, fromMs: 5800, untilMs: null,
       adjustedGreenStartMs: null}; mode.report.reason = override; conditions.call = manual
 `);
@@ -2162,8 +2166,9 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
     says phases.changed {mode: free, greenS: 12, stage: Q}
     says clock.wake {id: phases:decide, atMs: 33800}
     current.stage.id = Q; current.stage.green = [q]; current.fromMs = 22800; current.times.p =
-      [{lamp: green, fromMs: 5800, untilMs: 17800, sinceMs: 5800}]; current.times.q = [{lamp: green,
-      fromMs: 22800, untilMs: null, sinceMs: 22800}]; current.untilMs = 34800; next = null
+      [{lamp: green, fromMs: 5800, untilMs: 17800, sinceMs: 5800, startRule: startUp, end: {reason:
+      forceOff, rule: fixedTime}}]; current.times.q = [{lamp: green, fromMs: 22800, untilMs: null,
+      sinceMs: 22800, startRule: fixedTime}]; current.untilMs = 34800; next = null
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait', `
@@ -2405,10 +2410,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       keepsActuation: false}
     says clock.wake {id: phases:call, atMs: 35800}
     says clock.wake {id: phases:decide, atMs: 16800}
-    current.call = fire; current.reportedMs = 5800; preemption = {id: fire, kind: district, group:
-      p, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode =
-      preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+    current.hold.rule = preemptionHold; current.hold.setsEnd = true; current.call = fire;
+      current.reportedMs = 5800; preemption = {id: fire, kind: district, group: p, rank: 20, fromMs:
+      5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode = preempted;
+      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5 (2)', `
@@ -2421,9 +2426,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
-    current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
-      green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
-      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: fire}; preemption = {id: fire,
+    current.untilMs = 11000; next = 349 characters, digest fd846f0e04567068; preemption = {id: fire,
       kind: district, group: q, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null};
       mode.report.reason = preemption; conditions.call = preemption
 `);
@@ -2433,7 +2436,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.undecided
     says clock.wake {id: phases:call, atMs: 25800}
     says clock.wake {id: phases:decide, atMs: 16800}
-    current.extendedUntilMs = 17800; calls = []
+    current.hold.rule = transitExtension; current.hold.setsEnd = true; current.extendedUntilMs =
+      17800; calls = []
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait; replica.committed, command preempt.call fire, index 5', `
@@ -2448,10 +2452,11 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       {lamp: amber, untilMs: 22800}, {lamp: red, untilMs: 27800}], q: [{lamp: red, untilMs: 27800}],
       r: [{lamp: red, untilMs: 27800}]}, notAfterMs: 17800}
     says clock.wake {id: phases:decide, atMs: 18800}
-    current.untilMs = 19800; current.call = fire; current.reportedMs = 16800; next = null;
-      preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 16800, untilMs: 46800,
-      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true
+    current.untilMs = 19800; current.hold.rule = preemptionHold; current.call = fire;
+      current.reportedMs = 16800; next = null; preemption = {id: fire, kind: district, group: p,
+      rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null}; mode.report.mode =
+      preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100', `
@@ -2459,9 +2464,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   arrivals.expected, flows q 0.2, lanes l q 1 5 → green.switching
     says lamps.show of 326 characters, digest e9d54b76147a32cc
     says clock.wake {id: phases:change, atMs: 11100}
-    current.untilMs = 11100; next = {stage: {id: Q, green: [q]}, fromMs: 16100, times: {p: [{lamp:
-      green, fromMs: 5800, untilMs: 11100, sinceMs: 5800}], q: [{lamp: green, fromMs: 16100,
-      untilMs: null, sinceMs: 16100}], r: []}, untilMs: 21300, endedBy: gapOut}; expected.lanes =
+    current.untilMs = 11100; next = 312 characters, digest 88da2840e98543b4; expected.lanes =
       [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}]; expected.flows = [{group: q,
       perS: 0.2}]; expected.at = 10900
 `);
@@ -2486,16 +2489,20 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says lamps.show of 326 characters, digest 18e9ec7f97a85c19
     says clock.wake {id: phases:change, atMs: 17000}
     current.untilMs = 17000; next.stage.id = R; next.stage.green = [r]; next.fromMs = 22000;
-      next.times.p = [{lamp: green, fromMs: 5800, untilMs: 17000, sinceMs: 5800}]; next.times.q =
-      []; next.times.r = [{lamp: green, fromMs: 22000, untilMs: null, sinceMs: 22000}]; next.untilMs
-      = 27200; next.call = fire; preemption = {id: fire, kind: district, group: r, rank: 20, fromMs:
-      16800, untilMs: 46800, adjustedGreenStartMs: null}; mode.report.reason = preemption;
-      conditions.call = preemption
+      next.times.p = [{lamp: green, fromMs: 5800, untilMs: 17000, sinceMs: 5800, startRule: startUp,
+      end: {reason: forceOff, rule: preemption}}]; next.times.q = []; next.times.r = [{lamp: green,
+      fromMs: 22000, untilMs: null, sinceMs: 22000, startRule: preemption}]; next.untilMs = 27200;
+      next.hold.rule = preemptionHold; next.call = fire; preemption = {id: fire, kind: district,
+      group: r, rank: 20, fromMs: 16800, untilMs: 46800, adjustedGreenStartMs: null};
+      mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2', `
   in amber
-  lamps.shown, lamps amber red → stays; shown.p = amber
+  lamps.shown, lamps amber red → stays
+    says phases.terminated {intersection: x, terminations: [{group: p, reason: forceOff, rule:
+      fixedTime, startRule: startUp}]}
+    shown.p = amber
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6 (2)', `
@@ -2516,10 +2523,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: lit, mode: preempted, reason: preemption, stage: P, call: fire}}
     says clock.wake {id: phases:decide, atMs: 16800}
-    current.call = fire; current.reportedMs = 5800; preemption = {id: fire, kind: district, group:
-      p, rank: 20, fromMs: 5800, untilMs: 35800, adjustedGreenStartMs: null}; mode.report.mode =
-      preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
+    current.hold.rule = preemptionHold; current.call = fire; current.reportedMs = 5800; preemption =
+      {id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
+      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; orders.changed, orders x dark; wait', `
@@ -2592,9 +2599,10 @@ given('a node; lamps.input, input call; lamps.ready; wait; lamps.shown; wait × 
     says phases.changed {mode: free, greenS: 12, stage: Q}
     says clock.wake {id: phases:decide, atMs: 33800}
     current.stage.id = Q; current.stage.green = [q]; current.fromMs = 22800; current.times.p =
-      [{lamp: green, fromMs: 5800, untilMs: 17800, sinceMs: 5800}]; current.times.q = [{lamp: green,
-      fromMs: 22800, untilMs: null, sinceMs: 22800}]; current.untilMs = 34800; next = null; walks =
-      []; walkCallsMs.q = null
+      [{lamp: green, fromMs: 5800, untilMs: 17800, sinceMs: 5800, startRule: startUp, end: {reason:
+      forceOff, rule: fixedTime}}]; current.times.q = [{lamp: green, fromMs: 22800, untilMs: null,
+      sinceMs: 22800, startRule: fixedTime}]; current.untilMs = 34800; next = null; walks = [];
+      walkCallsMs.q = null
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
@@ -2608,9 +2616,11 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
     says clock.wake {id: phases:decide, atMs: 20200}
     says clock.wake {id: phases:decide, atMs: 20200}
     current.stage.id = Q; current.stage.green = [q]; current.fromMs = 16000; current.times.p =
-      [{lamp: green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}]; current.times.q = [{lamp: green,
-      fromMs: 16000, untilMs: null, sinceMs: 16000}]; current.untilMs = 21200; current.call =
-      local:q; next = null; mode.report.mode = preempted; conditions.isCallServed = true
+      [{lamp: green, fromMs: 5800, untilMs: 11000, sinceMs: 5800, startRule: startUp, end: {reason:
+      forceOff, rule: preemption}}]; current.times.q = [{lamp: green, fromMs: 16000, untilMs: null,
+      sinceMs: 16000, startRule: preemption}]; current.untilMs = 21200; current.hold.rule =
+      preemptionHold; current.call = local:q; next = null; mode.report.mode = preempted;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.call fire, index 5 (2)', `
@@ -2623,9 +2633,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says clock.wake {id: phases:call, atMs: 35800}
     says lamps.show of 326 characters, digest 6d8068a9ba50af3f
     says clock.wake {id: phases:change, atMs: 11000}
-    current.untilMs = 11000; next = {stage: {id: Q, green: [q]}, fromMs: 16000, times: {p: [{lamp:
-      green, fromMs: 5800, untilMs: 11000, sinceMs: 5800}], q: [{lamp: green, fromMs: 16000,
-      untilMs: null, sinceMs: 16000}], r: []}, untilMs: 21200, call: fire}; preemption.group = q;
+    current.untilMs = 11000; next = 349 characters, digest fd846f0e04567068; preemption.group = q;
       mode.report.mode = free; conditions.isCallServed = false
 `);
 
@@ -2671,9 +2679,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
   lamps.ready, canOverride false → stays
-  lamps.shown → stays; shown.p = red
+  lamps.shown → stays
+    says phases.terminated {intersection: x, terminations: [{group: p, reason: gapOut, rule:
+      planner, startRule: startUp}]}
+    shown.p = red
   lamps.shown, lamps green red → stays
-  lamps.shown, lamps red green → stays; shown.p = red; shown.q = green
+  lamps.shown, lamps red green → stays
+    says phases.terminated {intersection: x, terminations: [{group: p, reason: gapOut, rule:
+      planner, startRule: startUp}]}
+    shown.p = red; shown.q = green
   lamps.scheduleReported → stays
   lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000 → stays
   lamps.scheduleReported, schedule 600 red -20000 green -10000 amber -7000 → stays
@@ -2750,8 +2764,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       r: [{lamp: red, untilMs: 31600}]}, notAfterMs: 11600}
     says clock.wake {id: phases:change, atMs: 11600}
     current = null; next = {stage: {id: P, green: [p]}, fromMs: 11600, times: {p: [{lamp: green,
-      fromMs: 11600, untilMs: null, sinceMs: 11600}], q: [], r: []}, untilMs: 23600}; startedMs =
-      11600
+      fromMs: 11600, untilMs: null, sinceMs: 11600, startRule: startUp}], q: [], r: []}, untilMs:
+      23600, hold: {rule: fixedTime, setsEnd: true}}; startedMs = 11600
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5; wait', `
@@ -2840,9 +2854,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → green.decided
     says lamps.show of 326 characters, digest 8675c00399171cee
     says clock.wake {id: phases:change, atMs: 17800}
-    next = {stage: {id: Q, green: [q]}, fromMs: 22800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: 17800, sinceMs: 5800}], q: [{lamp: green, fromMs: 22800, untilMs: null, sinceMs:
-      22800}], r: []}, untilMs: 34800}
+    next = 335 characters, digest 4c0713e699911ed7
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input', `
@@ -2866,10 +2878,11 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
       r: [{lamp: red, untilMs: 21900}]}, notAfterMs: 11100}
     says clock.wake {id: phases:decide, atMs: 12900}
-    current.untilMs = 13900; current.call = local:p; current.reportedMs = 10900; next = null;
-      preemption = {id: local:p, kind: local, group: p, rank: 10, fromMs: 10900, untilMs: null,
-      adjustedGreenStartMs: null}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true
+    current.untilMs = 13900; current.hold.rule = preemptionHold; current.hold.setsEnd = true;
+      current.call = local:p; current.reportedMs = 10900; next = null; preemption = {id: local:p,
+      kind: local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null};
+      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; phases.ask', `
@@ -2955,10 +2968,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says clock.wake {id: phases:call, atMs: 40900}
     says lamps.show of 326 characters, digest 1f850d37b55baa2e
     says clock.wake {id: phases:change, atMs: 11100}
-    next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
-      fromMs: 16100, untilMs: null, sinceMs: 16100}]; next.endedBy = null; next.call = fire;
-      preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs: 40900,
-      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
+    next.stage.id = R; next.stage.green = [r]; next.times.p = [{lamp: green, fromMs: 5800, untilMs:
+      11100, sinceMs: 5800, startRule: startUp, end: {reason: forceOff, rule: preemption}}];
+      next.times.q = []; next.times.r = [{lamp: green, fromMs: 16100, untilMs: null, sinceMs: 16100,
+      startRule: preemption}]; next.hold.rule = preemptionHold; next.hold.setsEnd = true; next.call
+      = fire; preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs:
+      40900, adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call =
+      preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; replica.committed, command preempt.call fire, index 5 (3)', `
@@ -2972,9 +2988,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says lamps.show of 326 characters, digest b670d22784ea183f
     says clock.wake {id: phases:change, atMs: 20800}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
-      fromMs: 22800, untilMs: null, sinceMs: 22800}]; next.untilMs = 28000; next.call = fire;
-      preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 17800, untilMs: 47800,
-      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
+      fromMs: 22800, untilMs: null, sinceMs: 22800, startRule: preemption}]; next.untilMs = 28000;
+      next.hold.rule = preemptionHold; next.call = fire; preemption = {id: fire, kind: district,
+      group: r, rank: 20, fromMs: 17800, untilMs: 47800, adjustedGreenStartMs: null};
+      mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; stall 4200', `
@@ -2985,12 +3002,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
-    next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs:
-      23200}]; next.untilMs = 35200; next.postponedMs = 400; expected = arrivals.expected {sensing:
-      vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows:
-      [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at: 22000};
-      mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
+    next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs: 23200,
+      startRule: fixedTime}]; next.untilMs = 35200; next.postponedMs = 400; expected =
+      arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q],
+      etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [],
+      overdue: [], at: 22000}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait', `
@@ -3102,12 +3119,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       keepsActuation: false}
     says lamps.show of 326 characters, digest dbc4ff6f69c2e3a6
     says clock.wake {id: phases:change, atMs: 23200}
-    next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs:
-      23200}]; next.untilMs = 35200; next.postponedMs = 400; expected = arrivals.expected {sensing:
-      vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows:
-      [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [], overdue: [], at: 22000};
-      mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
-      conditions.detection = good
+    next.fromMs = 23200; next.times.q = [{lamp: green, fromMs: 23200, untilMs: null, sinceMs: 23200,
+      startRule: fixedTime}]; next.untilMs = 35200; next.postponedMs = 400; expected =
+      arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [q],
+      etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 1, stuck: [], barred: [],
+      overdue: [], at: 22000}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; replica.committed, command preempt.call fire, index 5 (3)', `
@@ -3121,9 +3138,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says lamps.show of 326 characters, digest e563ace6f26c46df
     says clock.wake {id: phases:change, atMs: 22800}
     next.stage.id = R; next.stage.green = [r]; next.times.q = []; next.times.r = [{lamp: green,
-      fromMs: 22800, untilMs: null, sinceMs: 22800}]; next.untilMs = 28000; next.call = fire;
-      preemption = {id: fire, kind: district, group: r, rank: 20, fromMs: 20800, untilMs: 50800,
-      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
+      fromMs: 22800, untilMs: null, sinceMs: 22800, startRule: preemption}]; next.untilMs = 28000;
+      next.hold.rule = preemptionHold; next.call = fire; preemption = {id: fire, kind: district,
+      group: r, rank: 20, fromMs: 20800, untilMs: 50800, adjustedGreenStartMs: null};
+      mode.report.reason = preemption; conditions.call = preemption
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5; stall 5000', `
@@ -3157,9 +3175,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says phases.changed {mode: free, greenS: 12, stage: Q, call: bus}
     says clock.wake {id: phases:decide, atMs: 30400}
     current.stage.id = Q; current.stage.green = [q]; current.fromMs = 19400; current.times.p =
-      [{lamp: green, fromMs: 5800, untilMs: 14400, sinceMs: 5800}]; current.times.q = [{lamp: green,
-      fromMs: 19400, untilMs: null, sinceMs: 19400}]; current.untilMs = 31400; next = null; calls =
-      []
+      [{lamp: green, fromMs: 5800, untilMs: 14400, sinceMs: 5800, startRule: startUp, end: {reason:
+      forceOff, rule: earlyGreen}}]; current.times.q = [{lamp: green, fromMs: 19400, untilMs: null,
+      sinceMs: 19400, startRule: fixedTime}]; current.untilMs = 31400; current.hold.rule =
+      fixedTime; next = null; calls = []
 `);
 
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; phases.ask', `
@@ -3177,8 +3196,9 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says lamps.show of 326 characters, digest 2b750e1e20e5f8f7
     says clock.wake {id: phases:change, atMs: 14100}
     next.stage.id = P; next.stage.green = [p]; next.times.p = [{lamp: green, fromMs: 5800, untilMs:
-      11100, sinceMs: 5800}, {lamp: green, fromMs: 16100, untilMs: null, sinceMs: 16100}];
-      next.times.q = []; next.endedBy = null; next.call = fire
+      11100, sinceMs: 5800, startRule: startUp, end: {reason: gapOut, rule: planner}}, {lamp: green,
+      fromMs: 16100, untilMs: null, sinceMs: 16100, startRule: preemption}]; next.times.q = [];
+      next.hold.rule = preemptionHold; next.hold.setsEnd = true; next.call = fire
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `

@@ -178,13 +178,14 @@ const applyLog = (district: DistrictView, line: LineOf<'log'>): void => {
 };
 
 const applyActivity = (district: DistrictView, line: LineOf<'activity'>): void => {
-  const { t, detectors, occupied, calls, forecast } = line;
+  const { t, detectors, occupied, calls, holds, forecast } = line;
   updateNode(district, line, ({ activity }) => ({
     activity: {
       ...activity,
       ...(detectors && { detectors }),
       ...(occupied && { occupied }),
       ...(calls && { calls }),
+      ...(holds && { holds }),
       ...(forecast && { forecast: { atMs: t, groups: forecast } }),
     },
   }));

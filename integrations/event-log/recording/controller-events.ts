@@ -4,8 +4,7 @@
  * bus, or from a saved journal, which contains most of the same events.
  *
  * `lamp-events.ts` produces the signal changes, because the lamp driver knows the lamp states even
- * when no node is running. The termination reason of a green is known only when the next green
- * starts, and is backdated to the end of the green.
+ * when no node is running. The termination reason of a green is backdated to its end.
  */
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

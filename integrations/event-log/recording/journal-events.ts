@@ -64,6 +64,10 @@ export const createJournalEvents = (
     handle,
     read: (line) => {
       if (line.kind === 'fact') return handle(line.node, line.event, line.t);
+      if (line.kind === 'activity' && line.terminations) {
+        const { node, intersection, terminations, t } = line;
+        return handle(node, { type: 'phases.terminated', intersection, terminations }, t);
+      }
       const cabinet = line.kind === 'lamps' ? byIntersection.get(line.intersection) : undefined;
       if (line.kind !== 'lamps' || !cabinet) return [];
       const fact: Fact = { type: 'lamps.shown', lamps: line.lamps };

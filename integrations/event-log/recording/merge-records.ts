@@ -1,7 +1,7 @@
 /**
  * Merges the records of a cabinet's processes into one chronological log. Each process writes its
- * events only approximately in order, because a phase termination reason is known a few seconds
- * late.
+ * events only approximately in order, because a phase termination reason can be known a few
+ * seconds late.
  */
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { CabinetRecord } from './records.ts';

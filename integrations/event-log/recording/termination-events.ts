@@ -1,11 +1,18 @@
-/** Derives phase termination events: gap-out, max-out and force-off. */
+/**
+ * Derives phase termination events: gap-out, max-out and force-off. The controller reports each
+ * reason around the end of the green, before or after the lamps. Journals of earlier releases have
+ * only the `endedBy` of the next stage.
+ */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
+import type { Termination } from '../../../protocol/green-reasons.ts';
 import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './controller-events.ts';
 
-const REASONS = { gapOut: GAP_OUT, maxOut: MAX_OUT } as const;
+type Reason = Termination['reason'];
+
+const CODES = { gapOut: GAP_OUT, maxOut: MAX_OUT, forceOff: FORCE_OFF } as const;
 
 export const createTerminationEvents = ({
   intersection,
@@ -19,26 +26,49 @@ export const createTerminationEvents = ({
   // advance, so every termination is logged as a force-off.
   const isForced = isShared(intersection);
   let previous: Lamps = {};
-  let ended: { readonly at: number; readonly parameter: number }[] = [];
+  let ended: { readonly id: string; readonly at: number; readonly parameter: number }[] = [];
+  const reported = new Map<string, Reason>();
+
+  /** Logs the ended greens that have a reason, or else `fallback`. */
+  const collect = (fallback?: Reason): CabinetEvent[] => {
+    const events: CabinetEvent[] = [];
+    ended = ended.filter(({ id, ...event }) => {
+      const reason = reported.get(id) ?? fallback;
+      reported.delete(id);
+      if (reason) events.push({ ...event, code: CODES[reason] });
+      return !reason;
+    });
+    return events;
+  };
+
   return {
     handle: (fact, at): CabinetEvent[] => {
-      if (fact.type === 'lamps.shown') {
-        const { lamps } = fact;
-        const justEnded = phases.filter(({ id }) => isGreen(previous[id]) && !isGreen(lamps[id]));
-        ended.push(...justEnded.map(({ phase }) => ({ at, parameter: phase })));
-        previous = lamps;
-        if (!isForced) return [];
-      } else if (fact.type !== 'phases.changed') {
+      switch (fact.type) {
+        case 'lamps.shown': {
+          const { lamps } = fact;
+          const justEnded = phases.filter(({ id }) => isGreen(previous[id]) && !isGreen(lamps[id]));
+          ended.push(...justEnded.map(({ id, phase }) => ({ id, at, parameter: phase })));
+          previous = lamps;
+          return collect(isForced ? 'forceOff' : undefined);
+        }
+        case 'phases.terminated':
+          for (const { group, reason } of fact.terminations) {
+            const isKnown = isGreen(previous[group]) || ended.some(({ id }) => id === group);
+            if (isKnown) reported.set(group, reason);
+          }
+          return collect();
+        case 'phases.changed':
+          return collect(fact.endedBy ?? 'forceOff');
         // If the lamp driver disconnects or rejects a command, the node did not end the green, so
         // no termination reason is logged.
-        if (fact.type === 'lamps.lost' || fact.type === 'lamps.refused') ended = [];
-        return [];
+        case 'lamps.lost':
+        case 'lamps.refused':
+          ended = [];
+          reported.clear();
+          return [];
+        default:
+          return [];
       }
-      const reason = fact.type === 'phases.changed' ? fact.endedBy : undefined;
-      const code = reason === undefined ? FORCE_OFF : REASONS[reason];
-      const events = ended.map((one) => ({ ...one, code }));
-      ended = [];
-      return events;
     },
   };
 };

@@ -11,12 +11,13 @@
 import { stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { withRule } from '../../intersection-model/green-reasons.ts';
 import {
   createGreenTimes,
   hasGreenAfter,
   lastGreenOf,
 } from '../../intersection-model/green-times.ts';
-import type { Green } from '../../intersection-model/stage-sequence.ts';
+import type { Green, GreenHold } from '../../intersection-model/stage-sequence.ts';
 import {
   hasVehicleGreen,
   scheduleWalkEnds,
@@ -177,24 +178,27 @@ export interface AdvanceOptions {
 
 /**
  * Makes every stage change that is due before the next decision. Returns the green after these
- * changes, which is `from` if there are none, and the next time at which a change may be due.
+ * changes, which is `from` if there are none, the next time at which a change may be due, and why
+ * `from` goes on.
  */
 export const advance = (
   state: ControllerState,
   cycle: Cycle,
   from: StartedGreen,
   { atMs, untilOf }: AdvanceOptions,
-): { green: StartedGreen; reviewMs: number } => {
+): { green: StartedGreen; reviewMs: number; hold: GreenHold | undefined } => {
   let [green, reviewMs] = [from, atMs];
+  let hold: GreenHold | undefined;
   for (let k = 0; k < CHOICES_MAX && reviewMs <= untilOf(green); k += 1) {
     const choice = choose(state, cycle, green, reviewMs);
     const untilMs = untilOf(green);
     const next = applyChoice(state, green, choice, { cycle, atMs, reviewMs, untilMs });
-    if (next) green = withWalkEnds(state, cycle, next, reviewMs);
+    hold ??= choice.stage.id === green.stage.id ? choice.hold : { rule: 'minimumGreen' };
+    if (next) green = withWalkEnds(state, cycle, withRule(next, 'plan', choice.endOf), reviewMs);
     const heldUntilMs = (next ? choose(state, cycle, green, reviewMs) : choice).reviewMs;
     reviewMs = Math.min(heldUntilMs, nextForceOffMs(cycle, reviewMs));
   }
-  return { green, reviewMs };
+  return { green, reviewMs, hold };
 };
 
 interface ChoiceOptions {

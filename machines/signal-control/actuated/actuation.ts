@@ -13,6 +13,9 @@
 import type { Group, Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { DEFAULT_PASSAGE_S } from '../../../protocol/district/signal-rules.ts';
+import { type EndOf, forceOff, GAP_OUT } from '../../intersection-model/green-reasons.ts';
+import type { GreenEnd } from '../../intersection-model/green-times.ts';
+import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { findContinuingGroups } from '../../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
@@ -21,23 +24,54 @@ import type { TrafficView } from '../planner/planner-input.ts';
 /** Returns the elapsed green time of a signal group, in milliseconds. */
 export type GreenMsOf = (group: string) => number;
 
-/** Returns the stage to switch to now, or null to extend the current green. */
-export const chooseActuatedStage = (view: TrafficView, greenMsOf: GreenMsOf): Stage | null => {
+export interface ActuatedChoice extends GreenHold {
+  /** The stage to switch to now, or null to extend the current green. */
+  readonly stage: Stage | null;
+}
+
+/** Decides whether the current green ends now, and names the rule that decided. */
+export const chooseActuatedStage = (view: TrafficView, greenMsOf: GreenMsOf): ActuatedChoice => {
   const { stage, expected } = view;
   const lit = new Set(greenGroupsOf(stage));
   const overdueGroup = expected.overdue.find((group) => !lit.has(group));
   const urgent =
     overdueGroup === undefined ? null : findNextStageServing(view, new Set([overdueGroup]));
-  if (urgent) return urgent;
+  if (urgent) return { stage: urgent, rule: 'longWait' };
   const next = findNextCalledStage(view);
-  if (!next) return null;
-  const isHolding = (group: Group) =>
-    !isMaxedOut(group, greenMsOf) && (group.recall === 'maximum' || isExtended(expected, group));
-  return findEndingGroups(view, next).some(isHolding) ? null : next;
+  if (!next) return { stage: null, rule: 'rest' };
+  const holding = findEndingGroups(view, next).filter(
+    (group) => !findActuatedEnd(expected, group, greenMsOf),
+  );
+  if (holding.length === 0) return { stage: next, rule: 'call' };
+  const recalled = holding.filter(({ recall }) => recall === 'maximum');
+  const [rule, groups] = recalled.length > 0 ? ['maximumRecall', recalled] : ['extension', holding];
+  return { stage: null, rule, groups: groups.map(({ id }) => id) };
 };
 
-const isMaxedOut = ({ id, maxGreenS }: Group, greenMsOf: GreenMsOf): boolean =>
-  greenMsOf(id) >= maxGreenS * 1000;
+/** Returns why a green may end now, or undefined while it is extended. */
+const findActuatedEnd = (
+  expected: TrafficEstimate,
+  group: Group,
+  greenMsOf: GreenMsOf,
+): GreenEnd | undefined => {
+  if (group.recall !== 'maximum') {
+    if (!hasActuation(expected, group)) return GAP_OUT;
+    if (isBlocked(expected, group)) return forceOff('blockedQueue');
+  }
+  const isMaxedOut = greenMsOf(group.id) >= group.maxGreenS * 1000;
+  return isMaxedOut ? { reason: 'maxOut', rule: 'maximumGreen' } : undefined;
+};
+
+/**
+ * Returns the reasons for the greens that actuated control ends now. `rule` makes the change, and
+ * ends the walks and the greens that are still extended.
+ */
+export const explainActuatedEnds =
+  ({ intersection, expected }: TrafficView, rule: string, greenMsOf: GreenMsOf): EndOf =>
+  (id) => {
+    const group = intersection.groups.find((one) => one.id === id && one.kind !== 'pedestrian');
+    return (group && findActuatedEnd(expected, group, greenMsOf)) ?? forceOff(rule);
+  };
 
 /** Returns the signal groups whose green ends in the change to `to`. */
 const findEndingGroups = ({ intersection, stage: from }: TrafficView, to: Stage): Group[] => {
@@ -57,25 +91,9 @@ export const hasActuation = (
   lanes.some(({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS) ||
   gaps.some(({ groups, gapS }) => groups.includes(id) && gapS + stepS <= passageS);
 
-/** True if a vehicle extends the green of a signal group. A blocked queue does not. */
-const isExtended = (expected: TrafficEstimate, group: Group): boolean =>
-  !listBlockedGroups(expected).includes(group.id) &&
-  !expected.barred.includes(group.id) &&
-  hasActuation(expected, group);
-
-/**
- * Classifies the termination of the current green by a change to `to` as gap-out or max-out.
- * Returns undefined for a force-off.
- */
-export const classifyTermination = (
-  view: TrafficView,
-  to: Stage,
-  greenMsOf: GreenMsOf,
-): 'gapOut' | 'maxOut' | undefined => {
-  const extended = findEndingGroups(view, to).filter((group) => isExtended(view.expected, group));
-  if (extended.length === 0) return 'gapOut';
-  return extended.some((group) => isMaxedOut(group, greenMsOf)) ? 'maxOut' : undefined;
-};
+/** True if the queue of a signal group cannot move, so that it does not extend the green. */
+const isBlocked = (expected: TrafficEstimate, { id }: Group): boolean =>
+  listBlockedGroups(expected).includes(id) || expected.barred.includes(id);
 
 /**
  * Returns the next stage in the cycle that has a call, ignoring calls that the current stage

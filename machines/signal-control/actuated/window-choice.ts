@@ -15,8 +15,11 @@
  * long crossing or a change of plan, the windows that no longer fit are skipped, and the coordinated
  * groups dwell until their yield point. No separate transition mode is needed.
  */
+
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
+import { forceOff, GAP_OUT } from '../../intersection-model/green-reasons.ts';
 import {
+  type GreenEnd,
   type GreenTime,
   type GreenTimes,
   hasGreenAfter,
@@ -24,6 +27,7 @@ import {
   lastGreenOf,
   openGreenOf,
 } from '../../intersection-model/green-times.ts';
+import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import {
   areCompatible,
@@ -70,6 +74,9 @@ interface Turn {
 interface LitTurn extends Turn {
   /** Time until which the group must stay green, given the current demand. */
   readonly holdsUntilMs: number;
+  /** The rule that keeps it green until then, and the reason for its end afterwards. */
+  readonly rule: string;
+  readonly end: GreenEnd;
   /** Planned start of the following stage, if the group runs until its force-off. */
   readonly followedAtMs: number | undefined;
 }
@@ -82,6 +89,10 @@ export interface WindowChoice {
   readonly startMs: number | undefined;
   /** Next time at which a signal group stops holding its green. */
   readonly reviewMs: number;
+  /** Why the current stage goes on until then. */
+  readonly hold: GreenHold;
+  /** Returns the reason for a signal group whose green the change to `stage` ends. */
+  readonly endOf: (group: string) => GreenEnd;
 }
 
 export const chooseWindowStage = (situation: Situation): WindowChoice => {
@@ -134,7 +145,42 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
     served: served.map(({ group }) => group.timing.id),
     startMs: plannedMs.length > 0 ? Math.max(...plannedMs) : undefined,
     reviewMs: Math.min(...holding.map(({ holdsUntilMs }) => holdsUntilMs)),
+    hold: findHold(holding),
+    endOf: (id) => findEnd(situation, lit, stage, id),
   };
+};
+
+/** Returns the rule of the vehicle green that stops holding first. */
+const findHold = (holding: readonly LitTurn[]): GreenHold => {
+  const vehicles = holding.filter(({ group }) => !group.timing.isCrossing);
+  const turns = vehicles.length > 0 ? vehicles : holding;
+  const firstMs = Math.min(...turns.map(({ holdsUntilMs }) => holdsUntilMs));
+  const first = turns.find(({ holdsUntilMs }) => holdsUntilMs === firstMs);
+  if (!first) return { rule: 'rest' };
+  const { rule } = first;
+  return {
+    rule,
+    groups: turns.flatMap((turn) => (turn.rule === rule ? turn.group.timing.id : [])),
+  };
+};
+
+/**
+ * A phase ends for its own reason. A green that holds nothing, such as an overlap or a permissive
+ * turn, gaps out only if it has no vehicles and all phases that end beside it have gapped out.
+ */
+const findEnd = (
+  { cycle, demand, atMs }: Situation,
+  lit: readonly LitTurn[],
+  to: Stage,
+  id: string,
+): GreenEnd => {
+  const own = lit.find(({ group }) => group.timing.id === id);
+  if (own && (own.holdsUntilMs <= atMs || own.end === GAP_OUT)) return own.end;
+  const ending = lit.filter(({ group }) => !group.timing.isCrossing && !group.stages.has(to));
+  const planned = cycle.groups.find(({ timing }) => timing.id === id);
+  const isEmpty = !own && planned !== undefined && !demand.isExtended(planned);
+  const hasGappedOut = ending.length > 0 && ending.every(({ end }) => end === GAP_OUT);
+  return isEmpty && hasGappedOut ? GAP_OUT : forceOff('stageChange');
 };
 
 /**
@@ -225,27 +271,34 @@ const listLitTurns = (situation: Situation): LitTurn[] => {
 const timeLitTurn = (situation: Situation, { group, window }: Turn, green: GreenTime): LitTurn => {
   const { isCrossing, minGreenMs, flashingMs } = group.timing;
   const minimumMs = green.sinceMs + minGreenMs - flashingMs;
+  const unplanned = { group, window, followedAtMs: undefined };
   if (isCrossing) {
     const holdsUntilMs = Math.min(green.untilMs ?? minimumMs, window.forceOffMs);
-    return { group, window, holdsUntilMs, followedAtMs: undefined };
+    return { ...unplanned, holdsUntilMs, rule: 'walkTime', end: forceOff('plan') };
   }
   const { isCoordinated, hasFixedForceOff } = group;
   if (!isCoordinated && ![group, ...group.overlaps].some(situation.demand.isExtended))
-    return { group, window, holdsUntilMs: minimumMs, followedAtMs: undefined };
+    return { ...unplanned, holdsUntilMs: minimumMs, rule: 'minimumGreen', end: GAP_OUT };
   // A floating force-off moves forward with an early start, so unused time goes to the coordinated
   // groups.
   const earlyMs = isCoordinated || hasFixedForceOff ? 0 : window.fromMs - green.fromMs;
   const shiftMs = earlyMs > TOLERANCE_MS ? earlyMs : 0;
   if (situation.demand.isCutShort(group)) {
     const halfwayMs = (minimumMs + window.forceOffMs - shiftMs) / 2;
-    return { group, window, holdsUntilMs: halfwayMs, followedAtMs: undefined };
+    const rule = 'earlyGreen';
+    return { ...unplanned, holdsUntilMs: halfwayMs, rule, end: forceOff(rule) };
   }
+  const isRecalled = [group, ...group.overlaps].some(
+    ({ timing }) => timing.group.recall === 'maximum',
+  );
   return {
     group,
     window,
     // A minimum green that outlasts the force-off is kept by `transition`.
     holdsUntilMs: window.forceOffMs - shiftMs,
     followedAtMs: window.untilMs - shiftMs,
+    rule: isCoordinated ? 'yieldPoint' : isRecalled ? 'maximumRecall' : 'extension',
+    end: forceOff(isCoordinated ? 'yieldPoint' : 'plan'),
   };
 };
 

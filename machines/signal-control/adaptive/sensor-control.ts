@@ -12,8 +12,9 @@
  */
 
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { withRule } from '../../intersection-model/green-reasons.ts';
 import { type GreenTimes, lastGreenOf } from '../../intersection-model/green-times.ts';
-import type { Green } from '../../intersection-model/stage-sequence.ts';
+import type { Green, GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { cancelWalkEndsAfter, endWalksAtMinimum } from '../../intersection-model/walks.ts';
 import {
   advance,
@@ -21,11 +22,12 @@ import {
   isActuatedCoordination,
   planFieldOf,
 } from '../actuated/actuated-coordination.ts';
-import { chooseActuatedStage, classifyTermination } from '../actuated/actuation.ts';
+import { chooseActuatedStage, explainActuatedEnds } from '../actuated/actuation.ts';
 import { GREEN_DELAY_MS_MAX } from '../stages/clearance-hold.ts';
 import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from '../stages/splits.ts';
 import type { StartedGreen } from '../stages/stage-change.ts';
-import { decideGreen, type RuleName } from './green-rules.ts';
+import { explainAdaptiveEnds } from './adaptive-ends.ts';
+import { decideGreen } from './green-rules.ts';
 import {
   canEndSoon,
   canRecycle,
@@ -70,24 +72,30 @@ export interface SensorDecision {
   readonly beforeMs: number;
 }
 
+/** The change that begins now, if any, and the rule that makes it or that holds the green. */
+interface Choice extends GreenHold {
+  readonly change: DueChange | null;
+}
+
 /**
- * Decides whether to extend or end the current green. Returns null if no new sequence is needed
- * yet.
+ * Decides whether to extend or end the current green. If no new sequence is needed yet, returns only
+ * why the green goes on.
  */
 export const adaptGreen = (
   state: ControllerState,
   at: number,
   leadMs: number,
-): SensorDecision | null => {
+): SensorDecision | { readonly hold: GreenHold } | null => {
   const update = state.current && createUpdate(state, state.current, at);
   if (!update) return null;
-  const { current, atMs, view } = update;
+  const { current, atMs } = update;
   const { intersection } = state;
   const isCoordinated = state.sensorMode === undefined;
-  const { change, rule } = decideChange(update);
+  const { change, rule, groups } = decideChange(update);
   const isDilemma = rule === 'dilemmaZone';
   const planField = isCoordinated && planFieldOf(state);
   if (!change) {
+    const hold = { rule, ...(groups && { groups }) };
     // A green that began under a plan has planned walk ends, which no longer apply.
     const open = { ...current, times: cancelWalkEndsAfter(intersection, current, atMs) };
     const times = isCoordinated ? current.times : endWalksAtMinimum(intersection, open, atMs);
@@ -96,7 +104,7 @@ export const adaptGreen = (
       (group) => endOf(times, group) !== endOf(current.times, group),
     );
     const isCovered = current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs;
-    if (isCovered && !hasNewWalkEnd && !isDilemma) return null;
+    if (isCovered && !hasNewWalkEnd && !isDilemma) return { hold };
     const { plan: _, ...unplanned } = current;
     const untilMs = Math.max(current.untilMs, at + EXTENSION_LEADS * leadMs);
     const dilemmaMs = (current.dilemmaMs ?? 0) + update.nextAtMs - atMs;
@@ -104,38 +112,40 @@ export const adaptGreen = (
       ...unplanned,
       untilMs,
       times,
+      hold,
       ...planField,
       ...(isDilemma && { dilemmaMs }),
     };
     return { current: extended, next: null, beforeMs: current.untilMs };
   }
-  const greenMsOf = (group: string) => elapsedGreenMs(update, group);
-  const endedBy = classifyTermination(view, change.next.stage, greenMsOf);
   const next = {
-    ...withFirstEnd(intersection, change.next, leadMs),
+    ...withFirstEnd(intersection, explainChange(update, change, rule), leadMs),
     ...planField,
     ...(isCoordinated && NOT_POSTPONABLE),
   };
   return {
     current: { ...current, untilMs: change.beginMs },
-    next: { ...next, ...(endedBy !== undefined && { endedBy }) },
+    next,
     beforeMs: Math.min(current.untilMs, change.beginMs),
   };
 };
 
-/** Returns the change that begins now, if any. Adaptive control also names the rule that decided. */
-const decideChange = (update: Update): { change: DueChange | null; rule?: RuleName } => {
+const decideChange = (update: Update): Choice => {
   const { sensorMode } = update.state;
   if (sensorMode === 'adaptive') return decideGreen(update);
   const follow = sensorMode === undefined ? followPlan : followActuation;
-  return { change: keepWaitingLimit(update, isExtendedForTransit(update) ? null : follow(update)) };
+  const chosen = isExtendedForTransit(update)
+    ? { change: null, rule: 'transitExtension' }
+    : follow(update);
+  const change = keepWaitingLimit(update, chosen.change);
+  return change === chosen.change ? chosen : begin('waitingLimit', change);
 };
 
 /** Gives a new green a provisional end, which later sensor updates extend. */
 const withFirstEnd = (intersection: Intersection, green: StartedGreen, leadMs: number): Green => {
   const { stage, fromMs, times } = green;
   const greenMs = Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
-  return { stage, fromMs, times, untilMs: fromMs + greenMs };
+  return { stage, fromMs, times, untilMs: fromMs + greenMs, hold: { rule: 'minimumGreen' } };
 };
 
 /**
@@ -149,7 +159,7 @@ export const advanceChange = (
 ): Green | null => {
   const isCoordinated = isSensorDriven(state) && state.sensorMode === undefined;
   const update = isCoordinated ? createUpdate(state, next, at) : null;
-  const change = update && followPlan(update);
+  const change = update && followPlan(update).change;
   if (!change || latenessOf(update, change) > 0) return null;
   return {
     ...withFirstEnd(state.intersection, change.next, leadMs),
@@ -158,20 +168,42 @@ export const advanceChange = (
   };
 };
 
-/** Returns the change that actuated coordination makes before the next sensor update, if any. */
-const followPlan = ({ state, current, atMs, nextAtMs }: Update): DueChange | null => {
+/** Decides which change actuated coordination makes before the next sensor update, if any. */
+const followPlan = ({ state, current, atMs, nextAtMs }: Update): Choice => {
   const cycle = findCycle(state);
   // The next update may be late, so look slightly beyond it.
   const untilOf = () => nextAtMs + TIMER_MARGIN_MS;
-  const green = cycle && advance(state, cycle, current, { atMs, untilOf }).green;
-  return green && green !== current ? { next: green, beginMs: atMs } : null;
+  const { green = current, hold = { rule: 'plan' } } = cycle
+    ? advance(state, cycle, current, { atMs, untilOf })
+    : {};
+  return green === current
+    ? { change: null, ...hold }
+    : { change: { next: green, beginMs: atMs }, rule: 'plan' };
 };
 
-/** Returns the change that actuated control makes now, if any. */
-const followActuation = (update: Update): DueChange | null => {
-  if (!canEndSoon(update)) return null;
-  if (isOwnGroupOverdue(update)) return timeRecycle(update);
-  const chosen = chooseActuatedStage(update.view, (group) => elapsedGreenMs(update, group));
-  if (chosen) return timeChosenChange(update, chosen);
-  return canRecycle(update) ? timeRecycle(update) : null;
+/** Decides which change actuated control makes now, if any. */
+const followActuation = (update: Update): Choice => {
+  if (!canEndSoon(update)) return begin('minimumGreen', null);
+  if (isOwnGroupOverdue(update)) return begin('longWait', timeRecycle(update));
+  const { stage, ...hold } = chooseActuatedStage(update.view, (id) => elapsedGreenMs(update, id));
+  if (stage) return begin(hold.rule, timeChosenChange(update, stage));
+  const change = canRecycle(update) ? timeRecycle(update) : null;
+  return change ? begin('pedestrianRecycle', change) : { change, ...hold };
+};
+
+/** A change that need not begin yet is waiting for a minimum green or a pedestrian clearance. */
+const begin = (rule: string, change: DueChange | null): Choice => ({
+  change,
+  rule: change ? rule : 'minimumGreen',
+});
+
+/** Records in the next green why it begins, and why each green before it ends. */
+const explainChange = (update: Update, { next }: DueChange, rule: string): StartedGreen => {
+  const { state, view } = update;
+  if (state.sensorMode === undefined) return withRule(next, rule);
+  const endOf =
+    state.sensorMode === 'adaptive'
+      ? explainAdaptiveEnds(view, rule)
+      : explainActuatedEnds(view, rule, (group) => elapsedGreenMs(update, group));
+  return withRule(next, rule, endOf);
 };

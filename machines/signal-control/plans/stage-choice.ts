@@ -8,6 +8,7 @@
 
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { forceOff, timedBy, withRule } from '../../intersection-model/green-reasons.ts';
 import { type Green, maxGreenMs } from '../../intersection-model/stage-sequence.ts';
 import {
   cancelWalkEndsAfter,
@@ -49,7 +50,8 @@ export const firstGreen = (state: ControllerState, fromMs: number): Green => {
   const call = activePreemption(state.calls, fromMs);
   if (call) return firstCallGreen(state, call, fromMs);
   const starting = { ...state, current: null };
-  return withPlannedWalks(starting, nextGreenInSequence(starting, fromMs), fromMs);
+  const green = withPlannedHold(nextGreenInSequence(starting, fromMs));
+  return withRule(withPlannedWalks(starting, green, fromMs), 'startUp');
 };
 
 /**
@@ -66,7 +68,8 @@ export const firstGreenAfterFlash = (state: ControllerState, fromMs: number): Gr
     untilMs: fromMs + plannedMinGreenMs(intersection, stage),
   };
   const latenessMs = computeLatenessMs(starting, green, { atMs: fromMs, untilMs: green.untilMs });
-  return withPlannedWalks(starting, shorten(intersection, green, latenessMs), fromMs);
+  const shortened = shorten(intersection, withPlannedHold(green), latenessMs);
+  return withRule(withPlannedWalks(starting, shortened, fromMs), 'startUp');
 };
 
 /** Starts a stage after all-red. Returns null if the program or plan does not contain it. */
@@ -85,10 +88,18 @@ const startInSequence = (state: ControllerState, stage: Stage, fromMs: number): 
   return withPlannedEnd(state, { splits, index }, startStage(intersection, called, fromMs));
 };
 
+/** Shortens a green for the waiting limit. */
 const shorten = (intersection: Intersection, green: Green, byMs: number): Green => {
   const shortestMs = green.fromMs + plannedMinGreenMs(intersection, green.stage);
-  return { ...green, untilMs: Math.min(green.untilMs, Math.max(shortestMs, green.untilMs - byMs)) };
+  return endBy(green, Math.max(shortestMs, green.untilMs - byMs), 'waitingLimit');
 };
+
+const endBy = (green: Green, untilMs: number, rule: string): Green =>
+  untilMs < green.untilMs ? { ...green, untilMs, ...timedBy(rule) } : green;
+
+const plannedRuleOf = ({ plan }: Green): string => (plan === undefined ? 'fixedTime' : 'plan');
+
+const withPlannedHold = (green: Green): Green => ({ ...green, ...timedBy(plannedRuleOf(green)) });
 
 /**
  * Decides what follows the current green: the next stage of the plan, or an immediate change to the
@@ -101,8 +112,11 @@ export const decideNext = (
 ): { current: Green; next: Green } => {
   const current = state.current as Green;
   if (call && !canServe(current, call)) return preempt(state, call, at);
-  const planned = withPriority(state, nextGreenInSequence(state, current.untilMs), at);
-  return { current, next: keepWaitingLimit(state, planned, at) };
+  const following = withPlannedHold(nextGreenInSequence(state, current.untilMs));
+  // A green that sensors were extending gets here only if they have stopped deciding.
+  const end = forceOff(current.hold?.setsEnd ? current.hold.rule : 'modeChange');
+  const planned = withRule(withPriority(state, following, at), plannedRuleOf(following), () => end);
+  return { current, next: withRule(keepWaitingLimit(state, planned, at), 'waitingLimit') };
 };
 
 /** Extends or shortens the current green for a transit call. */
@@ -121,7 +135,7 @@ const withPriority = ({ calls, intersection }: ControllerState, next: Green, at:
   const call = activePriority(calls, at);
   if (!call || greenGroupsOf(next.stage).includes(call.group)) return next;
   const halfMs = next.fromMs + halfSlackMs(intersection, next);
-  return { ...next, untilMs: Math.min(next.untilMs, halfMs) };
+  return endBy(next, halfMs, 'earlyGreen');
 };
 
 /**
@@ -133,12 +147,11 @@ const keepWaitingLimit = (state: ControllerState, planned: Green, at: number): G
   const current = state.current as Green;
   const latenessOf = (green: Green) =>
     computeLatenessMs(state, green, { atMs: at, untilMs: green.untilMs });
-  const endingAt = (untilMs: number) =>
-    withPlannedWalks(state, { ...planned, untilMs }, current.untilMs);
-  const whole = endingAt(planned.untilMs);
+  const withWalks = (green: Green) => withPlannedWalks(state, green, current.untilMs);
+  const whole = withWalks(planned);
   const latenessMs = latenessOf(whole);
   if (latenessMs === 0) return whole;
-  const shortened = endingAt(shorten(intersection, planned, latenessMs).untilMs);
+  const shortened = withWalks(shorten(intersection, planned, latenessMs));
   const urgent = latenessOf(shortened) > 0 && findMostUrgentChange(state, current, at);
   if (!urgent) return shortened;
   const { stage, calls } = urgent;
@@ -147,6 +160,7 @@ const keepWaitingLimit = (state: ControllerState, planned: Green, at: number): G
     ...next,
     times: endWalksAtMinimum(intersection, next, next.fromMs),
     untilMs: next.fromMs + STAGE_MS_MIN,
+    ...timedBy('waitingLimit'),
     ...positionAfter(intersection, current, stage),
   };
 };

@@ -3,8 +3,10 @@
  * stage is skipped, and the waiting limit takes precedence. Adaptive control instead passes the
  * vehicle to its planner (`vehicle-weights.ts`).
  */
+
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { timedBy } from '../../intersection-model/green-reasons.ts';
 import { type Green, maxGreenMs } from '../../intersection-model/stage-sequence.ts';
 import type { TransitArrival } from '../planner/vehicle-weights.ts';
 import { activePriority, type Call } from '../stages/preemption-calls.ts';
@@ -58,12 +60,17 @@ export const adjustForPriority = (
 ): Green => {
   const { intersection } = state;
   const previousEndMs = current.untilMs;
+  // An end that stays keeps its rule, unless it was provisional: sensors no longer extend it.
+  const endingAt = (untilMs: number, rule: string): Green =>
+    untilMs === previousEndMs && current.hold?.setsEnd
+      ? current
+      : { ...current, untilMs, ...timedBy(rule) };
   if (!greenGroupsOf(current.stage).includes(call.group)) {
     const halfMs = Math.max(
       current.fromMs + halfSlackMs(intersection, current),
       at + COMMAND_LEAD_MS,
     );
-    return { ...current, untilMs: Math.min(previousEndMs, halfMs) };
+    return endingAt(Math.min(previousEndMs, halfMs), 'earlyGreen');
   }
   const requestedMs = Math.min(
     at + TRANSIT_EXTENSION_MS,
@@ -72,7 +79,8 @@ export const adjustForPriority = (
   );
   const latenessMs = computeLatenessMs(state, current, { atMs: at, untilMs: requestedMs });
   const untilMs = Math.max(previousEndMs, requestedMs - latenessMs);
-  return { ...current, untilMs, ...(latenessMs === 0 && { extendedUntilMs: untilMs }) };
+  const extended = endingAt(untilMs, 'transitExtension');
+  return { ...extended, ...(latenessMs === 0 && { extendedUntilMs: untilMs }) };
 };
 
 /**

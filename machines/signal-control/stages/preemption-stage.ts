@@ -6,8 +6,10 @@
  * stage change in progress is redirected. No yellow trap is kept, not even one of the configured
  * sequence.
  */
+
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { timedBy, withRule } from '../../intersection-model/green-reasons.ts';
 import {
   cancelChangesAfter,
   lastGreenOf,
@@ -56,6 +58,10 @@ const findServingStages = (state: ControllerState, call: Call): Stage[] => {
     : [{ id: call.group, green: [call.group] }];
 };
 
+/** Returns the hold of a green that lasts as long as its call. */
+export const holdFor = ({ kind }: Call) =>
+  timedBy(kind === 'manual' ? 'manualHold' : 'preemptionHold');
+
 /** Completes the green for a call. Its walks end early, so that they do not delay the exit. */
 const createCallGreen = (intersection: Intersection, green: StartedGreen, call: Call): Green => {
   const { stage, fromMs, times } = green;
@@ -63,12 +69,14 @@ const createCallGreen = (intersection: Intersection, green: StartedGreen, call: 
     ({ id, kind }) => id === call.group && kind === 'pedestrian',
   );
   const keepsWalks = isCrossing || call.stage !== undefined;
-  return {
+  const called = {
     ...green,
     times: keepsWalks ? times : endWalksAtMinimum(intersection, green, fromMs),
     untilMs: fromMs + plannedMinGreenMs(intersection, stage),
     call: call.id,
+    ...holdFor(call),
   };
+  return withRule(called, call.kind === 'manual' ? 'manualStage' : 'preemption');
 };
 
 /** Returns the green for a call at start-up, which starts at `fromMs`. */

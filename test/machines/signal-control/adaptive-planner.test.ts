@@ -83,7 +83,7 @@ describe.each([
   ['the planner', planNextStage],
   [
     'actuated control',
-    (one: Parameters<typeof planNextStage>[0]) => chooseActuatedStage(one, () => 20_000),
+    (one: Parameters<typeof planNextStage>[0]) => chooseActuatedStage(one, () => 20_000).stage,
   ],
 ])('%s, for any intersection and traffic estimate', (_, control) => {
   test('returns either null or a stage of the intersection other than the current stage', () => {

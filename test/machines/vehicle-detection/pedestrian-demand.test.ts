@@ -129,9 +129,9 @@ test('actuated control serves an overdue signal group next, even while vehicles 
   const [stage, other] = junction.stages as [Stage, Stage];
   const expected = traffic([0, 2, 4], [0]);
   const view = { intersection: junction, stage, walks: [], expected };
-  expect(chooseActuatedStage(view, () => 10_000)).toBe(null);
+  expect(chooseActuatedStage(view, () => 10_000).stage).toBe(null);
   expect(
-    chooseActuatedStage({ ...view, expected: { ...expected, overdue: ['b'] } }, () => 10_000),
+    chooseActuatedStage({ ...view, expected: { ...expected, overdue: ['b'] } }, () => 10_000).stage,
   ).toBe(other);
 });
 

@@ -176,8 +176,8 @@ describe('a signal group on maximum recall', () => {
   test('ends its green exactly at the maximum under actuated control, and never gaps out', () => {
     const [stage, other] = junction.stages as [Stage, Stage];
     const view = { intersection: recalling(recall), stage, expected: traffic([], [0]), walks: [] };
-    expect(chooseActuatedStage(view, () => 49_900)).toBe(null);
-    expect(chooseActuatedStage(view, () => 50_000)).toBe(other);
-    expect(chooseActuatedStage({ ...view, intersection: junction }, () => 5_000)).toBe(other);
+    expect(chooseActuatedStage(view, () => 49_900).stage).toBe(null);
+    expect(chooseActuatedStage(view, () => 50_000).stage).toBe(other);
+    expect(chooseActuatedStage({ ...view, intersection: junction }, () => 5_000).stage).toBe(other);
   });
 });

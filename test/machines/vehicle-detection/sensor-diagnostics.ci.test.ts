@@ -267,5 +267,5 @@ test('a signal group on recall gets green under both adaptive and actuated contr
   };
   const view = { intersection: junction, stage, expected, walks: [] };
   expect(planNextStage(view)?.id).toBe(other.id);
-  expect(chooseActuatedStage(view, () => 5_000)?.id).toBe(other.id);
+  expect(chooseActuatedStage(view, () => 5_000).stage?.id).toBe(other.id);
 });

@@ -27,6 +27,15 @@ test('the keyboard leads from the map to the view, whose address opens it again'
   expect(await page.locator('.timing-plot [data-row]').count()).toBe(5);
   expect(await page.locator('.timing-plot .likely').count()).toBeGreaterThan(0);
   expect(await page.locator('.green-list').innerText()).toMatch(/force-off|gap-out/);
+  expect(await page.locator('.present-green').innerText()).toMatch(/stays? green |are changing/);
+  await page.locator('.green-label').first().click();
+  const explanation = await page.locator('.timing-card .explanation').innerText();
+  expect(explanation).toMatch(/turned green at .* because .*\. It ended at .* because /);
+  expect(await page.locator('.green-list .explanation').innerText()).toBe(explanation);
+  await page.locator('.green-list [aria-expanded=false]').first().press('Enter');
+  await expect
+    .poll(() => page.locator('.green-list .explanation').innerText())
+    .not.toBe(explanation);
   expect(await page.locator('.missing-data').count()).toBe(0);
   expect(await findSeriousViolations(page, '.intersection-view')).toEqual([]);
   expect(errors).toEqual([]);

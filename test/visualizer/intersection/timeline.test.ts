@@ -1,4 +1,5 @@
 /** Tests the data of the intersection view, for each kind of source. */
+
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
@@ -12,6 +13,10 @@ import { History } from '../../../visualizer/model/history.ts';
 import type { JournalSnapshot } from '../../../visualizer/model/snapshot.ts';
 import { openEventLogs } from '../../../visualizer/sources/event-log-source.ts';
 import { SimulationRun } from '../../../visualizer/sources/simulation-run.ts';
+import {
+  explainGreen,
+  explainPresentGreen,
+} from '../../../visualizer/views/intersection/explanations.ts';
 import { listMissingData } from '../../../visualizer/views/intersection/missing-data.ts';
 import { readForecasts } from '../../../visualizer/views/intersection/signal-state.ts';
 import { createTimelineReader } from '../../../visualizer/views/intersection/timeline.ts';
@@ -95,6 +100,27 @@ describe('a simulation', () => {
     expect(reasons).not.toContainEqual({ isAfter: false, isPreemption: true });
   });
 
+  test('says why the present green goes on, and why each earlier one began and ended', () => {
+    const sayAt = (t: number) => explainPresentGreen(intersection, readTimeline(history, t).state);
+    expect(sayAt(PREEMPT_MS + 19_000)).toMatch(/ stays? green until the preemption ends\.$/);
+    expect(sayAt(END_MS)).toBeUndefined();
+    const sentences = readTimeline(history, KILL_MS).greens.map(explainGreen);
+    expect(sentences.filter((one) => /unreported|“/.test(one))).toEqual([]);
+    expect(sentences).toContainEqual(
+      expect.stringMatching(/because a preemption needed its stage\. .* preemption was over\.$/),
+    );
+  });
+
+  test('writes why a green goes on only when that changes', () => {
+    const holds = lines.flatMap((line) =>
+      line.kind === 'activity' && line.node === node && line.holds
+        ? JSON.stringify(line.holds)
+        : [],
+    );
+    expect(holds.length).toBeGreaterThan(10);
+    expect(holds.filter((one, k) => one === holds[k - 1])).toEqual([]);
+  });
+
   test('forgets the detectors, calls and forecast of a killed node', () => {
     const { state } = readTimeline(history, END_MS);
     expect(state).toMatchObject({ detectors: undefined, calls: undefined });
@@ -137,6 +163,23 @@ test.each<[string, string, JournalLine[], string | undefined]>([
   lines.push(lamp(9_000, 'greenPermissive'), lamp(20_000, 'amber'), ...more);
   const { greens } = readTimeline(createHistory(lines.sort((a, b) => a.t - b.t)), 30_000);
   expect(greens).toEqual([{ group, fromMs: 5_000, toMs: 20_000, reason }]);
+});
+
+test('a rule that the view does not know is quoted', () => {
+  const terminations = [{ group, reason: 'gapOut', rule: 'later', startRule: 'constructor' }];
+  const history = createHistory([
+    lamp(1_000, 'red'),
+    lamp(5_000, 'green'),
+    activity(5_100, { holds: [{ rule: 'later', groups: [group] }] }),
+    lamp(20_000, 'amber'),
+    activity(20_001, { terminations }),
+  ]);
+  expect(explainPresentGreen(intersection, readTimeline(history, 9_000).state)).toBe(
+    `${group} stays green because of the rule “later”.`,
+  );
+  expect(readTimeline(history, 30_000).greens.map(explainGreen)).toEqual([
+    `${group} turned green at 00:05 because of the rule “constructor”. It ended at 00:20 because of the rule “later” (gap-out).`,
+  ]);
 });
 
 test('a green has no start or end where the lamps were unknown', () => {

@@ -81,6 +81,16 @@ describe('the termination reason of a green', () => {
   );
 });
 
+test('a green has the reason of its own signal group rather than that of its stage', () => {
+  const ends = [
+    { atMs: 10_001, reason: 'gapOut', group: 'a' },
+    { atMs: 10_001, reason: 'forceOff', group: 'b' },
+    { atMs: 14_000, reason: 'maxOut' },
+  ] as const;
+  const reasons = ['a', 'b', 'c'].map((group) => findEndReason(ends, 10_000, [group]));
+  expect(reasons).toEqual(['gapOut', 'forceOff', 'maxOut']);
+});
+
 describe('a vehicle', () => {
   const approach: Approach = { name: '', groups: [], lanes: [4], lengthM: 200, speedMps: 10 };
   const approaches = [approach];

@@ -15,13 +15,18 @@ export type EndReason = 'gapOut' | 'maxOut' | 'forceOff';
 export interface GreenEnd {
   readonly atMs: number;
   readonly reason: EndReason;
+  /** Absent if the reason applies to all greens of a stage change, or the list is that of one group. */
+  readonly group?: string;
 }
 
 /**
- * Maximum delay between the end of a green and the report of its termination reason. A node reports
- * the reason when the next green starts.
+ * Maximum delay between the end of a green and the report of its termination reason. A node of an
+ * earlier release reports the reason when the next green starts.
  */
 const REPORT_DELAY_MS_MAX = 30_000;
+
+/** Maximum time between the end of a green and the report of its own reason. */
+export const OWN_REPORT_MS_MAX = 1_000;
 
 export class GreenEndReader {
   readonly #reader = new IncrementalReader();
@@ -36,6 +41,10 @@ export class GreenEndReader {
     const nodes = nodesOf(intersection);
     const ends = isReset ? [] : this.#ends.filter(({ atMs }) => atMs >= span.fromMs);
     for (const line of lines) {
+      if (line.kind === 'activity' && line.intersection === intersection.id) {
+        for (const { group, reason } of line.terminations ?? [])
+          ends.push({ atMs: line.t, reason, group });
+      }
       if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
       // At a shared intersection, the end time of each green is fixed in advance, so the
       // termination counts as a force-off.
@@ -48,10 +57,17 @@ export class GreenEndReader {
 }
 
 /**
- * Returns the termination reason of the green interval that ended at `endMs`. The reason is taken
- * from the first report that the node made afterwards.
+ * Returns the termination reason of the green of `groups` that ended at `endMs`: their own, or else
+ * that of the first report afterwards.
  */
-export const findEndReason = (ends: readonly GreenEnd[], endMs: number): EndReason | undefined => {
-  const next = ends.find(({ atMs }) => atMs >= endMs);
+export const findEndReason = (
+  ends: readonly GreenEnd[],
+  endMs: number,
+  groups: readonly string[] = [],
+): EndReason | undefined => {
+  const own = ends.findLast(
+    ({ atMs, group = '' }) => groups.includes(group) && Math.abs(atMs - endMs) <= OWN_REPORT_MS_MAX,
+  );
+  const next = own ?? ends.find(({ atMs, group }) => group === undefined && atMs >= endMs);
   return next && next.atMs - endMs <= REPORT_DELAY_MS_MAX ? next.reason : undefined;
 };

@@ -17,11 +17,13 @@ import { resolveLamps } from '../../model/inferred-lamps.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { IntersectionDrawing } from '../map/intersection-drawing.tsx';
 import { readAddressedIntersection, useIntersectionAddress } from './address.ts';
+import { explainGreen, explainPresentGreen } from './explanations.ts';
 import { GreenList } from './green-list.tsx';
 import { GroupTable } from './group-table.tsx';
 import { IntergreenMatrix } from './intergreen-matrix.tsx';
 import { explainLayout, listMissingData } from './missing-data.ts';
 import { listAlarms, Notices } from './notices.tsx';
+import type { Green } from './terminations.ts';
 import { createTimelineReader } from './timeline.ts';
 import { TimingDiagram, TimingLegend } from './timing-diagram.tsx';
 import { useForecasts } from './use-forecasts.ts';
@@ -168,6 +170,13 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
     [intersection, highlight],
   );
   const timeline = readTimeline({ fromMs: nowMs - pastMs, toMs: nowMs });
+  const [selection, setSelection] = useState<Green>();
+  // The timeline is rebuilt for each frame, so the selected green is found again.
+  const selected = timeline.greens.find(
+    ({ group, toMs }) => group === selection?.group && toMs === selection.toMs,
+  );
+  const onSelect = (green: Green) => setSelection(green === selected ? undefined : green);
+  const presentGreen = explainPresentGreen(intersection, timeline.state);
   const forecasts = useForecasts(model, { ...frame, t: nowMs }, intersection);
   const hasForecast = forecasts.size > 0;
   const futureMs = hasForecast ? Math.min(pastMs / 3, FORECAST_MS_MAX) : 0;
@@ -197,6 +206,7 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
       </section>
       <section class="timing-card" aria-label="Signal timing">
         <h2>Signal timing</h2>
+        {presentGreen && <p class="present-green">{presentGreen}</p>}
         <TimingDiagram
           timeline={timeline}
           forecasts={forecasts}
@@ -204,8 +214,11 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
           pastMs={pastMs}
           futureMs={futureMs}
           highlight={highlight}
+          selected={selected}
+          onSelect={onSelect}
         />
         <TimingLegend timeline={timeline} futureMs={futureMs} />
+        {selected && <p class="explanation">{explainGreen(selected)}</p>}
         {notes.length > 0 && <p class="missing-data">{notes.join(' ')}</p>}
       </section>
       <section class="groups-card" aria-label="Signal groups, calls and detectors">
@@ -225,6 +238,8 @@ const Details = ({ model, frame, intersection, pastMs }: DetailsProps) => {
         <GreenList
           greens={timeline.greens}
           pedestrianGroups={crossings}
+          selected={selected}
+          onSelect={onSelect}
           onSeek={(atMs) => model.pause(atMs)}
         />
       </section>

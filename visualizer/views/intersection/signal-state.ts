@@ -2,9 +2,11 @@
  * The state of one intersection at one time, merged from the reports of its nodes. Whatever the data
  * source has not reported is undefined, so that the view can tell "none" from "unknown".
  */
+
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import type { Hold } from '../../../protocol/green-reasons.ts';
 import type { ListedCall, ListedDetector } from '../../../protocol/journal/activity-lines.ts';
 import type { ExpectedChange, GroupForecast } from '../../../protocol/signal-forecast.ts';
 import type { ActivityView, DistrictView } from '../../model/district-view.ts';
@@ -17,6 +19,7 @@ export interface SignalState {
   readonly detectors: readonly ListedDetector[] | undefined;
   readonly occupied: ReadonlySet<string>;
   readonly calls: readonly ListedCall[] | undefined;
+  readonly holds: readonly Hold[] | undefined;
 }
 
 const listActivities = (district: DistrictView, intersection: Intersection): ActivityView[] =>
@@ -43,6 +46,7 @@ export const readSignalState = (
     detectors: merge(activities.map(({ detectors }) => detectors)),
     occupied: new Set(activities.flatMap(({ occupied = [] }) => occupied)),
     calls: merge(activities.map(({ calls }) => calls)),
+    holds: merge(activities.map(({ holds }) => holds)),
   };
 };
 

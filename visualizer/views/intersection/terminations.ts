@@ -1,13 +1,17 @@
 /**
- * Determines why each green ended. A controller reports the reason with the end of the green, and a
- * node with the start of the next stage. A green for which the journal has no reason gets none.
+ * Determines why each green ended. Nodes and controllers report the reason with the end of the green,
+ * and nodes of earlier releases with the start of the next stage. A green for which the journal has
+ * no reason gets none.
  */
+
 import { isOutOfService } from '../../../protocol/cabinet/lamp.ts';
 import { orderedLamps } from '../../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
+import type { Termination as Report } from '../../../protocol/green-reasons.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type DistrictView, listActiveOrders } from '../../model/district-view.ts';
+import { OWN_REPORT_MS_MAX } from '../../model/measures/green-ends.ts';
 import type { SignalState } from './signal-state.ts';
 
 /** Each reason with its letter in the timing diagram, its name and its meaning. */
@@ -28,10 +32,25 @@ export interface Green {
   readonly fromMs: number | undefined;
   readonly toMs: number;
   reason: Termination | undefined;
+  /** The rules that ended and began the green, if a node has reported them. */
+  rule?: string | undefined;
+  startRule?: string | undefined;
 }
 
-/** Maximum time between the end of a green and a controller's report of its reason. */
-const REPORT_DELAY_MS_MAX = 1_000;
+/** The force-offs that have a letter of their own, by rule. */
+const FORCE_OFFS = new Map<string | undefined, Termination>([
+  ['fixedTime', 'fixedTime'],
+  ['preemption', 'preemption'],
+  ['preemptionHold', 'preemption'],
+  ['manualStage', 'override'],
+  ['manualHold', 'override'],
+  ['flash', 'override'],
+]);
+
+const applyReport = (green: Green, { reason, rule, startRule, isWalk }: Report): void => {
+  const special = reason === 'forceOff' ? FORCE_OFFS.get(rule) : undefined;
+  Object.assign(green, { reason: isWalk ? undefined : (special ?? reason), rule, startRule });
+};
 
 export class TerminationTracker {
   readonly greens: Green[] = [];
@@ -39,7 +58,7 @@ export class TerminationTracker {
   /** The greens whose reason the node reports with its next stage. */
   #pending: Green[] = [];
   /** The reasons that a controller reported before the end of the green, by signal group. */
-  readonly #announced = new Map<string, Termination>();
+  readonly #announced = new Map<string, Report>();
 
   constructor(intersection: Intersection) {
     this.#intersection = intersection;
@@ -50,20 +69,22 @@ export class TerminationTracker {
     const { group } = ended;
     const green: Green = { ...ended, reason: undefined };
     this.greens.push(green);
-    // A walk ends by its own timer, for which no reason is reported.
-    if (this.#intersection.groups.find(({ id }) => id === group)?.kind === 'pedestrian') return;
-    green.reason = this.#announced.get(group) ?? this.#findCause(group, district, state);
+    const report = this.#announced.get(group);
     this.#announced.delete(group);
+    if (report) applyReport(green, report);
+    // A walk neither gaps out nor maxes out, so it has only a rule.
+    if (this.#intersection.groups.find(({ id }) => id === group)?.kind === 'pedestrian') return;
+    green.reason ??= this.#findCause(group, district, state);
     if (green.reason === undefined) this.#pending.push(green);
   }
 
   /** Reads the reasons in a line. `district` is the state before the line. */
   onLine(line: JournalLine, atMs: number, district: DistrictView): void {
     if (line.kind === 'activity') {
-      for (const { group, reason } of line.terminations ?? []) {
-        const last = this.greens.findLast((green) => green.group === group);
-        if (last && atMs - last.toMs <= REPORT_DELAY_MS_MAX) last.reason = reason;
-        else this.#announced.set(group, reason);
+      for (const report of line.terminations ?? []) {
+        const last = this.greens.findLast(({ group }) => group === report.group);
+        if (last && atMs - last.toMs <= OWN_REPORT_MS_MAX) applyReport(last, report);
+        else this.#announced.set(report.group, report);
       }
       // A preemption that arrives during a stage change did not cause it.
       if (line.calls?.some(({ kind }) => kind === 'preemption')) {

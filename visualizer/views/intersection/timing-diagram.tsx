@@ -34,10 +34,12 @@ interface Props {
   readonly pastMs: number;
   readonly futureMs: number;
   readonly highlight: string | undefined;
+  readonly selected: Green | undefined;
+  readonly onSelect: (green: Green) => void;
 }
 
 export const TimingDiagram = (props: Props) => {
-  const { timeline, forecasts, nowMs, pastMs, futureMs, highlight } = props;
+  const { timeline, forecasts, nowMs, pastMs, futureMs, highlight, selected, onSelect } = props;
   const container = useRef<HTMLDivElement>(null);
   const { width } = useSize(container);
   const { groups, greens, state } = timeline;
@@ -89,6 +91,8 @@ export const TimingDiagram = (props: Props) => {
                 greens={greens.filter((green) => green.group === group.id)}
                 isInferred={state.isInferred}
                 x={(t) => x(t - nowMs)}
+                selected={selected}
+                onSelect={onSelect}
               />
               <ForecastBar forecast={forecasts.get(group.id)} x={x} />
             </g>
@@ -107,7 +111,7 @@ const shorten = (name: string, chars: number): string => {
   return `${name.slice(0, chars - tail - 1)}…${name.slice(-tail)}`;
 };
 
-interface PastProps {
+interface PastProps extends Pick<Props, 'selected' | 'onSelect'> {
   readonly group: GroupTimeline;
   readonly greens: readonly Green[];
   readonly isInferred: boolean;
@@ -115,7 +119,7 @@ interface PastProps {
   readonly x: Scale;
 }
 
-const PastBars = ({ group, greens, isInferred, x }: PastProps) => {
+const PastBars = ({ group, greens, isInferred, x, selected, onSelect }: PastProps) => {
   const isVisible = ({ fromMs, toMs }: Interval<unknown>) => x(toMs) > x(fromMs);
   const toPath = (intervals: readonly Interval<boolean>[], y: number) =>
     intervals
@@ -130,7 +134,13 @@ const PastBars = ({ group, greens, isInferred, x }: PastProps) => {
       <path class="call" d={toPath(group.calls, 1.5)} />
       <path class="detection" d={toPath(group.detections, BAR_PX + 3.5)} />
       {greens.map((green) => (
-        <GreenLabel key={green.toMs} green={green} x={x} />
+        <GreenLabel
+          key={green.toMs}
+          green={green}
+          x={x}
+          isSelected={green === selected}
+          onSelect={onSelect}
+        />
       ))}
     </>
   );
@@ -161,14 +171,28 @@ const LampBar = ({ lamp, isInferred = false, from, to }: LampBarProps) => {
   );
 };
 
-/** The duration of a green, and the letter of its termination reason at its end. */
-const GreenLabel = ({ green, x }: { green: Green; x: Scale }) => {
+interface LabelProps extends Pick<PastProps, 'x' | 'onSelect'> {
+  readonly green: Green;
+  readonly isSelected: boolean;
+}
+
+/**
+ * The duration of a green, and the letter of its termination reason at its end. The list of greens
+ * offers the same selection to the keyboard.
+ */
+const GreenLabel = ({ green, x, isSelected, onSelect }: LabelProps) => {
   const { fromMs, toMs, reason } = green;
   const [from, to] = [x(fromMs ?? toMs), x(toMs)];
   const hasRoom = to - x(fromMs ?? 0) >= 10;
   return (
-    <g class="green-label" data-reason={reason}>
+    <g class="green-label" data-reason={reason} onPointerUp={() => onSelect(green)}>
       <title>{`${formatGreen(green)}, ended at ${formatClock(toMs)}`}</title>
+      <rect
+        class={isSelected ? 'selected' : undefined}
+        x={x(fromMs ?? 0)}
+        width={to - x(fromMs ?? 0)}
+        height={BAR_PX}
+      />
       {fromMs !== undefined && to - from >= LABELLED_BAR_PX_MIN && (
         <text x={from + 4} y="11">
           {Math.round((toMs - fromMs) / 1000)}

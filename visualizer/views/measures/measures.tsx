@@ -115,7 +115,9 @@ const Approaches = ({ model, playback, intersection, minutes }: ApproachesProps)
     return approaches.map((approach, k) => {
       const log = logged?.get(intersection.id)?.get(approach.groups[0] ?? '');
       const endReasonAt = (ms: number) =>
-        log ? findEndReason(log.ends, ms - REASON_TOLERANCE_MS) : findEndReason(reportedEnds, ms);
+        log
+          ? findEndReason(log.ends, ms - REASON_TOLERANCE_MS)
+          : findEndReason(reportedEnds, ms, approach.groups);
       const strip = buildShownStrip(changes, approach.groups, span);
       const greens = findGreenPeriods(strip).map((green) => ({
         ...green,

@@ -79,7 +79,25 @@ const committed = (command: Extract<Fact, { type: 'replica.committed' }>['comman
   command,
 });
 
-test('a termination reason has the timestamp at which the green ended', () => {
+const terminated = (group: string, reason: 'gapOut' | 'maxOut'): Fact => ({
+  type: 'phases.terminated',
+  intersection: 'x1',
+  terminations: [{ group, reason }],
+});
+
+test('each green is logged once with its own reason, reported before or after its end', () => {
+  const steps: Step[] = [
+    [1, { type: 'lamps.shown', lamps: { NS: 'green', EW: 'green', walk: 'green' } }],
+    [19, terminated('NS', 'maxOut')],
+    [20, red],
+    [21, terminated('EW', 'gapOut')],
+    [21, terminated('walk', 'gapOut')],
+    [24, changed({ endedBy: 'maxOut' })],
+  ];
+  expect(eventsOf(steps)).toEqual(['20 5:1', '20 4:2', '24 131:254']);
+});
+
+test('in a journal of an earlier release, the next stage gives the reason of a green', () => {
   const steps: Step[] = [
     [0, changed({ mode: 'actuated' })],
     [1, green('NS')],

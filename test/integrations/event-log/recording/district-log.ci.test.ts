@@ -186,10 +186,7 @@ test('every green has one termination reason, and the reasons include gap-outs',
   const rows = rowsOf(terminations);
   const reasons = rows.reduce((sum, { Total }) => sum + Number(Total), 0);
   const ends = changes.filter((one) => !one.isGreen && !isWalk(one.group)).length;
-  // A phase termination is logged only when the next green starts, so the last greens may have no
-  // termination event.
-  expect(ends - reasons).toBeGreaterThanOrEqual(0);
-  expect(ends - reasons).toBeLessThan(8);
+  expect(reasons).toBe(ends);
   expect(new Set(rows.map((row) => row['PerformanceMeasure']))).toContain('GapOut');
 });
 
