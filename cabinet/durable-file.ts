@@ -11,6 +11,7 @@ import {
   constants,
   fchmodSync,
   fchownSync,
+  fsync,
   fsyncSync,
   linkSync,
   openSync,
@@ -18,9 +19,10 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { mkdir, open, rename, rm } from 'node:fs/promises';
+import { type FileHandle, mkdir, open, rename, rm } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { changeOwner, type FileOwner, findOtherOwner } from './file-owner.ts';
 
 const IS_WINDOWS = process.platform === 'win32';
@@ -30,6 +32,9 @@ const PRIVATE_MODE = 0o600;
 const NO_LINK_CODES = ['EPERM', 'ENOTSUP', 'ENOSYS', 'EISDIR', 'EINVAL', 'EACCES'];
 const RENAME_ATTEMPTS_MAX = 20;
 const RENAME_RETRY_MS = 50;
+
+/** Use this instead of `handle.sync()`, which Yarn's Plug'n'Play does not implement. */
+export const syncFile = (handle: FileHandle): Promise<void> => promisify(fsync)(handle.fd);
 
 /** Deletes the file and syncs its directory, so that the file cannot reappear after a power cut. */
 export const removeDurably = async (file: string): Promise<void> => {
@@ -71,7 +76,7 @@ export const writeOrRemove = async (
   try {
     changeOwner(handle.fd, findOtherOwner(dirname(file)));
     await handle.writeFile(text);
-    await handle.sync();
+    await syncFile(handle);
   } catch (error) {
     await rm(file, { force: true });
     throw error;
@@ -186,7 +191,7 @@ export const syncDirectory = async (folder: string): Promise<void> => {
   if (IS_WINDOWS) return;
   const handle = await open(folder, 'r');
   try {
-    await handle.sync();
+    await syncFile(handle);
   } finally {
     await handle.close();
   }

@@ -10,7 +10,7 @@
  */
 import { constants, copyFile, link, open, readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { createDirectory, syncDirectory } from '../../cabinet/durable-file.ts';
+import { createDirectory, syncDirectory, syncFile } from '../../cabinet/durable-file.ts';
 import { isLevelFile } from './store-files.ts';
 
 const DRAFT = 'KEPT-draft';
@@ -27,15 +27,20 @@ export const isLeftover = (name: string): boolean =>
 
 const remove = (path: string) => rm(path, { recursive: true, force: true });
 
-/** File systems such as FAT have no hard links. */
+/**
+ * File systems such as FAT have no hard links. Windows cannot delete a link to a file that LevelDB
+ * has open.
+ */
 const linkOrCopy = async (from: string, to: string): Promise<void> => {
-  try {
-    await link(from, to);
-  } catch {
-    await copyFile(from, to, constants.COPYFILE_EXCL);
-    const handle = await open(to, 'r+');
-    await handle.sync().finally(() => handle.close());
-  }
+  const tryToLink = () =>
+    link(from, to).then(
+      () => true,
+      () => false,
+    );
+  if (process.platform !== 'win32' && (await tryToLink())) return;
+  await copyFile(from, to, constants.COPYFILE_EXCL);
+  const handle = await open(to, 'r+');
+  await syncFile(handle).finally(() => handle.close());
 };
 
 /** Keeps the files in the folder `name`, which must not exist. */

@@ -11,7 +11,7 @@
 import { constants } from 'node:fs';
 import { type FileHandle, open, stat } from 'node:fs/promises';
 import { resolve } from 'node:path';
-import { syncDirectory } from '../../cabinet/durable-file.ts';
+import { syncDirectory, syncFile } from '../../cabinet/durable-file.ts';
 import { decodeRecord, encodeRecord } from './checksummed-record.ts';
 
 export const CONFIRMED_FILE = 'CONFIRMED';
@@ -23,8 +23,8 @@ const SLOT_BYTES = 4096;
 const SLOTS = [0, 1];
 
 /**
- * With `O_DSYNC`, a write is durable when it returns. On platforms without this flag, `datasync` is
- * called instead.
+ * With `O_DSYNC`, a write is durable when it returns. On platforms without this flag, the file
+ * is synced instead.
  */
 const { O_CREAT, O_DSYNC = 0, O_WRONLY } = constants;
 
@@ -75,7 +75,7 @@ export class LastConfirmed {
    */
   async initialise(directory: string, write: number): Promise<void> {
     for (const _ of SLOTS) await this.record(write);
-    await this.#file.sync();
+    await syncFile(this.#file);
     await syncDirectory(directory);
   }
 
@@ -87,7 +87,7 @@ export class LastConfirmed {
     const slot = this.#slot;
     const text = encodeRecord({ write, value: null }).padEnd(SLOT_BYTES);
     await this.#file.write(text, slot * SLOT_BYTES);
-    if (O_DSYNC === 0) await this.#file.datasync();
+    if (O_DSYNC === 0) await syncFile(this.#file);
     this.#slot = 1 - slot;
     await this.#assertInPlace();
   }

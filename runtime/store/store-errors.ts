@@ -35,14 +35,8 @@ export const isLocked = (error: unknown): boolean => {
 };
 
 /** True if LevelDB has rejected the content of a file, or misses a file. */
-export const isCorruption = (error: unknown): boolean => {
-  const { code, message } = rootCauseOf(error);
-  // LevelDB's files refer to each other by name and offset, so a corrupt reference surfaces as an
-  // I/O error.
-  const isBrokenReference =
-    code === 'LEVEL_IO_ERROR' && /No such file|Invalid argument/.test(message);
-  return code === 'LEVEL_CORRUPTION' || isBrokenReference;
-};
+export const isCorruption = (error: unknown): boolean =>
+  rootCauseOf(error).code === 'LEVEL_CORRUPTION';
 
 /** Describes the cause of a store failure for the operator. */
 export const describeStoreError = (error: unknown): string => {

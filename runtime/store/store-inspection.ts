@@ -1,22 +1,19 @@
 /**
  * Reads and verifies a store without changing it. LevelDB writes whenever it opens a store, and
  * takes a read error for the end of a log. This module therefore reads the files itself, and lets
- * LevelDB open a copy. **Only this module finds a store corrupt**, and only from bytes that were
- * read without an error.
+ * LevelDB open a copy (`store-copy.ts`). **Only an inspection finds a store corrupt**, and only
+ * from bytes that were read without an error.
  */
-import { createHash } from 'node:crypto';
-import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { doesLevelAbort } from './abort-probe.ts';
 import { BACKUP_DRAFT, isStoreFile } from './corrupt-store.ts';
 import { nameKeptFolder } from './kept-files.ts';
 import { CONFIRMED_FILE, type Confirmed, parseConfirmed } from './last-confirmed.ts';
-import { loadLevel } from './level-module.ts';
 import { assertKnownLog } from './newer-release.ts';
-import { withScratchFolder } from './scratch-folder.ts';
 import { assertComplete, parseRecords, type StoreContents } from './store-contents.ts';
-import { CorruptError, describeStoreError, isCorruption } from './store-errors.ts';
-import { holdsData, isContentFile, isTable } from './store-files.ts';
+import { type Files, readRecords } from './store-copy.ts';
+import { CorruptError } from './store-errors.ts';
+import { holdsData, isContentFile } from './store-files.ts';
 import type { StoreLock } from './store-lock.ts';
 import { STORE_MARK } from './store-mark.ts';
 
@@ -38,11 +35,6 @@ export interface CorruptStore extends Finding {
 }
 
 export type Inspection = IntactStore | CorruptStore;
-
-type Files = ReadonlyMap<string, Buffer>;
-
-/** The tables that LevelDB last read without aborting. A check for a repair meets them again. */
-let survivedDigest = '';
 
 /** False for a directory that shows no sign of a store. Locking it would leave a file in it. */
 export const mayHoldStore = async (directory: string): Promise<boolean> =>
@@ -88,54 +80,4 @@ const readFiles = async (folder: string): Promise<Files> => {
   for (const name of (await readdir(folder)).filter(isContentFile).sort())
     files.set(name, await readFile(join(folder, name)));
   return files;
-};
-
-const writeCopy = async (folder: string, files: Files): Promise<string> => {
-  await mkdir(folder);
-  for (const [name, bytes] of files) await writeFile(join(folder, name), bytes);
-  return folder;
-};
-
-const readRecords = async (lock: StoreLock, files: Files): Promise<[string, string][]> => {
-  const result = await withScratchFolder(lock, async (folder) => {
-    if (await hasFatalTable(folder, files)) return 'LevelDB aborts when it reads its tables';
-    return readCopy(await writeCopy(join(folder, 'copy'), files));
-  });
-  if (typeof result === 'string') throw new CorruptError(result);
-  return result;
-};
-
-const hasFatalTable = async (folder: string, files: Files): Promise<boolean> => {
-  const tables = [...files].filter(([name]) => isTable(name));
-  const digest = tables
-    .reduce((hash, [, bytes]) => hash.update(bytes), createHash('sha1'))
-    .digest('hex');
-  if (tables.length === 0 || digest === survivedDigest) return false;
-  // Somebody else may have sent the signal, so the abort must repeat itself.
-  for (const name of ['first', 'second']) {
-    if (await doesLevelAbort(await writeCopy(join(folder, name), files))) continue;
-    survivedDigest = digest;
-    return false;
-  }
-  return true;
-};
-
-/** Returns the records, or the reason why LevelDB rejects the files. */
-const readCopy = async (folder: string): Promise<[string, string][] | string> => {
-  const Database = await loadLevel();
-  const db = new Database<string, string>(folder, { createIfMissing: false });
-  let records: [string, string][];
-  try {
-    await db.open();
-    records = await db.iterator().all();
-  } catch (error) {
-    if (!isCorruption(error)) throw error;
-    return describeStoreError(error).replaceAll(join(folder, '/'), '');
-  } finally {
-    await db.close();
-  }
-  // The copy may be on the poor disk too, and LevelDB reports a skipped read only in its info log.
-  const [skipped] = /IO error.*/.exec(await readFile(join(folder, 'LOG'), 'utf8')) ?? [];
-  if (skipped) throw new Error(skipped);
-  return records;
 };

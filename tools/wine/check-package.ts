@@ -1,6 +1,7 @@
 /**
- * `npm run test:wine`: installs the tarball under a path with a space, and runs `leader-failure.ts`
- * on it with Node.js for Windows, in a Wine prefix of its own. No process may remain afterwards.
+ * `npm run test:wine`: installs the tarball under a path with a space, and runs `store-checks.ts`
+ * and `leader-failure.ts` on it with Node.js for Windows, in a Wine prefix of its own. No process may
+ * remain afterwards.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import {
@@ -37,6 +38,8 @@ const env = {
   // Wine would offer to download Mono and Gecko, and add entries to the desktop's menu.
   WINEDLLOVERRIDES: 'mscoree,mshtml,winemenubuilder.exe=',
   NODE_EXTRA_CA_CERTS: '',
+  // Wine stores file names in the encoding of the locale.
+  LC_ALL: 'C.UTF-8',
 };
 
 const installTarball = (): void => {
@@ -67,14 +70,14 @@ const runWine = (...args: string[]): void => {
   if (status !== 0) throw new Error(`wine ${args.join(' ')} failed`);
 };
 
+const runProgram = (name: string, argument: string): void =>
+  runWine(resolve(windowsNode), `Z:${resolvePackagePath(`dist/tools/wine/${name}.js`)}`, argument);
+
 try {
   installTarball();
   runWine('winecfg', '-v', 'win10');
-  runWine(
-    resolve(windowsNode),
-    `Z:${resolvePackagePath('dist/tools/wine/leader-failure.js')}`,
-    'node_modules/greenwave/dist/bin/greenwave.js',
-  );
+  runProgram('store-checks', 'node_modules/greenwave');
+  runProgram('leader-failure', 'node_modules/greenwave/dist/bin/greenwave.js');
   const { status } = spawnSync('wineserver', ['--wait'], { env, timeout: IDLE_TIMEOUT_MS });
   if (status !== 0) throw new Error('a process is still running under Wine');
   console.log('ok: no process is left');

@@ -99,11 +99,6 @@ const PADDING = ' '.charCodeAt(0);
 
 /** LevelDB never reads the contents of its lock file or its info logs. */
 const UNREAD = ['LOCK', 'LOG', 'LOG.old'];
-/**
- * Table files are skipped because each corrupt one needs a child process.
- * `level-store.test.ts` covers a table on which LevelDB aborts.
- */
-const isSkipped = (name: string) => UNREAD.includes(name) || name.endsWith('.ldb');
 
 test.each([1, 2])(
   'a corrupt store never loses data silently after %d runs',
@@ -112,7 +107,7 @@ test.each([1, 2])(
     const { files, id, recovered } = await storeAfter(directory, runs);
     const wrong: string[] = [];
     for (const [name, bytes] of files) {
-      if (isSkipped(name)) continue;
+      if (UNREAD.includes(name)) continue;
       for (const { what, damaged } of generateCorruptions(bytes)) {
         restore(directory, new Map([...files, [name, damaged]]));
         const { store, reports } = await open(directory);

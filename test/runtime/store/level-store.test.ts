@@ -157,7 +157,7 @@ test.each([
   await replacement.close();
 });
 
-test('a store with a table on which LevelDB aborts is corrupt', async () => {
+test('a store with a table on which LevelDB would abort is corrupt', async () => {
   // The second opening moves the first value into a table.
   for (const value of ['first', 'again']) {
     const db = new ClassicLevel(directory(), { compression: false });
@@ -172,7 +172,7 @@ test('a store with a table on which LevelDB aborts is corrupt', async () => {
   const replacement = await open();
   await replacement.close();
   expect(replacement.recovered.loss).toBe('damagedStore');
-  expect(reports).toEqual([expect.stringMatching(/LevelDB aborts/)]);
+  expect(reports).toEqual([expect.stringMatching(/the table \d+\.ldb .* fails its checksum/)]);
 });
 
 test('the interrupted openings that release 0.5.0 has counted prove nothing', async () => {

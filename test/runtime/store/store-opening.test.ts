@@ -2,6 +2,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
+  appendFileSync,
   cpSync,
   mkdirSync,
   mkdtempSync,
@@ -10,6 +11,7 @@ import {
   renameSync,
   rmSync,
   symlinkSync,
+  truncateSync,
   writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -64,9 +66,34 @@ const change = (pattern: RegExp, edit: (file: string) => void) => {
   for (const name of readdirSync(data).filter((one) => pattern.test(one))) edit(join(data, name));
 };
 const zero = (file: string) => writeFileSync(file, Buffer.alloc(50));
+const overwriteTable = async () => {
+  const other = join(folder, 'other');
+  await readStore(other);
+  await readStore(other);
+  const table = readdirSync(other).find((name) => name.endsWith('.ldb')) ?? '';
+  change(/\.ldb$/, (file) => cpSync(join(other, table), file));
+};
+
+test.each<[string, () => unknown]>([
+  ['half a table that it does not use', () => writeFileSync(join(data, '000099.ldb'), 'half')],
+  ['zeros after a table', () => change(/\.ldb$/, (file) => appendFileSync(file, Buffer.alloc(9)))],
+])('a store with %s is intact', async (_, edit) => {
+  const { id } = await createStore();
+  edit();
+  const store = await readStore();
+  expect([store.id, store.isSubstitute, store.recovered.log.entries]).toEqual([
+    id,
+    undefined,
+    [entry],
+  ]);
+});
 
 test.each<[string, () => unknown]>([
   ['a manifest of zeros', () => change(/^MANIFEST/, zero)],
+  ['a missing manifest', () => change(/^MANIFEST/, rmSync)],
+  ['an empty table', () => change(/\.ldb$/, (file) => writeFileSync(file, ''))],
+  ['half a table', () => change(/\.ldb$/, (file) => truncateSync(file, 100))],
+  ['a shorter table in the place of its own', overwriteTable],
   ['a missing table', () => change(/\.ldb$/, rmSync)],
   ['only a table', () => change(/^(?!.*\.ldb$)/, rmSync)],
   ['only the number of its last write', () => change(/^(?!CONFIRMED)/, rmSync)],
