@@ -13,7 +13,13 @@ export const multicastAdvice = (
   address: string,
   discovery: Discovery,
   seeds: readonly string[] = [],
-): string => {
+): string =>
+  networkAdvice(address, discovery, seeds) + (process.platform === 'darwin' ? MACOS_ADVICE : '');
+
+const MACOS_ADVICE =
+  ' On macOS, the app that starts Node.js needs the permission Local Network, under Privacy & Security in System Settings.';
+
+const networkAdvice = (address: string, discovery: Discovery, seeds: readonly string[]): string => {
   if (address.startsWith('127.')) {
     const others = hostAddresses().filter(({ isLoopback }) => !isLoopback);
     const choice = others.length === 0 ? '' : ` (${formatAddresses(others)})`;

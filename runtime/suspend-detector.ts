@@ -10,6 +10,7 @@
  */
 import { uptime } from 'node:os';
 import type { DriverClock } from '../cabinet/driver-timer.ts';
+import { hostClock } from '../cabinet/host-clock.ts';
 import type { TimerLag } from '../cabinet/process-metrics.ts';
 
 /**
@@ -30,8 +31,13 @@ export interface Suspension {
   stop(): void;
 }
 
-/** Returns the milliseconds since the host booted, including time spent suspended. */
-export const hostUptimeMs = (): number => uptime() * 1000;
+/**
+ * Returns the milliseconds since the host booted, including time spent suspended. On macOS, `uptime`
+ * follows corrections of the wall clock. The monotonic clock counts sleep there, so a suspension
+ * appears as a pause of the process, and never as a difference between two clocks.
+ */
+export const hostUptimeMs = (): number =>
+  process.platform === 'darwin' ? hostClock.now() : uptime() * 1000;
 
 /**
  * Checks whether the host was suspended, every 100 ms and on demand through the returned handle.

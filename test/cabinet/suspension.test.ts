@@ -1,5 +1,5 @@
 /** Tests that a suspended host is distinguished from a busy one, using two controlled clocks. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { hostClock } from '../../cabinet/host-clock.ts';
 import { hostUptimeMs, JUMP_MS_MIN, watchSuspension } from '../../runtime/suspend-detector.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
@@ -129,4 +129,13 @@ describe('no suspension is reported', () => {
     expect(reported).toEqual([]);
     expect(hostUptimeMs()).toBeGreaterThan(0);
   });
+});
+
+test('on macOS, the uptime is the monotonic clock, which no correction of the time moves', () => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin');
+  const now = vi.spyOn(hostClock, 'now').mockReturnValue(1_234.5);
+  onTestFinished(() => {
+    for (const spy of [platform, now]) spy.mockRestore();
+  });
+  expect(hostUptimeMs()).toBe(1_234.5);
 });
