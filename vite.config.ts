@@ -4,6 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
+import { writeLicences } from './tools/build/licence-file.ts';
 
 const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -11,13 +12,16 @@ const at = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 const output = { comments: { legal: true, annotation: false, jsdoc: false } };
 /** Rolldown would warn about slow plugins whenever the host is busy. */
 const checks = { bundlerTimings: false };
+/** Vite's own `build.license` gives no address of the source, which the licence of elkjs requires. */
+const licences = writeLicences(at('dist/page/THIRD-PARTY-LICENSES.txt'));
 
 export default defineConfig({
   root: at('visualizer'),
   base: './',
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
   resolve: { alias: { stream: at('visualizer/sources/import/missing-stream.ts') } },
-  worker: { format: 'es', rolldownOptions: { checks, output } },
+  plugins: [licences],
+  worker: { format: 'es', plugins: () => [licences], rolldownOptions: { checks, output } },
   build: {
     outDir: at('dist/page'),
     emptyOutDir: true,

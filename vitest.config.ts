@@ -77,10 +77,17 @@ const NEEDS = [
   { need: 'virtual', paths: ['test/**'], options: computing },
 ];
 
+/** `XSTATE=oldest` runs the tests on the oldest XState that `greenwave/cluster` supports. */
+const usesOldestXState = process.env['XSTATE'] === 'oldest';
+const alias = [
+  // Resolves the `greenwave` import in examples/project without installing the package.
+  { find: 'greenwave', replacement: fileURLToPath(new URL('index.ts', import.meta.url)) },
+  ...(usesOldestXState ? [{ find: /^xstate(?=$|\/package)/, replacement: 'xstate-oldest' }] : []),
+];
+
 export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
   NEEDS.map(({ need, paths, options, ciOptions }, index) => ({
-    // Resolves the `greenwave` import in examples/project without installing the package.
-    resolve: { alias: { greenwave: fileURLToPath(new URL('index.ts', import.meta.url)) } },
+    resolve: { alias },
     test: {
       setupFiles: 'test/process-cleanup.ts',
       ...options,
@@ -93,7 +100,7 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
       ],
       provide: { tier },
       // Transforming the source takes a fifth of a quick run. The cache is keyed by file content.
-      experimental: { fsModuleCache: tier === 'quick' },
+      experimental: { fsModuleCache: tier === 'quick' && !usesOldestXState },
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       // The default of one second is too short on a busy host.

@@ -345,7 +345,9 @@ describe('every file', () => {
     expect(pathsOf(all.filter(({ code }) => /^export default\b/m.test(code)))).toEqual([]);
     expect(pathsOf(all.filter(({ bare }) => /(:|<|\bas|\|)\s*any\b/.test(bare)))).toEqual([]);
     const suppressed = /@ts-(ignore|expect-error|nocheck)|biome-ignore|eslint-disable/;
-    const rest = all.filter(({ path }) => path !== 'test/tidy.test.ts');
+    // The build writes such a comment into generated declarations.
+    const exempt = ['test/tidy.test.ts', 'tools/build/library-imports.ts'];
+    const rest = all.filter(({ path }) => !exempt.includes(path));
     expect(pathsOf(rest.filter(({ text }) => suppressed.test(text)))).toEqual([]);
   });
 

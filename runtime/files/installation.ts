@@ -3,13 +3,15 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-const findPackageRoot = (file: string): string => {
-  const folder = dirname(file);
-  if (folder === file || existsSync(join(folder, 'package.json'))) return folder;
+const findPackageRoot = (path: string): string => {
+  const folder = dirname(path);
+  if (folder === path || existsSync(join(folder, 'package.json'))) return folder;
   return findPackageRoot(folder);
 };
 
-const root = findPackageRoot(fileURLToPath(import.meta.url));
+/** This module's file, or the bundle that contains it. A CommonJS bundle may lack `import.meta`. */
+const file = import.meta.url ? fileURLToPath(import.meta.url) : __filename;
+const root = findPackageRoot(file);
 
 /** Resolves a path relative to the package root, such as `docs/reference/commands.md`. */
 export const resolvePackagePath = (path: string): string => join(root, path);

@@ -21,7 +21,8 @@ import type { DiskJob } from './disk-job.ts';
 /** Delay before restarting an I/O process that has exited. */
 const RESTART_DELAY_MS = 1_000;
 
-const PROGRAM = fileURLToPath(new URL('./io-program.js', import.meta.url));
+/** A user's CommonJS bundle may lack `import.meta`, and then has no such program either. */
+const PROGRAM = import.meta.url ? fileURLToPath(new URL('./io-program.js', import.meta.url)) : '';
 
 /** The file descriptors of the I/O process. */
 const [OUT, ERR, JOBS] = [0, 3, 4] as const;

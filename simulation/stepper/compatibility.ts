@@ -14,7 +14,7 @@ const TESTED_VERSION = '5.33';
 export const findIncompatibility = (machine: { readonly id: string }): string | undefined => {
   const { id } = machine;
   if (!(machine instanceof StateMachine)) {
-    return `machine ${id} was created by another copy of XState and cannot be compiled`;
+    return `machine ${id} was created by another copy of XState; compiled machines require one copy of XState ${TESTED_VERSION}`;
   }
   if (!manifest.version.startsWith(`${TESTED_VERSION}.`)) {
     return `compiled machines require XState ${TESTED_VERSION}, but ${manifest.version} is installed`;

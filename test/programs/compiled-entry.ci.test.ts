@@ -28,7 +28,8 @@ const createProject = (program: string, xstateVersion?: string): string => {
       dereference: true,
     });
   install('package.json', 'greenwave/package.json');
-  install('dist/simulation/stepper', 'greenwave/dist/simulation/stepper');
+  for (const path of ['dist/simulation/stepper', 'dist/runtime/packages', 'dist/compiled.js'])
+    install(path, `greenwave/${path}`);
   install('node_modules/xstate', 'xstate');
   install('node_modules/xstate', 'other-xstate');
   if (xstateVersion !== undefined) {
@@ -114,7 +115,7 @@ describe.each([
   test('machines of an untested XState version are unchanged, with one warning', async () => {
     expect(await run(createProject(compileTwice('xstate'), '5.34.0'))).toEqual({
       logs: ['unchanged', 'unchanged'],
-      warnings: [expect.stringContaining('5.34.0 is installed')],
+      warnings: [expect.stringMatching(/require .*XState 5\.33/)],
     });
   });
 });

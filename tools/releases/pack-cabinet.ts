@@ -2,8 +2,7 @@
  * Packs the built package with the dependencies of `package-lock.json`, so that a cabinet needs no
  * registry. The archive is written to the directory in the first argument, or to the current one.
  *
- * The npm package does not bundle its dependencies, because a project that uses the library must
- * share one copy of XState with it.
+ * The npm package does not include its dependencies, because a project shares them with it.
  */
 import { execFileSync } from 'node:child_process';
 import { chmodSync, copyFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

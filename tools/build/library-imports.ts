@@ -1,0 +1,85 @@
+/**
+ * Decides which copy of a package the built library loads. The source imports packages by name, and
+ * the build redirects those imports to files in `dist/runtime/packages`.
+ *
+ * The library runs on the project's XState where it can, so that both share one copy. Otherwise it
+ * uses a bundled copy, because a package manager may provide any version for a peer dependency.
+ */
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import * as xstate from 'xstate';
+import manifest from 'xstate/package.json' with { type: 'json' };
+
+export const PACKAGES_FOLDER = 'dist/runtime/packages';
+
+/**
+ * The bundled packages, by file name. A user's bundler cannot follow the UMD file of jsonc-parser,
+ * and XState 5.19 has no `xstate/graph`.
+ */
+export const BUNDLED_PACKAGES = {
+  'bundled-xstate': 'xstate',
+  'xstate-graph': 'xstate/graph',
+  'jsonc-parser': 'jsonc-parser',
+  snappy: 'hyparquet/src/snappy.js',
+};
+
+/** The modules that choose a copy of XState, each with the project's versions that it accepts. */
+const XSTATE_CHOICES = {
+  // Simulations need compiled machines, which work only with the minor version of this build.
+  xstate: new RegExp(`^${manifest.version.split('.', 2).join('\\.')}\\.`),
+  'cluster-xstate': /^5\.(19|[2-9]\d|\d{3})\./,
+};
+
+/** The file that the library imports in place of a package. */
+export const REDIRECTS: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(Object.entries(BUNDLED_PACKAGES).map(([file, name]) => [name, file])),
+  xstate: 'xstate',
+  'xstate/package.json': 'xstate',
+};
+
+const XSTATE_NAMES = Object.keys(xstate).filter((name) => /^(?!default$)[a-z]\w*$/i.test(name));
+
+/** The default export stands in for the manifest of the chosen copy. */
+const formatChoice = (versions: RegExp): string =>
+  [
+    "import * as project from 'xstate';",
+    "import manifest from 'xstate/package.json' with { type: 'json' };",
+    "import * as bundled from './bundled-xstate.js';",
+    `const usesProject = ${versions}.test(manifest.version);`,
+    `export const { ${XSTATE_NAMES.join(', ')} } = usesProject ? project : bundled;`,
+    `export default { version: usesProject ? manifest.version : '${manifest.version}' };\n`,
+  ].join('\n');
+
+const IMPORT = /^((?:import|export|\}).*? from )'([^'.]+[^']*)'( with \{ type: 'json' \})?/gm;
+
+const redirect = (file: string, text: string): string => {
+  const path = relative(dirname(file), PACKAGES_FOLDER).replaceAll('\\', '/');
+  return text.replace(IMPORT, (line, start: string, specifier: string) =>
+    specifier in REDIRECTS ? `${start}'./${path}/${REDIRECTS[specifier]}.js'` : line,
+  );
+};
+
+const NO_CHECK = '// @ts-nocheck\n';
+
+/**
+ * The inferred type of a machine has the type arguments of this build's XState. With an earlier
+ * XState, it becomes `any`, instead of failing a project that does not set `skipLibCheck`.
+ */
+const tolerateOtherXState = (text: string): string =>
+  text.includes('import("xstate")') && !text.startsWith(NO_CHECK) ? NO_CHECK + text : text;
+
+/** Writes the modules that choose XState, and adapts what `tsc` has emitted. */
+export const redirectImports = (): void => {
+  for (const folder of ['actors', 'integrations', 'machines', 'runtime', 'simulation']) {
+    for (const name of readdirSync(join('dist', folder), { recursive: true, encoding: 'utf8' })) {
+      if (!/\.(js|d\.ts)$/.test(name)) continue;
+      const file = join('dist', folder, name);
+      const text = readFileSync(file, 'utf8');
+      const adapted = name.endsWith('.js') ? redirect(file, text) : tolerateOtherXState(text);
+      if (adapted !== text) writeFileSync(file, adapted);
+    }
+  }
+  mkdirSync(PACKAGES_FOLDER);
+  for (const [name, versions] of Object.entries(XSTATE_CHOICES))
+    writeFileSync(join(PACKAGES_FOLDER, `${name}.js`), formatChoice(versions));
+};
