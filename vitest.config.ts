@@ -3,10 +3,15 @@
  * decides what it needs, and so how many files run beside it. A project is one need in one tier,
  * such as `ci:network`. See docs/design/testing.md.
  */
+import { realpathSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { platformTags } from './test/platform-tags.ts';
 import { SkipReporter } from './test/skip-reporter.ts';
+
+// On macOS, the temporary directory is a link, and messages name the real paths of files.
+process.env['TMPDIR'] = realpathSync(tmpdir());
 
 /**
  * File name endings, and timeouts that only end a test that hangs. In `.ci/run`, a test at the
