@@ -7,17 +7,20 @@
  * failures than one voter fewer. A cluster of three voters keeps all three when one is stopped or
  * dead, so that it never depends on a single disk. The exception is a vote that cannot return: that
  * of a retired node, or of a node without a store that has stopped cleanly. A retired leader
- * transfers leadership, and its successor removes it.
+ * transfers leadership, and its successor removes it. An application's member retires because it
+ * is about to stop, so there a dead voter goes first if it would leave the others without a majority.
  *
- * Unlike in Raft (dissertation, section 4.2.1), a learner is promoted without a check that it has
- * caught up. That is safe, but commits that need its acknowledgement wait until it has.
+ * A new voter counts as soon as it is in the log, so one that is dead or far behind can end all
+ * commits (Raft dissertation, section 4.2.1). The leader therefore probes the learner that has been
+ * live longest, and promotes it at the moment at which it responds with every committed entry. A
+ * probe is used because learners acknowledge no entries, and in a large cluster send no heartbeats.
  *
  * A node whose store cannot write counts as down, although it still runs. Such a leader changes no
  * voters, and transfers leadership if the other voters have a live majority.
  */
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import {
   type Command,
   type State,
@@ -32,11 +35,14 @@ import { isMajority } from './quorum.ts';
 
 /** A dead voter is not removed if fewer than this many live voters would remain. */
 const LIVE_VOTERS_MIN = 3;
+/** After this many probes, a learner is passed over until it responds and has caught up. */
+const PROBES_MAX = 3;
 
 export interface ElectorateInput {
   readonly id: string;
   readonly store: string;
   readonly timing: Timing;
+  readonly isApplicationMember?: boolean;
 }
 
 export interface PeerStatus {
@@ -46,11 +52,20 @@ export interface PeerStatus {
   readonly status: 'here' | 'failed' | 'departed' | 'cannotWrite';
 }
 
+/** The probes of one learner since it last showed that it has caught up. */
+interface Probe {
+  readonly count: number;
+  /** The commit index at the last probe, which the learner must have reached. */
+  readonly index: number;
+}
+
 export interface Context extends ElectorateInput {
   readonly state: State;
+  readonly commit: number;
   /** The latest voter set in the log, whether or not it is committed. */
   readonly voters: readonly Voter[];
   readonly peers: Pairs<PeerStatus>;
+  readonly probes: Pairs<Probe>;
   readonly ticket: number;
   /**
    * Local time at which this node became leader. A peer that has never been seen is treated as down
@@ -62,6 +77,7 @@ export interface Context extends ElectorateInput {
 }
 
 export type Events =
+  | InboundMessageOf<'detector.alive'>
   | FactOf<'membership.joined' | 'membership.left' | 'election.elected' | 'election.lost'>
   | FactOf<'replica.committed' | 'replica.restored' | 'replica.configured' | 'clock.due'>
   | FactOf<'contract.changed' | 'detector.storeChanged'>;
@@ -81,23 +97,24 @@ const hasLostStore = ({ state, peers }: Context, { node }: Voter): boolean =>
 const listActiveVoters = (context: Context): Voter[] =>
   context.voters.filter((voter) => isRunning(context, voter) && !isRetired(context.state, voter));
 
-/** Returns the next voter change that the leader should propose, or undefined if none is needed. */
+/** Returns the voter change that is needed next, if any. A promotion must still await a probe. */
 export const decideNextChange = (context: Context, now: number): Command | undefined => {
-  const { id, store, state, voters, peers, timing } = context;
+  const { id, store, state, voters, peers, probes, timing } = context;
   if (context.cannotWrite) return undefined;
   const isLive = (voter: Voter) => isRunning(context, voter);
-  const isStable = ({ node }: Voter) =>
-    node === id || now - (valueAt(peers, node)?.sinceAt ?? context.electedAt) >= timing.settleMs;
+  const sinceOf = ({ node }: Voter) => valueAt(peers, node)?.sinceAt ?? context.electedAt;
+  const isStable = (one: Voter) => one.node === id || now - sinceOf(one) >= timing.settleMs;
+  const isPassedOver = ({ node }: Voter) => valueAt(probes, node)?.count === PROBES_MAX;
   const isVoter = (member: Voter) => voters.some((voter) => isSameVoter(voter, member));
   const eligible = state.members.filter(
-    (member) => isLive(member) && (isVoter(member) || isStable(member)),
+    (member) => isLive(member) && (isVoter(member) || (isStable(member) && !isPassedOver(member))),
   );
   const liveVoters = listActiveVoters(context);
   const target = Math.min(
     VOTERS_MAX,
     eligible.length % 2 === 0 ? eligible.length - 1 : eligible.length,
   );
-  const learner = eligible.find((member) => !isVoter(member));
+  const [learner] = eligible.filter((one) => !isVoter(one)).sort((a, b) => sinceOf(a) - sinceOf(b));
   if (liveVoters.length < target && learner && voters.length <= VOTERS_MAX) {
     const { node, store: storeId } = learner;
     return { kind: 'voters.change', voters: [...voters, { node, store: storeId }] };
@@ -106,10 +123,12 @@ export const decideNextChange = (context: Context, now: number): Command | undef
   // A replacement learner is promoted before a dead voter is removed.
   const hasEnoughVoters =
     liveVoters.length >= Math.max(target, LIVE_VOTERS_MIN) || voters.length > VOTERS_MAX;
+  const isMemberLeaving =
+    context.isApplicationMember && voters.some((one) => isRetired(state, one));
   const removable = [
     ...voters.filter((one) => isRetired(state, one) && !isSameVoter(one, { node: id, store })),
     ...deadVoters.filter((voter) => hasLostStore(context, voter)),
-    ...(hasEnoughVoters ? deadVoters : []),
+    ...(hasEnoughVoters || isMemberLeaving ? deadVoters : []),
   ];
   const remaining = removable
     .map((removed) => voters.filter((voter) => voter !== removed))
@@ -123,6 +142,20 @@ export const decideNextChange = (context: Context, now: number): Command | undef
     return { kind: 'voters.change', voters: voters.filter((voter) => voter !== last) };
   }
   return undefined;
+};
+
+/** Returns the peer that a voter change promotes. A leader without a vote need not probe itself. */
+const findPromotedPeer = ({ id, voters }: Context, command?: Command): string | undefined => {
+  const added = command?.kind === 'voters.change' ? command.voters[voters.length] : undefined;
+  return added?.node === id ? undefined : added?.node;
+};
+
+/** Drops the peers that are neither live nor members. An application may use a new id for each start. */
+const prunePeers = (peers: Context['peers'], { members }: State): Context['peers'] => {
+  const ids = new Set(members.map(({ node }) => node));
+  return peers.filter(
+    ([peer, { status }]) => ids.has(peer) || status === 'here' || status === 'cannotWrite',
+  );
 };
 
 const TIMER_ID = 'electorate:look';
@@ -148,6 +181,12 @@ export const electorateMachine = setup({
         : isRetired(context.state, { node: context.id, store: context.store }) &&
           listActiveVoters(context).length > 0,
     isTransferDue: and(['isCheckDue', 'mustTransferLeadership']),
+    /** A learner of an earlier release reports no index, so its response has to suffice. */
+    hasCaughtUp: ({ context, event }) => {
+      assertEvent(event, 'detector.alive');
+      const probe = valueAt(context.probes, event.from);
+      return probe !== undefined && (event.index ?? probe.index) >= probe.index;
+    },
     isOtherLeader: ({ context, event }) => {
       assertEvent(event, 'election.elected');
       return event.leader !== context.id;
@@ -170,6 +209,11 @@ export const electorateMachine = setup({
       const status = how === 'goodbye' ? ('departed' as const) : ('failed' as const);
       return { peers: withPair(context.peers, peer, { ...previous, sinceAt, status }) };
     }),
+    forgetProbes: assign(({ context, event }) => {
+      assertEvent(event, ['detector.alive', 'membership.left']);
+      const peer = event.type === 'membership.left' ? event.peer : event.from;
+      return { probes: withoutPair(context.probes, peer) };
+    }),
     recordStore: assign(({ context, event }) => {
       assertEvent(event, 'detector.storeChanged');
       const { peer, store, canWrite, at: sinceAt } = event;
@@ -179,7 +223,14 @@ export const electorateMachine = setup({
     }),
     applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
-      return { state: applyEventToState(context.state, event) };
+      const state = applyEventToState(context.state, event);
+      const isRemoval =
+        event.type === 'replica.committed' && event.command.kind === 'district.dismiss';
+      return {
+        state,
+        commit: event.index,
+        ...(isRemoval && { peers: prunePeers(context.peers, state) }),
+      };
     }),
     recordVoters: assign(({ event }) => {
       assertEvent(event, 'replica.configured');
@@ -190,9 +241,22 @@ export const electorateMachine = setup({
       id: TIMER_ID,
       atMs: event.at + context.timing.retryMs,
     })),
+    /** Probes the next learner to be promoted, and those whose response is still outstanding. */
+    probeLearners: enqueueActions(({ context, event, enqueue }) => {
+      const next = findPromotedPeer(context, decideNextChange(context, event.at));
+      let { probes } = context;
+      for (const to of new Set([...probes.map(([peer]) => peer), ...(next ? [next] : [])])) {
+        const count = Math.min((valueAt(probes, to)?.count ?? 0) + 1, PROBES_MAX);
+        probes = withPair(probes, to, { count, index: context.commit });
+        enqueue.emit({ type: 'wire.send', to, message: { type: 'detector.probe' } });
+      }
+      enqueue.assign({ probes });
+    }),
+    /** Proposes a promotion only on the response of its learner, and a removal only at a check. */
     proposeChange: enqueueActions(({ context, event, enqueue }) => {
       const command = decideNextChange(context, event.at);
-      if (!command) return;
+      const respondent = event.type === 'detector.alive' ? event.from : undefined;
+      if (!command || findPromotedPeer(context, command) !== respondent) return;
       const ticket = context.ticket + 1;
       enqueue.assign({ ticket });
       enqueue.emit({ type: 'replica.request', owner: 'electorate', ticket, command });
@@ -204,8 +268,10 @@ export const electorateMachine = setup({
   context: ({ input }) => ({
     ...input,
     state: initialState([]),
+    commit: 0,
     voters: [],
     peers: [],
+    probes: [],
     ticket: 0,
     electedAt: 0,
   }),
@@ -245,6 +311,7 @@ export const electorateMachine = setup({
     leading: {
       description: 'Reviews the voter set periodically.',
       entry: [assign({ electedAt: ({ event }) => event.at }), 'scheduleCheck'],
+      exit: assign({ probes: [] }),
       on: {
         'clock.due': [
           {
@@ -253,15 +320,20 @@ export const electorateMachine = setup({
             actions: ['requestTransfer', 'scheduleCheck'],
           },
           {
-            description: 'Promotes a learner or removes a voter, if necessary.',
+            description: 'Removes a voter or probes a learner, if necessary.',
             guard: 'isCheckDue',
-            actions: ['proposeChange', 'scheduleCheck'],
+            actions: ['proposeChange', 'probeLearners', 'scheduleCheck'],
           },
         ],
+        'detector.alive': {
+          description: 'A probed learner has caught up: promotes it, if it is next.',
+          guard: 'hasCaughtUp',
+          actions: ['forgetProbes', 'proposeChange'],
+        },
         // Nodes often leave together, so the check waits for further departures.
         'membership.left': {
           description: 'Records the departure and postpones the review.',
-          actions: ['updatePeers', 'scheduleCheck'],
+          actions: ['updatePeers', 'forgetProbes', 'scheduleCheck'],
         },
         'election.elected': {
           description: 'Another node was elected leader.',

@@ -397,9 +397,13 @@ export const detectorSetup = setup({
       const reason = `${event.reason} (reported by ${from})`;
       enqueue.emit({ type: 'detector.failed', peer, reason });
     }),
-    sendProbeAck: enqueueActions(({ event, enqueue }) => {
+    sendProbeAck: enqueueActions(({ context: { index }, event, enqueue }) => {
       assertEvent(event, 'detector.probe');
-      const message = { type: 'detector.alive' as const, ...(event.for && { for: event.for }) };
+      const message = {
+        type: 'detector.alive' as const,
+        ...(event.for && { for: event.for }),
+        index,
+      };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
     }),
     relayProbe: enqueueActions(({ context, event, enqueue }) => {

@@ -251,6 +251,8 @@ export const messages = {
       leader: Type.Optional(nameSchema),
       term: count,
       isRetired: Type.Optional(Type.Boolean()),
+      log: Type.Optional(Type.Object({ lastIndex: count, lastTerm: count })),
+      awaitsLog: Type.Optional(Type.Boolean()),
       /** An observer sets this flag to request the node's active alarms (`node.alarms`). */
       alarms: Type.Optional(Type.Boolean()),
       /**
@@ -346,7 +348,11 @@ export const messages = {
   /** A node multicasts this message when it leaves the cluster gracefully. */
   'membership.goodbye': {
     scope: 'open',
-    payload: Type.Object({ district: nameSchema, why: Type.Enum(['goodbye', 'refused']) }),
+    payload: Type.Object({
+      district: nameSchema,
+      why: Type.Enum(['goodbye', 'refused']),
+      endsCluster: Type.Optional(Type.Boolean()),
+    }),
   },
   /**
    * Multicasts the full cluster configuration, so that a node with a different configuration can
@@ -570,7 +576,10 @@ export const messages = {
    * Response to a liveness probe (SWIM's ack). The `for` field, which identifies the requester of
    * an indirect probe, is copied from the probe.
    */
-  'detector.alive': { scope: 'group', payload: Type.Object({ for: Type.Optional(nameSchema) }) },
+  'detector.alive': {
+    scope: 'group',
+    payload: Type.Object({ for: Type.Optional(nameSchema), index: Type.Optional(count) }),
+  },
   /** Request to probe `peer` on the sender's behalf (SWIM's ping-req). */
   'detector.ask': { scope: 'group', payload: Type.Object({ peer: nameSchema }) },
   /**

@@ -117,6 +117,9 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       term,
       isRetired:
         'True if another cluster has retired the sender. It rejects operator commands, and observers prefer any other cluster.',
+      log: 'Index and term of the sender’s last log entry. Only the members of an application’s cluster send it.',
+      awaitsLog:
+        'True if a member of an application’s cluster has not yet received the log. No node joins a cluster because of such an announcement, unless it names a leader.',
       alarms: 'An observer sets this flag to request the node’s active alarms (`node.alarms`).',
       forecast:
         'An observer sets this flag to request the node’s signal timing forecast (`node.forecast`).',
@@ -219,6 +222,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     fields: {
       district,
       why: '`goodbye`: the node is shutting down. `refused`: the leader rejected the node’s intersection configuration.',
+      endsCluster:
+        'True if the sender is the only voter of an application’s cluster, and its store ends with it.',
     },
   },
   'membership.contract': {
@@ -443,7 +448,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'any node',
     to: 'a peer',
     via: 'one',
-    when: 'Sent when the node starts monitoring a peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or detects a connection reset. A probe is also sent when the peer is missing from the leader’s membership list, when another node requests an indirect probe, and when the leader doubts that TCP to the peer works.',
+    when: 'Sent when the node starts monitoring a peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or detects a connection reset. A probe is also sent when the peer is missing from the leader’s membership list, when another node requests an indirect probe, when the leader doubts that TCP to the peer works, and before the leader promotes a learner.',
     fields: { for: 'Id of the node that requested this indirect probe.' },
   },
   'detector.alive': {
@@ -451,7 +456,11 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     to: 'the probing node',
     via: 'one',
     when: 'Sent immediately in response to a probe. A node that does not respond is declared failed.',
-    fields: { for: 'Id of the node that requested the indirect probe, copied from the probe.' },
+    fields: {
+      for: 'Id of the node that requested the indirect probe, copied from the probe.',
+      index:
+        'Last index at which the sender’s log matches the leader’s. A learner is promoted only if that has reached the leader’s commit index, or is absent.',
+    },
   },
   'detector.ask': {
     from: 'any node',

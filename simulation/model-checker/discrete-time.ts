@@ -107,11 +107,13 @@ export const shifts: Readonly<Record<string, ShiftTimestamps>> = {
   electorate: (context, by) => {
     const electorate = context as Electorate;
     const { settleMs } = electorate.timing;
-    const shift = (at: number) => Math.max(-settleMs, at - by);
-    const peers = electorate.peers.map(([peer, status]) => [
-      peer,
-      { ...status, sinceAt: shift(status.sinceAt) },
-    ]);
+    const shift = (at: number, ageMax = settleMs) => Math.max(-ageMax, at - by);
+    const peers = electorate.peers.map(([peer, status]) => {
+      // Of two stable learners, one can have been live for longer.
+      const isLearner =
+        status.status === 'here' && !electorate.voters.some(({ node }) => node === peer);
+      return [peer, { ...status, sinceAt: shift(status.sinceAt, settleMs + Number(isLearner)) }];
+    });
     return { ...electorate, peers, electedAt: shift(electorate.electedAt) };
   },
 };

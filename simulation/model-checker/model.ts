@@ -90,8 +90,8 @@ export interface Model {
   readonly mayFireClockTimer?: (view: NodeView, timerId: string) => boolean;
   /** Returns true if a node may crash. By default, every node may. */
   readonly mayCrash?: (view: NodeView) => boolean;
-  /** Returns the client requests that are enabled in a node's current state. */
-  readonly requests?: (view: NodeView) => readonly Emitted[];
+  /** Returns the client requests, or messages of nodes outside the model, that may arrive now. */
+  readonly requests?: (view: NodeView) => readonly (Emitted | BusEvent)[];
   /**
    * A simplified log that replaces Raft replication in this model. A model that uses it has no
    * history variables.

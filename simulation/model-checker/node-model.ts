@@ -89,7 +89,7 @@ export interface Environment {
     environment: unknown,
     event: BusEvent,
     node: string,
-  ) => { readonly environment: unknown; readonly emits: readonly Emitted[] };
+  ) => { readonly environment: unknown; readonly emits: readonly (Emitted | BusEvent)[] };
   readonly advance: (environment: unknown, by: number) => unknown;
   /** Returns the state of the component when the node starts from this disk. */
   readonly start?: (environment: unknown, disk: Disk) => unknown;
@@ -115,7 +115,7 @@ export type Stimulus =
   | { readonly kind: 'start' }
   /** Advances the node's clock. */
   | { readonly kind: 'tick'; readonly by: number }
-  | { readonly kind: 'inject'; readonly event: Emitted };
+  | { readonly kind: 'inject'; readonly event: Emitted | BusEvent };
 
 export interface StepResult {
   readonly local: NodeState;
@@ -462,7 +462,7 @@ class NodeStep {
     return interception;
   }
 
-  #emit(event: Emitted, at = this.#nowMs): void {
+  #emit(event: Emitted | BusEvent, at = this.#nowMs): void {
     this.#enqueue({ ...event, at });
   }
 

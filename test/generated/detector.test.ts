@@ -36,7 +36,7 @@ const usual = {
     changes: ['timing.retryMs'],
   },
   'detector.alive': {
-    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, for: 'x',
+    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, for: 'x', index: 1,
   },
   'detector.ask': {
     type: 'detector.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, peer: 'a',
@@ -89,8 +89,9 @@ const events = {
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
   'detector.alive, from c': { ...usual['detector.alive'], from: 'c' },
   'detector.alive, incarnation 0': { ...usual['detector.alive'], incarnation: 0 },
+  'detector.alive, index 0': { ...usual['detector.alive'], index: 0 },
   'detector.alive, no for': {
-    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100,
+    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, index: 1,
   },
   'detector.beat, cannotWrite true': { ...usual['detector.beat'], cannotWrite: true },
   'detector.beat, from c, store sc': { ...usual['detector.beat'], from: 'c', store: 'sc' },
@@ -204,17 +205,20 @@ given('a node', `
   detector.pulse → stays
   detector.pulse, incarnation 0 → stays
   detector.pulse, from c → stays
-  detector.probe → stays; says wire.send {to: a, message: detector.alive {for: x}}
-  detector.probe, no for → stays; says wire.send {to: a, message: detector.alive}
-  detector.probe, incarnation 0 → stays; says wire.send {to: a, message: detector.alive {for: x}}
-  detector.probe, from c → stays; says wire.send {to: c, message: detector.alive {for: x}}
+  detector.probe → stays; says wire.send {to: a, message: detector.alive {for: x, index: 0}}
+  detector.probe, no for → stays; says wire.send {to: a, message: detector.alive {index: 0}}
+  detector.probe, incarnation 0 → stays
+    says wire.send {to: a, message: detector.alive {for: x, index: 0}}
+  detector.probe, from c → stays; says wire.send {to: c, message: detector.alive {for: x, index: 0}}
   detector.alive → stays
     says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
-  detector.alive, no for → stays
-  detector.alive, incarnation 0 → stays
-    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 0}}
   detector.alive, from c → stays
     says wire.send {to: x, message: detector.vouch {peer: c, peerIncarnation: 1}}
+  detector.alive, incarnation 0 → stays
+    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 0}}
+  detector.alive, no for → stays
+  detector.alive, index 0 → stays
+    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
   detector.vouch → stays
   detector.vouch, peer c → stays
   detector.vouch, incarnation 0 → stays
@@ -427,12 +431,12 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
   detector.probe → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: a, message: detector.alive {for: x}}
+    says wire.send {to: a, message: detector.alive {for: x, index: 0}}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.probe, no for → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: a, message: detector.alive}
+    says wire.send {to: a, message: detector.alive {index: 0}}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.alive → stays
     says detector.cleared {peer: a}
@@ -442,6 +446,11 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
   detector.alive, no for → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
+    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
+  detector.alive, index 0 → stays
+    says detector.cleared {peer: a}
+    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
+    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.vouch → stays
     says detector.cleared {peer: a}

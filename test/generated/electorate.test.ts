@@ -8,6 +8,14 @@ import { expect, test } from 'vitest';
 import { electorateMachine } from '../../machines/consensus/electorate.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
+const state = {
+  voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
+  members: [
+    { node: 'a', store: 'sa', links: [] }, { node: 'b', store: 'sb', links: [] },
+    { node: 'c', store: 'sc', links: [] }, { node: 'd', store: 'sd', links: [] },
+  ],
+};
+
 const starts = {
   'a node': {
     id: 'b', store: 'sb',
@@ -34,6 +42,9 @@ const usual = {
       rightHorizonMs: 45000, sequenceLeadMs: 1000, timeSyncMs: 2000, startUpRedMs: 2000,
     },
     changes: ['timing.retryMs'],
+  },
+  'detector.alive': {
+    type: 'detector.alive', from: 'd', group: 'g', incarnation: 1, bytes: 100, for: 'x', index: 0,
   },
   'detector.storeChanged': {
     type: 'detector.storeChanged', peer: 'a', store: 'sa', canWrite: true,
@@ -64,6 +75,10 @@ const usual = {
 const events = {
   ...usual,
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
+  'detector.alive, index 9': { ...usual['detector.alive'], index: 9 },
+  'detector.alive, no for': {
+    type: 'detector.alive', from: 'd', group: 'g', incarnation: 1, bytes: 100, index: 0,
+  },
   'detector.storeChanged, canWrite false, peer b, store sb': {
     ...usual['detector.storeChanged'], peer: 'b', store: 'sb', canWrite: false,
   },
@@ -72,10 +87,26 @@ const events = {
   },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
+  'membership.joined, peer b, store sb': { ...usual['membership.joined'], peer: 'b', store: 'sb' },
+  'membership.joined, peer d, store sd': { ...usual['membership.joined'], peer: 'd', store: 'sd' },
   'replica.committed, command district.admit d, index 3': {
     ...usual['replica.committed'], index: 3,
     command: { kind: 'district.admit', node: 'd', store: 'sd', links: [] },
   },
+  'replica.committed, command voters.change, index 2': {
+    ...usual['replica.committed'], index: 2,
+    command: {
+      kind: 'voters.change', voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }],
+    },
+  },
+  'replica.configured, voters a b': {
+    ...usual['replica.configured'],
+    voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }],
+  },
+  'replica.restored, index 1, state a b c a b c d': {
+    ...usual['replica.restored'], index: 1, state,
+  },
+  'replica.restored, state a b c a b c d': { ...usual['replica.restored'], state },
   'replica.restored, state a b c none b': {
     ...usual['replica.restored'],
     state: {
@@ -93,7 +124,8 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in following
-    state = {voters: [], members: []}; voters = []; peers = []; ticket = 0; electedAt = 0
+    state = {voters: [], members: []}; commit = 0; voters = []; peers = []; probes = []; ticket = 0;
+      electedAt = 0
   contract.changed → stays; timing.retryMs = 500
   membership.joined → stays; peers = [[a, {store: sa, sinceAt: 0, status: here}]]
   membership.left → stays
@@ -106,9 +138,13 @@ given('a node', `
   election.elected, leader a → stays
   replica.restored → stays
     state.voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
-  replica.committed → stays
+  replica.committed → stays; commit = 1
   replica.committed, command district.admit d, index 3 → stays
-    state.members = [{node: d, store: sd, links: []}]
+    state.members = [{node: d, store: sd, links: []}]; commit = 3
+  replica.restored, index 1, state a b c a b c d → stays
+    state.voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]; state.members
+      = [{node: a, store: sa, links: []}, {node: b, store: sb, links: []}, {node: c, store: sc,
+      links: []}, {node: d, store: sd, links: []}]; commit = 1
 `);
 
 given('a node; membership.joined', `
@@ -131,6 +167,9 @@ given('a node; election.elected', `
   election.elected, leader a → following
   clock.due → stays
   clock.due, atMs 1 → stays
+  detector.alive → stays
+  detector.alive, index 9 → stays
+  detector.alive, no for → stays
   election.lost → following
   wait → stays
     says replica.request {owner: electorate, ticket: 1, command: {kind: voters.change, voters: []}}
@@ -141,6 +180,11 @@ given('a node; election.elected', `
 given('a node; replica.restored', `
   in following
   replica.restored → stays
+`);
+
+given('a node; replica.committed, command voters.change, index 2', `
+  in following
+  replica.committed, command voters.change, index 2 → stays
 `);
 
 given('a node; membership.joined; election.elected', `
@@ -155,9 +199,27 @@ given('a node; detector.storeChanged, canWrite false, peer b, store sb; election
   wait → stays; says clock.wake {id: electorate:look, atMs: 1200}
 `);
 
-given('a node; membership.joined; replica.configured; election.elected; replica.restored, state a b c none b', `
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 3', `
+  in leading
+  wait → stays; says clock.wake {id: electorate:look, atMs: 3000}
+`);
+
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 4', `
+  in leading
+  replica.restored, state a b c a b c d → stays; commit = 0
+`);
+
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 4; membership.joined; replica.restored, state a b c none b', `
   in leading
   wait → stays
     says replica.drained {holders: [a]}
-    says clock.wake {id: electorate:look, atMs: 1200}
+    says clock.wake {id: electorate:look, atMs: 3600}
+`);
+
+given('a node; replica.restored, index 1, state a b c a b c d; replica.configured, voters a b; membership.joined, peer b, store sb; membership.joined, peer d, store sd; election.elected; wait × 4; membership.joined; wait', `
+  in leading
+  detector.alive, index 9 → stays
+    says replica.request {owner: electorate, ticket: 1, command: {kind: voters.change, voters:
+      [{node: a, store: sa}, {node: b, store: sb}, {node: d, store: sd}]}}
+    probes = []; ticket = 1
 `);

@@ -35,7 +35,7 @@ const usual = {
     changes: ['timing.retryMs'],
   },
   'detector.alive': {
-    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, for: 'x',
+    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, for: 'x', index: 1,
   },
   'detector.beat': {
     type: 'detector.beat', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, leader: 'b',

@@ -7,7 +7,7 @@
 import type { Model } from '../model.ts';
 import { changeover } from './changeover.ts';
 import { electionModel } from './election.ts';
-import { electorate } from './electorate.ts';
+import { electorate, promotion } from './electorate.ts';
 import { genesisModel } from './genesis.ts';
 import { incidents } from './incidents.ts';
 import { lease } from './lease.ts';
@@ -369,6 +369,7 @@ export const models: readonly Model[] = [
   incidents,
   lease,
   electorate,
+  promotion,
   roster,
   rights,
   rightsRestarted,

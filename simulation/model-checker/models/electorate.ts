@@ -1,7 +1,8 @@
 /**
- * Timed model of the electorate machine, which manages the set of voters. A leader starts with five
- * voters. Its peers fail and recover at any time, and the leader removes or promotes a peer once
- * its status has been stable for `settleMs`.
+ * Timed models of the electorate machine, which manages the set of voters. The leader's peers fail
+ * and recover at any time, and it removes or promotes a peer once its status has been stable for
+ * `settleMs`. In `promotion`, a probed learner may stay silent, or respond without the committed
+ * entries.
  *
  * The replica is omitted: a voter change that the leader requests may take effect at any time, or
  * never. The untimed models check that such changes happen one at a time and preserve committed
@@ -14,16 +15,17 @@ import {
   decideNextChange,
   electorateMachine,
 } from '../../../machines/consensus/electorate.ts';
-import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
-import { type NodeView, storeOf } from '../node-model.ts';
+import { type Environment, type NodeView, storeOf } from '../node-model.ts';
 import { votersOf } from './election.ts';
 
 const LEADER = 'a';
 const timing = { ...lan(), settleMs: 2, retryMs: 1 };
 const LATENESS_MAX = 1;
+const COMMIT_INDEX = 1;
 /**
  * The minimum number of voters. The leader never removes a failed voter if fewer than this would
  * remain.
@@ -46,6 +48,30 @@ const failureEvent = (peer: string): Emitted => ({
   how: 'failed',
   reason: 'it is unresponsive',
 });
+
+const probeResponse = (from: string, index: number): BusEvent => ({
+  type: 'detector.alive',
+  from,
+  group: '',
+  incarnation: 1,
+  index,
+  bytes: 0,
+  at: 0,
+});
+
+/** Learners that respond to a probe at once, and have every entry. */
+export const promptLearners: Environment = {
+  receives: ['wire.send'],
+  initial: null,
+  handle: (environment, event) => ({
+    environment,
+    emits:
+      event.type === 'wire.send' && typeof event.to === 'string'
+        ? [probeResponse(event.to, Number.MAX_SAFE_INTEGER)]
+        : [],
+  }),
+  advance: (environment) => environment,
+};
 
 const isAlive = ({ peers, id }: Context, { node }: Voter): boolean =>
   node === id || valueAt(peers, node)?.status === 'here';
@@ -79,8 +105,9 @@ const changesAreSafe = (transition: Transition): string | undefined => {
   if (couldCommit && aliveCount * 2 <= next.length)
     return `only ${aliveCount} of ${next.length} voters would be alive`;
   for (const voter of without(context.voters, next)) {
-    if (next.length < VOTERS_MIN) return `only ${next.length} voters would be left`;
     const isSpare = aliveCount === next.length;
+    if (next.length < Math.min(VOTERS_MIN, context.voters.length - Number(isAlive(context, voter))))
+      return `only ${next.length} voters would be left`;
     if (isAlive(context, voter) && !isSpare)
       return `${voter.node} is removed from the voters although it is alive`;
     if (!isAlive(context, voter) && !hasSettled(context, voter)) {
@@ -93,30 +120,93 @@ const changesAreSafe = (transition: Transition): string | undefined => {
   return premature && `${premature.node} is promoted to voter before it has been up for settleMs`;
 };
 
+const findPromotion = (transition: Transition): string | undefined => {
+  const next = findVoterChange(transition);
+  return next && without(next, electorateOf(transition.after).voters)[0]?.node;
+};
+
+const findResponse = ({ events }: Transition) =>
+  events.find((event) => event.type === 'detector.alive');
+
+/** Returns the stable learners that have been live for longer than `peer`. */
+const listSeniors = (context: Context, peer: string): string[] => {
+  const sinceOf = (node: string) => valueAt(context.peers, node)?.sinceAt ?? 0;
+  return without(context.state.members, context.voters)
+    .filter((one) => isAlive(context, one) && sinceOf(one.node) < sinceOf(peer))
+    .map(({ node }) => node);
+};
+
+/** Section 4.2.1 of Ongaro's dissertation. */
+const promotionsAreEarned = (transition: Transition): string | undefined => {
+  const promoted = findPromotion(transition);
+  if (promoted === undefined) return undefined;
+  const response = findResponse(transition);
+  if (response?.from !== promoted) return `${promoted} is promoted without a response`;
+  if ((response.index ?? 0) < COMMIT_INDEX)
+    return `${promoted} is promoted before it has caught up`;
+  const context = electorateOf(transition.after);
+  const senior = listSeniors(context, promoted).find((node) => !valueAt(context.probes, node));
+  return senior && `${promoted} is promoted before ${senior}, which has been live for longer`;
+};
+
+const removalsOccur: Model['sometimes'] = {
+  'a failed voter is removed': (transition) => {
+    const context = electorateOf(transition.after);
+    const next = findVoterChange(transition);
+    return (
+      next !== undefined && without(context.voters, next).some((voter) => !isAlive(context, voter))
+    );
+  },
+  'a learner is promoted': (transition) => {
+    const next = findVoterChange(transition);
+    return next !== undefined && next.length > electorateOf(transition.after).voters.length;
+  },
+  'a failed voter is retained until settleMs has elapsed': (transition) =>
+    transition.stimulus.kind === 'ring' &&
+    findVoterChange(transition) === undefined &&
+    electorateOf(transition.after).voters.some(
+      (voter) => !isAlive(electorateOf(transition.after), voter),
+    ),
+};
+
 interface Options {
   readonly name: string;
   readonly title: string;
   readonly members: readonly string[];
+  /** The initial voters. Defaults to all members. */
+  readonly voters?: readonly string[];
   /** Members that may fail and recover. All other members stay up. */
   readonly unstable: readonly string[];
   readonly bounds: Bounds;
   readonly counts?: StateSpaceSize;
+  readonly sometimes?: Model['sometimes'];
+  /** If true, a probed learner may stay silent or lack entries. */
+  readonly hasSlowLearners?: boolean;
 }
 
-export const electorateModel = ({ members, unstable, ...rest }: Options): Model => {
+export const electorateModel = ({
+  members,
+  voters = members,
+  unstable,
+  hasSlowLearners,
+  ...rest
+}: Options): Model => {
   const state: State = {
-    voters: votersOf(members),
+    voters: votersOf(voters),
     members: members.map((node) => ({ node, store: storeOf(node), links: [] })),
   };
   const peers = members.filter((node) => node !== LEADER);
   return {
+    sometimes: removalsOccur,
     ...rest,
     setup: {
+      isCarried: () => false,
+      ...(!hasSlowLearners && { environment: promptLearners }),
       machines: { electorate: electorateMachine },
       nodes: [LEADER],
       inputs: (node) => ({ electorate: { id: node, store: storeOf(node), timing } }),
       startEvents: () => [
-        { type: 'replica.restored', index: 1, term: 1, state },
+        { type: 'replica.restored', index: COMMIT_INDEX, term: 1, state },
         { type: 'replica.configured', voters: state.voters, index: 1 },
         ...peers.map(joinEvent),
         { type: 'election.elected', leader: LEADER, term: 1 },
@@ -126,7 +216,7 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
     limits: [
       `a voter's status is stable after ${timing.settleMs} time units; the check interval is ${timing.retryMs}`,
       `timer lateness is at most ${LATENESS_MAX} unless the node is stalled; ticks are unbounded`,
-      `only ${unstable.join(', ')} fail and recover; each failure or recovery counts as a request`,
+      `only ${unstable.join(', ')} fail and recover; each failure, recovery or response to a probe counts as a request`,
       'only the leader is modelled, so no messages are lost or duplicated',
     ],
     requests: (view) => {
@@ -135,35 +225,19 @@ export const electorateModel = ({ members, unstable, ...rest }: Options): Model 
       const statusEvents = unstable.map((peer) =>
         valueAt(context.peers, peer)?.status === 'here' ? failureEvent(peer) : joinEvent(peer),
       );
+      const responses = context.probes.flatMap(([peer]) =>
+        [COMMIT_INDEX - 1, COMMIT_INDEX].map((index) => probeResponse(peer, index)),
+      );
+      const events = [...statusEvents, ...responses];
       return change?.kind === 'voters.change'
-        ? [...statusEvents, { type: 'replica.configured', voters: change.voters, index: 2 }]
-        : statusEvents;
+        ? [...events, { type: 'replica.configured', voters: change.voters, index: 2 }]
+        : events;
     },
-    stepProperties: [changesAreSafe],
+    stepProperties: [changesAreSafe, promotionsAreEarned],
     // Disable the state-space reductions. This model has only one node, so analysing that node's
     // states would already explore the whole state space.
     reachabilityStepsMax: 0,
     summary: () => null,
-    sometimes: {
-      'a failed voter is removed': (transition) => {
-        const context = electorateOf(transition.after);
-        const next = findVoterChange(transition);
-        return (
-          next !== undefined &&
-          without(context.voters, next).some((voter) => !isAlive(context, voter))
-        );
-      },
-      'a learner is promoted': (transition) => {
-        const next = findVoterChange(transition);
-        return next !== undefined && next.length > electorateOf(transition.after).voters.length;
-      },
-      'a failed voter is retained until settleMs has elapsed': (transition) =>
-        transition.stimulus.kind === 'ring' &&
-        findVoterChange(transition) === undefined &&
-        electorateOf(transition.after).voters.some(
-          (voter) => !isAlive(electorateOf(transition.after), voter),
-        ),
-    },
   };
 };
 
@@ -182,5 +256,28 @@ export const electorate = electorateModel({
     letters: 0,
     stalls: 1,
   },
-  counts: { states: 51_580, transitions: 201_975, depth: 21 },
+  counts: { states: 74_272, transitions: 283_524, depth: 21 },
+});
+
+export const promotion = electorateModel({
+  name: 'promotion',
+  title: 'timed model of a sole voter and three learners that fail, lag or stay silent',
+  members: ['a', 'b', 'c', 'd'],
+  voters: ['a'],
+  unstable: ['b', 'c'],
+  hasSlowLearners: true,
+  bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 0, beats: 0, requests: 5, letters: 0 },
+  counts: { states: 17_148, transitions: 56_466, depth: 24 },
+  sometimes: {
+    'a learner that has been live for longer goes first': (transition) =>
+      findPromotion(transition) === 'c' &&
+      listSeniors(electorateOf(transition.after), 'b').includes('c') &&
+      isAlive(electorateOf(transition.after), { node: 'b', store: storeOf('b') }),
+    'a silent learner is passed over': (transition) => {
+      const promoted = findPromotion(transition);
+      return !!promoted && listSeniors(electorateOf(transition.after), promoted).length > 0;
+    },
+    'a learner responds before it has caught up': (transition) =>
+      findResponse(transition)?.index === COMMIT_INDEX - 1,
+  },
 });

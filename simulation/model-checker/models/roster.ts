@@ -28,6 +28,7 @@ import { noLog } from '../abstract-log.ts';
 import type { Model, Transition } from '../model.ts';
 import { type NodeView, storeOf } from '../node-model.ts';
 import { votersOf } from './election.ts';
+import { promptLearners } from './electorate.ts';
 
 const LEADER = 'a';
 const STORELESS = 'd';
@@ -182,6 +183,8 @@ export const roster: Model = {
   name: 'roster',
   title: 'four nodes that stop and return, spare boards, and an operator who retires nodes',
   setup: {
+    isCarried: () => false,
+    environment: promptLearners,
     machines: { electorate: electorateMachine },
     nodes: [LEADER],
     inputs: (node) => ({ electorate: { id: node, store: storeOf(node), timing } }),
@@ -194,7 +197,7 @@ export const roster: Model = {
     time: { timedMachines: ['electorate'], advances: [1], latenessMax: 0 },
   },
   bounds: { crashes: 0, drops: 0, duplicates: 0, timeouts: 0, beats: 0, requests: 5, letters: 0 },
-  counts: { states: 8_868, transitions: 29_447, depth: 9 },
+  counts: { states: 18_256, transitions: 63_476, depth: 11 },
   limits: [
     'only the leader is modelled, and it stays the leader; all members are upgraded',
     'each stop, start, command and voter change counts as a request; ticks are unbounded',

@@ -78,6 +78,8 @@ const contextOf = (given: Scenario): Context => {
       ...names(failed).map((node) => presence('failed', { node })),
       ...names(departed).map((node) => presence('departed', { node })),
     ]),
+    commit: 0,
+    probes: [],
     ticket: 0,
     electedAt: 0,
   };
@@ -268,6 +270,24 @@ describe('the electorate machine', () => {
   const steps = [configured, ...['a', 'b', 'c'].map(admitted), joined('b'), joined('c')];
   const requests = (runner: MachineRunner<typeof electorateMachine>, ms: number) =>
     only(runner.pass(ms), 'replica.request');
+  const probed = (runner: MachineRunner<typeof electorateMachine>, ms = timing.retryMs) =>
+    only(runner.pass(ms), 'wire.send').map(({ to }) => to);
+  const alive = (from: string, index?: number) => ({
+    type: 'detector.alive' as const,
+    from,
+    group: 'g',
+    incarnation: 1,
+    bytes: 0,
+    ...(index !== undefined && { index }),
+  });
+  const promoted = (
+    runner: MachineRunner<typeof electorateMachine>,
+    from: string,
+    index?: number,
+  ) =>
+    only(runner.send(alive(from, index)), 'replica.request').map(({ command }) =>
+      votersOf(command),
+    );
   const started = () => {
     const runner = new MachineRunner(electorateMachine, { id: 'a', store: 'sa', timing });
     runSteps(runner, steps);
@@ -284,9 +304,44 @@ describe('the electorate machine', () => {
     const runner = started();
     runStep(runner, elected('a', 1));
     expect(requests(runner, timing.settleMs - 1)).toEqual([]);
-    const proposals = requests(runner, timing.retryMs * 2);
+    const proposals = [1, 2].flatMap(() => {
+      expect(probed(runner)).toEqual(['b']);
+      return only(runner.send(alive('b', 1)), 'replica.request');
+    });
     expect(proposals.map(({ command }) => votersOf(command))).toEqual(['a b', 'a b']);
     expect(proposals.map(({ ticket }) => ticket)).toEqual([1, 2]);
+  });
+
+  test.each([
+    ['is not promoted while it lacks a committed entry', 0, []],
+    ['is promoted when it has every committed entry', 1, ['a b']],
+    ['of an earlier release is promoted on its response alone', undefined, ['a b']],
+  ])('a learner %s (thesis 4.2.1)', (_, index, expected) => {
+    const runner = started();
+    runSteps(runner, [elected('a', 1), timing.settleMs + timing.retryMs]);
+    expect(promoted(runner, 'b', index)).toEqual(expected);
+  });
+
+  test('passes over silent learners, and keeps probing them', () => {
+    const runner = started();
+    runSteps(runner, [admitted('d'), joined('d'), elected('a', 1)]);
+    expect(requests(runner, 10_000)).toEqual([]);
+    expect(new Set(probed(runner))).toEqual(new Set(['b', 'c']));
+    expect(promoted(runner, 'b', 1)).toEqual(['a b']);
+  });
+
+  test('probes the learner that has been live longest, whatever its id', () => {
+    const runner = started();
+    runSteps(runner, [100, left('b', 'restarted'), joined('b'), timing.settleMs, elected('a', 1)]);
+    expect(probed(runner)).toEqual(['c']);
+  });
+
+  test('gives itself a vote without a probe, if it leads without one', () => {
+    const runner = started();
+    runSteps(runner, [{ ...configured, voters: [voter('b'), voter('c')] }, elected('a', 1)]);
+    expect(requests(runner, timing.retryMs).map(({ command }) => votersOf(command))).toEqual([
+      'b c a',
+    ]);
   });
 
   test('proposes nothing after losing leadership (section 6)', () => {

@@ -243,7 +243,7 @@ describe('the relay of an indirect probe', () => {
   test('receives an acknowledgement from the target that identifies the original requester', () => {
     const probe = receivedFrom('n2', { type: 'detector.probe', for: 'n3' } as const);
     expect(sent(startMonitoring(['n2']).send(probe))).toEqual([
-      { to: 'n2', message: { type: 'detector.alive', for: 'n3' } },
+      { to: 'n2', message: { type: 'detector.alive', for: 'n3', index: 0 } },
     ]);
   });
 });

@@ -3,16 +3,54 @@
  * recover at any time.
  */
 import { expect, test } from 'vitest';
-import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
-import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
-import { electorate } from '../../../simulation/model-checker/models/electorate.ts';
+import * as search from '../../../simulation/model-checker/breadth-first-search.ts';
+import * as spaces from '../../../simulation/model-checker/cluster-state-space.ts';
+import * as models from '../../../simulation/model-checker/models/electorate.ts';
+import { copyOf } from './sabotaged-copy.ts';
 
-test('a failed voter is removed only after settleMs, and a majority of the voters is always alive', () => {
-  const space = new StateSpace(electorate);
-  const { verdict, states, transitions, depth } = explore(space);
-  expect({ verdict, states, transitions, depth }).toEqual({
+test.each([
+  [
+    'a failed voter is removed only after settleMs, and a majority of the voters is always alive',
+    models.electorate,
+  ],
+  [
+    'a learner is promoted only when it responds and has caught up, in order of age',
+    models.promotion,
+  ],
+])('%s', (_, model) => {
+  const space = new spaces.StateSpace(model);
+  const { verdict, wrong, states, transitions, depth } = search.explore(space);
+  expect({ verdict, wrong, states, transitions, depth }).toEqual({
     verdict: 'exhausted',
-    ...electorate.counts,
+    ...model.counts,
   });
-  expect([...space.reached].sort()).toEqual(Object.keys(electorate.sometimes).sort());
+  expect([...space.reached].sort()).toEqual(Object.keys(model.sometimes).sort());
+});
+
+test.each([
+  {
+    fault: 'a learner need not respond',
+    replace: ' || findPromotedPeer(context, command) !== respondent',
+    by: '',
+    found: 'promoted without a response',
+  },
+  {
+    fault: 'a learner need not catch up',
+    replace: '>= probe.index',
+    by: '>= 0',
+    found: 'before it has caught up',
+  },
+  {
+    fault: 'learners go in the order of their ids',
+    replace: 'sinceOf(a) - sinceOf(b)',
+    by: '0',
+    found: 'which has been live for longer',
+  },
+])('the promotion model finds a violation if $fault', async ({ found, ...sabotage }) => {
+  const copy = copyOf({ file: 'machines/consensus/electorate.ts', ...sabotage });
+  const load = (file: string) => copy.load(`simulation/model-checker/${file}.ts`);
+  const { explore } = (await load('breadth-first-search')) as typeof search;
+  const { StateSpace } = (await load('cluster-state-space')) as typeof spaces;
+  const { promotion } = (await load('models/electorate')) as typeof models;
+  expect(explore(new StateSpace(promotion)).wrong).toContain(found);
 });

@@ -204,8 +204,8 @@ const cases: Readonly<Record<string, Case>> = {
   },
   'the model checker finds a violation if a voter is removed as soon as it fails': {
     file: ELECTORATE,
-    replace: '?? context.electedAt) >= timing.settleMs',
-    by: '?? context.electedAt) >= 0 * timing.settleMs',
+    replace: 'sinceOf(one) >= timing.settleMs',
+    by: 'sinceOf(one) >= 0 * timing.settleMs',
     check: 'voters that fail and recover',
     found: /removed from the voters before it has been down for settleMs/,
   },
@@ -218,8 +218,8 @@ const cases: Readonly<Record<string, Case>> = {
   },
   'the model checker finds a violation if a proposer ignores previously accepted proposals': {
     file: GENESIS,
-    replace: 'if (highestAccepted && !isVoid(highestAccepted, promises))',
-    by: 'if (highestAccepted && isVoid(highestAccepted, promises))',
+    replace: '!isVoid(highestAccepted, promises)',
+    by: 'isVoid(highestAccepted, promises)',
     check: 'two consecutive ballots',
     found: /two clusters were bootstrapped/,
   },
