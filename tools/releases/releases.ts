@@ -18,8 +18,9 @@ export const RELEASES = {
   '0.3.0': '9a29bca',
   '0.4.0': 'b24fcc5',
   '0.5.0': '9414486',
+  '0.6.0': 'ca671f8',
 } as const;
-export const PREVIOUS_RELEASE = '0.5.0';
+export const PREVIOUS_RELEASE = '0.6.0';
 
 /** Returns the full commit id, or undefined if the history lacks it, as a shallow clone's does. */
 export const findCommit = (revision: string): string | undefined => {
