@@ -8,7 +8,13 @@ import { type Replica, tentativeState } from '../machines/consensus/replica-stat
 import { assertDeliveryOrder } from '../machines/delivery-order.ts';
 import { type StartupSnapshot, storeStatusOf } from '../machines/description/startup.ts';
 import type { Context as Merge } from '../machines/merge/merge.ts';
-import { concerns, type NodeMachines, nodeMachine } from '../machines/node.ts';
+import {
+  concerns,
+  isApplicationMember,
+  type NodeInput,
+  type NodeMachines,
+  nodeMachine,
+} from '../machines/node.ts';
 import { decode } from '../protocol/cluster/codec.ts';
 import {
   ALL,
@@ -26,6 +32,7 @@ import { type Clock, createLocalTimeConverter, getDayNames, type Suspension } fr
 import { CLOCK_TOLERANCE_MS, DistrictClock } from './bus/district-clock.ts';
 import type { DriverSupport } from './driver-support.ts';
 import { lampsActor, lampsEvents } from './lamps.ts';
+import { createLogDescriber } from './log-description.ts';
 import { createNodeInput } from './node-input.ts';
 import type { BusListener, GreenwaveNode, NodeOptions } from './node-types.ts';
 import { noSensors, sensorsActor } from './sensors.ts';
@@ -117,11 +124,12 @@ export class NodeWiring {
         for (const listener of this.#listeners) listener(event as Emitted & TimestampedEvent, by);
       },
     });
+    const input = createNodeInput(options, options.cabinet);
     this.supervisor = createActor(
-      nodeMachine.provide({ actors: { ...machines, ...replaced, ...this.#createIoActors() } }),
+      nodeMachine.provide({ actors: { ...machines, ...replaced, ...this.#createIoActors(input) } }),
       {
         clock,
-        input: createNodeInput(options, options.cabinet),
+        input,
         ...(inspect && { inspect }),
       },
     );
@@ -180,10 +188,11 @@ export class NodeWiring {
   readonly logError = (message: string): void =>
     this.writeJournal({ t: this.#options.wall(), node: this.#options.id, kind: 'error', message });
 
-  #createIoActors() {
+  #createIoActors(input: NodeInput) {
     const options = this.#options;
     const { clock, wall } = options;
     const { send, sendTimeSensitive } = this;
+    const getReplica = () => this.stateOf('replica')?.context as Replica | undefined;
     return {
       bus: busActor(concerns, send),
       clock: clockActor(clock, createTimeOfDay(options, this.districtClock), (event) =>
@@ -206,7 +215,7 @@ export class NodeWiring {
         encode: options.encode,
         seal: options.seal,
         getLastLogIndex: () => {
-          const replica = this.stateOf('replica')?.context as Replica | undefined;
+          const replica = getReplica();
           return replica ? lastIndexOf(replica.log) : 0;
         },
         hasEmptyStore: () => {
@@ -214,10 +223,13 @@ export class NodeWiring {
           return !!startup && storeStatusOf(startup) === 'emptyStore';
         },
         getState: () => {
-          const replica = this.stateOf('replica')?.context as Replica | undefined;
+          const replica = getReplica();
           return replica && tentativeState(replica);
         },
         isRetired: this.isRetired,
+        ...(isApplicationMember(input) && {
+          describeLog: createLogDescriber(options.store, getReplica),
+        }),
         deliver: (event) => (isTimeSensitive(event) ? sendTimeSensitive : send)(event, 'wire'),
         onFatalError: (reason) => this.supervisor.send({ type: 'node.failed', reason }),
         onError: this.logError,

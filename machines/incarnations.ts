@@ -25,7 +25,7 @@ export interface RestartCause {
    * a higher incarnation number.
    */
   readonly supersededBy?: number;
-  /** True if the node restarts only to run another description, or with another start-up status. */
+  /** True if the node restarts on the same store, for example to run another description. */
   readonly isRedescribed?: boolean;
   /** True if the disk of a failed store or of a substitute accepts writes again. */
   readonly isRepaired?: boolean;

@@ -164,12 +164,21 @@ const reasonOf = (event: { readonly type: string }): string => {
   return reason ?? (error instanceof Error ? (error.stack ?? error.message) : String(error));
 };
 
+/** Such a cluster has no operator, so it has further rules that keep a leader. */
+export const isApplicationMember = ({ isObserver, intersection }: NodeInput): boolean =>
+  !isObserver && intersection === null;
+
 const baseInput = ({ id, store, contract }: NodeInput) => ({ id, store, timing: contract.timing });
 const statusOf = ({ stored, description, waitForDistrict = false }: NodeInput) =>
   deriveStatus({ stored, agreed: description?.agreed, waitForDistrict });
 const listStoredRoster = ({ stored }: NodeInput) =>
   replayLog(stored.log).state.members.map(({ node, store }) => ({ node, store }));
 const intersectionInput = ({ id, intersection }: NodeInput) => ({ id, intersection });
+const memberInput = (context: NodeInput) => ({
+  ...baseInput(context),
+  ...(isApplicationMember(context) && { isApplicationMember: true }),
+});
+
 const linksInput = ({ id, intersection, links }: NodeInput) => ({ id, intersection, links });
 
 /**
@@ -248,7 +257,7 @@ export const nodeMachine = setup({
           src: 'genesis',
           systemId: 'genesis',
           input: ({ context }) => ({
-            ...baseInput(context),
+            ...memberInput(context),
             district: context.district,
             expect: context.expect,
             // Like an observer, a node that waits for its district only joins an existing cluster.
@@ -305,7 +314,7 @@ export const nodeMachine = setup({
             isObserver: context.isObserver,
           }),
         },
-        { src: 'electorate', systemId: 'electorate', input: ({ context }) => baseInput(context) },
+        { src: 'electorate', systemId: 'electorate', input: ({ context }) => memberInput(context) },
         {
           src: 'timekeeper',
           systemId: 'timekeeper',

@@ -99,6 +99,8 @@ export interface WireOptions {
   readonly getState?: () => State | undefined;
   /** Returns true if the node knows that it is retired, although its own log may not say so. */
   readonly isRetired?: () => boolean;
+  /** Adds to a message what it says about the node's log. */
+  readonly describeLog?: (message: Message) => Message;
   /** Returns true while the node's start-up status is `emptyStore`. */
   readonly hasEmptyStore?: () => boolean;
   /** Called if the transport cannot be opened, which is fatal for the node. */
@@ -292,7 +294,7 @@ class Wire {
     const sender = { id, group, incarnation, counter, timestamp };
     const bytes = this.#authenticate(
       message,
-      (this.#options.encode ?? encode)(this.#sign(this.#markRetired(message)), sender),
+      (this.#options.encode ?? encode)(this.#sign(this.#complete(message)), sender),
     );
     if (message.type === 'membership.announce' && to === ALL) this.#announcement = message;
     if (bytes.length > FRAME_BYTES_MAX) {
@@ -340,9 +342,12 @@ class Wire {
     this.#options.deliver({ type: 'wire.said', message, to, counter, bytes });
   }
 
-  #markRetired(message: Message): Message {
-    const isMarked = message.type === 'membership.announce' && this.#options.isRetired?.();
-    return isMarked ? { ...message, isRetired: true } : message;
+  /** Adds what the machine that has built a message does not know. */
+  #complete(message: Message): Message {
+    const { isRetired, describeLog } = this.#options;
+    if (message.type === 'membership.announce' && isRetired?.())
+      return { ...message, isRetired: true };
+    return describeLog?.(message) ?? message;
   }
 
   /** Responds to an operator's command if the node is retired. Returns true if it has. */

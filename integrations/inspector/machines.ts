@@ -4,6 +4,7 @@ import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
 import { departureMachine } from '../../runtime/ad-hoc/departure.ts';
 import { memberRoleMachine } from '../../runtime/ad-hoc/member-role.ts';
+import { rejoinMachine } from '../../runtime/ad-hoc/rejoin.ts';
 import { corridorMachine } from '../nats/corridor/corridor.ts';
 import { outboxMachine } from '../nats/outbox.ts';
 import { steeringMachine } from '../ntcip/steering/steering.ts';
@@ -17,6 +18,7 @@ export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
     incarnationsMachine,
     departureMachine,
     memberRoleMachine,
+    rejoinMachine,
     corridorMachine,
     outboxMachine,
     steeringMachine,

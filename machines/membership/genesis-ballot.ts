@@ -70,10 +70,14 @@ export const addAcceptance = (tally: Tally | null, ballot: Ballot, acceptor: Vot
  */
 export const isChosen = (proposal: Proposal | null, tally: Tally | null): boolean => {
   if (!proposal || !tally || !isSameBallot(proposal.ballot, tally.ballot)) return false;
-  const hasAccepted = ({ node, store }: Voter) =>
-    tally.acceptors.some((other) => other.node === node && other.store === store);
-  const { voters, quorum } = proposal;
-  return tally.acceptors.length >= quorum && voters.filter(hasAccepted).length * 2 > voters.length;
+  return tally.acceptors.length >= proposal.quorum && hasMajorityAmong(proposal, tally.acceptors);
+};
+
+/** True if a majority of the proposed voters is among `nodes`, each with its store. */
+export const hasMajorityAmong = ({ voters }: Proposal, nodes: readonly Voter[]): boolean => {
+  const isAmong = ({ node, store }: Voter) =>
+    nodes.some((other) => other.node === node && other.store === store);
+  return voters.filter(isAmong).length * 2 > voters.length;
 };
 
 /**

@@ -29,7 +29,8 @@
  *   following node waits one more window.
  * - A re-proposed value may list voters that have lost their disks. If a majority of its voters
  *   respond with different stores, that cluster could never elect a leader, so the proposal is
- *   void.
+ *   void. An application's members may never return, so for them it is also void once too many of
+ *   its voters are absent. If those are only cut off, two clusters form, and merge later.
  *
  * Rejected alternatives:
  * - Treating a promise as joining the cluster. Two clusters could then each find a majority of
@@ -55,6 +56,7 @@ import {
   addAcceptance,
   chooseInitialVoters,
   compareBallots,
+  hasMajorityAmong,
   isChosen,
   isSameBallot,
   isVoid,
@@ -72,6 +74,7 @@ export interface GenesisInput {
   /** Expected number of nodes at bootstrap. The bootstrap waits for a majority of them. */
   readonly expect: number;
   readonly isObserver: boolean;
+  readonly isApplicationMember?: boolean;
   /** The cluster name and initial voters persisted by an earlier run, if any. */
   readonly stored: { readonly group: string; readonly voters: readonly Voter[] } | null;
   /** The unfinished ballot persisted by an earlier run, if any. */
@@ -88,7 +91,7 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
     readonly round: number;
     readonly isSettled: boolean;
   }>;
-  /** Number of discovery windows that have ended without finding a cluster. */
+  /** The number of the present discovery window. */
   readonly round: number;
   /**
    * Number of discovery periods since this node last took part in a Paxos ballot. Nodes propose in
@@ -144,6 +147,10 @@ const isOwnBallot = ({ id, store }: Context, ballot: Ballot | null) =>
 
 const multicast = (message: Message) => ({ type: 'wire.send' as const, to: ALL, message });
 
+const isDeserted = (context: Context, proposal: Proposal): boolean =>
+  context.isApplicationMember === true &&
+  !hasMajorityAmong(proposal, [...listCandidates(context), ...context.promises]);
+
 /**
  * Builds the Paxos proposal for a ballot. Reuses a value that may already have been chosen.
  * Otherwise proposes a new cluster formed from the nodes that sent a promise.
@@ -151,7 +158,11 @@ const multicast = (message: Message) => ({ type: 'wire.send' as const, to: ALL, 
 const buildProposal = (context: Context, ballot: Ballot): Proposal => {
   const { highestAccepted, promises } = context;
   const quorum = quorumOf(clusterSizeOf(context));
-  if (highestAccepted && !isVoid(highestAccepted, promises))
+  if (
+    highestAccepted &&
+    !isVoid(highestAccepted, promises) &&
+    !isDeserted(context, highestAccepted)
+  )
     return { ...highestAccepted, ballot, quorum };
   const founders = promises.length;
   const genesis = createClusterName({ generation: 1, founders, ...ballot });
@@ -232,7 +243,9 @@ export const genesisMachine = setup({
     recordCandidate: assign(({ context, event }) => {
       assertEvent(event, 'membership.sighted');
       const { peer, store, group, phase } = event;
-      const { groupless, round } = context;
+      const { groupless, timing } = context;
+      // Competing ballots restart the discovery timer, so it alone would keep dead nodes for minutes.
+      const round = Math.max(context.round, Math.floor(event.at / timing.discoveryMs));
       if (group !== '' || phase === 'observer') {
         return { groupless: withoutPair(groupless, peer) };
       }
@@ -247,7 +260,7 @@ export const genesisMachine = setup({
       ) {
         return {};
       }
-      return { groupless: withPair(groupless, peer, { store, round, isSettled }) };
+      return { groupless: withPair(groupless, peer, { store, round, isSettled }), round };
     }),
     recordPreferredCluster: assign(({ context: { isObserver, preferred }, event }) => {
       assertEvent(event, 'membership.sighted');

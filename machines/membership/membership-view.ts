@@ -82,11 +82,13 @@ const admit = (context: Context, event: Announce): Step => {
   const { from: peer, incarnation, store, host, port, group, phase, leader, isRetired } = event;
   // An observer may outlive the cluster that it follows, so it is no evidence of a cluster.
   const isObserver = phase === 'observer';
+  // Nor is a node that waits for its log in vain, which would draw others into a dead cluster.
+  const isStranded = event.awaitsLog === true && leader === undefined;
   const sighted: Emitted = {
     type: 'membership.sighted',
     peer,
     store,
-    group: isObserver ? '' : group,
+    group: isObserver || isStranded ? '' : group,
     phase,
     ...(leader !== undefined && !isObserver && { leader }),
     ...(isRetired && { isRetired }),

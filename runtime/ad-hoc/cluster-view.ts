@@ -4,7 +4,7 @@ import { readRosterView } from '../../actors/roster-view.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Context as Membership } from '../../machines/membership/membership.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
-import { isRetired, isSameVoter } from '../../protocol/cluster/roster.ts';
+import { isRetired } from '../../protocol/cluster/roster.ts';
 import type { VoterStatus } from '../../protocol/quorum-status.ts';
 
 export interface ClusterView {
@@ -14,12 +14,16 @@ export interface ClusterView {
   readonly voters: readonly VoterStatus[];
   /** The other running nodes, including those that are still joining or already retired. */
   readonly peers: readonly string[];
-  /** True if the node's retirement and the removal of its vote are committed. */
+  /** True if the node's retirement and the removal of its vote, also under an earlier store, are committed. */
   readonly isRemoved: boolean;
 }
 
 export const readReplica = (stateOf: GreenwaveNode['getSnapshot']) =>
   stateOf('replica')?.context as Replica | undefined;
+
+export const isRemoved = ({ id: node, store, state }: Replica): boolean =>
+  isRetired(state, { node, store }) &&
+  !state.voters.some((one) => one.node === node && isRetired(state, one));
 
 export const readClusterView = (stateOf: GreenwaveNode['getSnapshot']): ClusterView => {
   const membership = stateOf('membership')?.context as Membership | undefined;
@@ -32,13 +36,11 @@ export const readClusterView = (stateOf: GreenwaveNode['getSnapshot']): ClusterV
     node,
     isLive: roster.liveStoreOf(node) === store,
   });
-  const self = { node: replica.id, store: replica.store };
-  const { state } = replica;
   return {
     leader: membership?.leader ?? null,
     members: roster.state.members.map(toStatus),
     voters: roster.voters.map(toStatus),
     peers,
-    isRemoved: isRetired(state, self) && !state.voters.some((voter) => isSameVoter(voter, self)),
+    isRemoved: isRemoved(replica),
   };
 };

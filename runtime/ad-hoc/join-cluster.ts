@@ -2,7 +2,7 @@
  * Runs a node without an intersection for an application: as a member of the application's own
  * cluster, or as an observer of a district. It has no lamps, sensors or local sockets.
  */
-import { type InspectionEvent, type Observer, toObserver } from 'xstate';
+import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/lamps.ts';
 import type { Store } from '../../actors/storage.ts';
@@ -19,12 +19,12 @@ import {
 } from '../../protocol/district/timing.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
-import { type HostedNode, openHost, startNode } from '../host/node-host.ts';
+import { type HostedNode, type HostSystem, openHost, startNode } from '../host/node-host.ts';
 import type { RunNodeOptions } from '../host/run-node.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 import { depart } from './departure.ts';
 import { createMemberEvents } from './member-events.ts';
-import { createRequestListener } from './retirement-requests.ts';
+import { applyMemberRules } from './member-rules.ts';
 
 /** Keeps an application from becoming a voter of a district that has the same name. */
 const NAME_PREFIX = 'application-';
@@ -118,45 +118,55 @@ export const joinCluster = (options: JoinClusterOptions): Promise<HostedNode> =>
 export const startMember = async (
   options: JoinClusterOptions,
   onFailed: (reason: string) => void,
+  system: HostSystem = {},
 ): Promise<HostedNode> => {
   const { id, data, onError = console.error } = options;
+  const { clock = realClock } = system;
   assertValid(options, hostValidator);
   const isObserver = typeof options.cluster !== 'string';
   const events = createMemberEvents({ id, onEvent: options.onEvent, onError });
   const inspector = options.inspect && toObserver(options.inspect);
+  const fail = (reason: string) => {
+    events.endLeadership();
+    // Deferred until the bus is idle. The store and the sockets are then free for another attempt.
+    queueMicrotask(async () => {
+      const { currentNode, stop } = await started;
+      currentNode.kill();
+      await stop();
+    });
+    onFailed(reason);
+  };
   const host = await openHost({
     ...options,
+    ...system,
     district: toDistrict(options),
     isObserver,
     keyAdvice: isObserver ? undefined : KEY_ADVICE,
     warn: (message) => onError(message),
-    ended: ({ reason }) => {
-      events.endLeadership();
-      // Deferred until the bus is idle. The store and the sockets are then free for another attempt.
-      queueMicrotask(async () => {
-        const { currentNode, stop } = await started;
-        currentNode.kill();
-        await stop();
-      });
-      onFailed(reason);
-    },
+    ended: ({ reason }) => fail(reason),
   });
   const owner = findOtherOwner(host.firstStore, id);
   if (owner !== undefined)
     onError(`${data} holds the vote of ${owner}, not of ${id}; give each id its own directory`);
+  let left: Promise<void> | undefined;
+  let supervisor: AnyActorRef;
   const started: Promise<HostedNode> = startNode(host, {
     configure: ({ store }) => ({
       lamps: noLamps,
       // With a vote in memory, a restart would form a new cluster, which `data` is meant to prevent.
       ...(store.isSubstitute && store.isVolatile && { isObserver: true }),
-      onSupervisorCreated: (supervisor) =>
-        supervisor.subscribe({ complete: events.endLeadership, error: events.endLeadership }),
+      onSupervisorCreated: (created) => {
+        supervisor = created;
+        created.subscribe({ complete: events.endLeadership, error: events.endLeadership });
+      },
       ...(inspector?.next && { inspect: inspector.next }),
     }),
-    onCreated: (node) => {
+    onCreated: (node, io) => {
       events.forgetPeers();
-      if (!isObserver) node.watch(createRequestListener(node, realClock));
       node.watch(events.forward);
+      const isLeaving = () => left !== undefined;
+      if (!isObserver)
+        applyMemberRules(node, { ...io, supervisor, clock, isLeaving, warn: onError, fail });
     },
   });
   const running = await started;
@@ -164,10 +174,9 @@ export const startMember = async (
   const leave = async () => {
     // Without a store, the vote never returns, and the others must not depend on it.
     if (!isObserver && data === undefined)
-      await new Promise((resolve) => depart(getNode, realClock, resolve));
+      await new Promise((resolve) => depart(getNode, clock, resolve));
     await running.stop();
   };
-  let left: Promise<void> | undefined;
   return {
     get currentNode() {
       return getNode();

@@ -79,8 +79,9 @@ export const memberRoleMachine = setup({
       type: 'warning' as const,
       message:
         `${id} has had no leader for ${LEADERLESS_WARNING_MS / 1000} s. An election needs a majority ` +
-        'of the voters, each with its store. If they cannot return, stop all members, and start ' +
-        'them with empty stores to form a new cluster',
+        'of the voters: start the missing ones with their ids, and with their data if they had ' +
+        'any. If they cannot return, stop all members, and start them with empty stores to form ' +
+        'a new cluster',
     })),
   },
 }).createMachine({

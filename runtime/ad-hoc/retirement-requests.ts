@@ -31,15 +31,21 @@ export const requestRetirement = (node: Proposer): void => {
   node.propose({ ...self, kind: 'district.admit', features });
 };
 
+interface Options {
+  /** False for an application's members, whose leader only takes the vote of a dead one. */
+  readonly retiresDeadVoters: boolean;
+}
+
 const decideRetirement = (
   { state, voters, liveStoreOf }: RosterView,
   leaver: Voter,
+  { retiresDeadVoters }: Options,
 ): Command | undefined => {
   const isLive = ({ node, store }: Voter) => liveStoreOf(node) === store;
   const stays = (one: Voter) => !isSameVoter(one, leaver) && !isRetired(state, one);
   if (isRetired(state, leaver) || !state.members.filter(stays).some(isLive)) return undefined;
   const remaining = voters.filter(stays);
-  const dead = remaining.filter((voter) => !isLive(voter));
+  const dead = retiresDeadVoters ? remaining.filter((voter) => !isLive(voter)) : [];
   // The dead voters go too if the others would have no majority, while a majority can still agree.
   const nodes = [leaver, ...(dead.length * 2 >= remaining.length ? dead : [])].map(
     ({ node }) => node,
@@ -52,7 +58,11 @@ const decideRetirement = (
 
 /** Returns a listener for the node's events, which grants requests while the node is the leader. */
 export const createRequestListener =
-  (node: Proposer, clock: Pick<Clock, 'setTimeout'>) =>
+  (
+    node: Proposer,
+    clock: Pick<Clock, 'setTimeout'>,
+    options: Options = { retiresDeadVoters: true },
+  ) =>
   (event: Emitted): void => {
     if (event.type !== 'replica.committed') return;
     const { command, term } = event;
@@ -63,7 +73,7 @@ export const createRequestListener =
       const roster = readRosterView(node.stateOf);
       // A request of an earlier term may be replayed after its node has been started again.
       if (!roster || replica?.term !== term || replica.leader !== replica.id) return;
-      const retirement = decideRetirement(roster, command);
+      const retirement = decideRetirement(roster, command, options);
       if (retirement) node.propose(retirement);
     }, 0);
   };

@@ -13,7 +13,7 @@ import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Transport } from '../../transport/transport.ts';
 import { createNode } from '../create-node.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { runIncarnations } from '../incarnations.ts';
+import { type OpenStore, runIncarnations } from '../incarnations.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { INSECURE_WARNING, isInsecure, type KeyOptions, loadKeyring } from '../keys/keyring.ts';
 import { assertSeeds } from '../network-options.ts';
@@ -28,9 +28,16 @@ import { NodeReporter } from './node-reporter.ts';
 import { createNodeStores } from './node-stores.ts';
 import type { ExitReason, RunNodeOptions, RunningNode } from './run-node.ts';
 
+/** The parts of a host that a simulation replaces. */
+export interface HostSystem extends Pick<NodeOptions, 'clock'> {
+  readonly openStore?: OpenStore;
+  readonly createNode?: typeof createNode;
+}
+
 export interface HostOptions
   extends KeyOptions,
-    Pick<NodeOptions, 'id' | 'district' | 'clock' | 'isObserver'>,
+    HostSystem,
+    Pick<NodeOptions, 'id' | 'district' | 'isObserver'>,
     Pick<RunNodeOptions, 'interface' | 'ttl' | 'peers' | 'tcpPort' | 'data' | 'ended'> {
   readonly warn: (message: string) => void;
   /** Tells the user how to get a key, if one is required. Defaults to the advice for a district. */
@@ -61,7 +68,7 @@ export interface NodeParts {
   /** Returns the further options of an incarnation. It may wrap the transport. */
   configure(io: IncarnationIo): Partial<NodeOptions> & Pick<NodeOptions, 'lamps'>;
   /** Called before an incarnation starts. */
-  onCreated(node: GreenwaveNode, store: Store): void;
+  onCreated(node: GreenwaveNode, io: IncarnationIo): void;
   /** Records how late the host's timers fire. */
   readonly lateness?: TimerLag;
 }
@@ -81,7 +88,7 @@ export const openHost = async (options: HostOptions): Promise<Host> => {
   const reporter = new NodeReporter(options.warn);
   const keyring = loadKeyring(district.name, address, options, options.keyAdvice);
   if (keyring) adoptKeys(keyring, options, reporter);
-  const stores = createNodeStores({ data, keyring, clock, reporter });
+  const stores = createNodeStores({ data, keyring, clock, reporter, openStore: options.openStore });
   const firstStore = await stores.open();
   const knownPeers =
     data !== undefined && hasStore(data) && peers?.length
@@ -131,9 +138,9 @@ const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
   const { id, district, data, clock = realClock, ended } = options;
   const warnings = createNetworkWarnings(reporter.report);
   return (store, restart) => {
-    const sockets = createTransport(host);
-    const { transport = sockets, ...own } = parts.configure({ store, transport: sockets, restart });
-    const node = createNode({
+    const io = { store, transport: createTransport(host), restart };
+    const { transport = io.transport, ...own } = parts.configure(io);
+    const node = (options.createNode ?? createNode)({
       id,
       district,
       store,
@@ -148,7 +155,7 @@ const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
       ...own,
     });
     if (!own.journal) node.watch(warnings.record);
-    parts.onCreated(node, store);
+    parts.onCreated(node, io);
     node.watch((event) => {
       knownPeers?.record(event);
       if (event.type === 'membership.duplicate') ended({ why: 'duplicate', reason: event.reason });

@@ -12,15 +12,19 @@ interface Options {
   readonly keyring: Keyring | undefined;
   readonly clock: Clock;
   readonly reporter: NodeReporter;
+  readonly openStore?: OpenStore | undefined;
 }
 
-export const createNodeStores = ({ data, keyring, clock, reporter }: Options) => {
+export const createNodeStores = (options: Options) => {
+  const { data, keyring, clock, reporter } = options;
   const { report } = reporter;
-  const openStore = createStoreOpener(data, (message, alarm) => {
-    // The alarm gives the latest cause.
-    if (alarm !== undefined) reporter.endAlarm(alarm);
-    report(message, alarm);
-  });
+  const openStore =
+    options.openStore ??
+    createStoreOpener(data, (message, alarm) => {
+      // The alarm gives the latest cause.
+      if (alarm !== undefined) reporter.endAlarm(alarm);
+      report(message, alarm);
+    });
   let unpinRecords: (() => void) | undefined;
   const open: OpenStore = async (previous, repaired) => {
     const store = await openStore(previous, repaired);

@@ -182,7 +182,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       lacks: options.lacks ?? [],
       waitForDistrict: options.waitForDistrict === true,
     }),
-    onCreated: (node, store) => {
+    onCreated: (node, { store }) => {
       monitoring.attach(node);
       node.watch((event) => {
         if (event.type === 'lamps.lost' && event.code === 'missingFeatures')

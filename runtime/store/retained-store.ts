@@ -22,6 +22,7 @@ export const isRetained = (store: Store): store is RetainedStore => 'reopen' in 
 /** Records the writes to a volatile store whose log is empty. */
 export const retainStore = (store: Store, values = new Map<string, unknown>()): RetainedStore => {
   let { id } = store;
+  let initialGroup = store.recovered.group;
   if (store.recovered.loss) values.set('loss', store.recovered.loss);
   return {
     ...store,
@@ -31,13 +32,14 @@ export const retainStore = (store: Store, values = new Map<string, unknown>()): 
     },
     reset: (puts, done) => {
       id = newStoreId();
+      initialGroup = null;
       values.clear();
       applyBatch(values, { puts: puts(id), removes: [] });
       store.reset(puts, done);
     },
     reopen: () => {
       const identity = { id, incarnation: newIncarnation(undefined, store.incarnation) };
-      const recovered = recover(values, store.recovered.group);
+      const recovered = recover(values, initialGroup);
       // A substitute stays one, and can still be repaired.
       return retainStore({ ...store, ...volatileStore(identity, recovered) }, values);
     },

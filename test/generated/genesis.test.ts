@@ -701,6 +701,7 @@ given('a node; membership.sighted, peer c, store sc; membership.settled; genesis
 
 given('a node; membership.settled; membership.sighted; wait × 2; storage.written, owner genesis, ticket 1', `
   in groupless.preparing
+  membership.sighted → stays; groupless = [[a, {store: sa, round: 2, isSettled: true}]]; round = 2
   membership.sighted, phase observer → stays; groupless = []
   genesis.prepare → groupless.promising
     says storage.write {owner: genesis, ticket: 2, puts: [{key: genesis, value: {promised: {round:

@@ -55,6 +55,7 @@ const usual = {
     type: 'membership.announce', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
     host: '127.0.0.1', port: 6000, store: 'sa', phase: 'member', asks: true, versions: [1, 1],
     features: ['x'], contract: 'd09acf241316577d', term: 1, isRetired: true,
+    log: { lastIndex: 1, lastTerm: 1 }, awaitsLog: true,
   },
   'membership.challenge': {
     type: 'membership.challenge', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
@@ -71,7 +72,7 @@ const usual = {
   },
   'membership.goodbye': {
     type: 'membership.goodbye', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
-    why: 'goodbye',
+    why: 'goodbye', endsCluster: true,
   },
   'membership.life': {
     type: 'membership.life', from: 'a', group: 'g', incarnation: 1, bytes: 100, district: 'd',
@@ -115,216 +116,217 @@ const events = {
   'holder.outlived, by 1': { ...usual['holder.outlived'], by: 1 },
   'lamps.outlived, by 1': { ...usual['lamps.outlived'], by: 1 },
   'membership.announce, asks false': { ...usual['membership.announce'], asks: false },
-  'membership.announce, asks false, no features, from b, no isRetired, p': {
+  'membership.announce, asks false, no awaitsLog, no features, from b, n': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sz',
     phase: 'joining', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'b', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n0, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n0,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn0',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n0', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n1, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n1,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn1',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n1', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n10, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n10,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn10',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n10', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n11, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n11,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn11',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n11', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n12, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n12,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn12',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n12', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n13, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n13,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn13',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n13', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n14, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n14,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn14',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n14', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n15, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n15,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn15',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n15', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n16, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n16,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn16',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n16', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n17, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n17,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn17',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n17', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n18, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n18,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn18',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n18', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n19, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n19,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn19',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n19', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n2, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n2,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn2',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n2', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n20, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n20,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn20',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n20', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n21, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n21,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn21',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n21', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n22, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n22,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn22',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n22', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n23, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n23,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn23',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n23', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n24, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n24,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn24',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n24', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n25, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n25,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn25',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n25', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n26, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n26,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn26',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n26', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n27, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n27,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn27',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n27', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n28, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n28,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn28',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n28', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n29, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n29,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn29',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n29', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n3, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n3,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn3',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n3', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n30, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n30,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn30',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n30', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n31, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n31,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn31',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n31', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n32, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n32,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn32',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n32', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n33, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n33,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn33',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n33', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n34, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n34,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn34',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n34', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n35, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n35,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn35',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n35', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n36, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n36,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn36',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n36', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n37, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n37,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn37',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n37', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n38, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n38,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn38',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n38', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n39, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n39,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn39',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n39', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n4, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n4,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn4',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n4', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n5, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n5,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn5',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n5', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n6, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n6,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn6',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n6', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n7, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n7,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn7',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n7', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n8, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n8,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn8',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n8', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, from n9, no isRetired,': {
+  'membership.announce, asks false, no awaitsLog, no features, from n9,': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sn9',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'n9', group: 'g', incarnation: 1, bytes: 100,
   },
-  'membership.announce, asks false, no features, no isRetired': {
+  'membership.announce, asks false, no awaitsLog, no features, no isReti': {
     type: 'membership.announce', district: 'd', host: '127.0.0.1', port: 6000, store: 'sa',
     phase: 'member', asks: false, versions: [1, 1], contract: 'd09acf241316577d', term: 1,
     from: 'a', group: 'g', incarnation: 1, bytes: 100,
   },
+  'membership.announce, awaitsLog false': { ...usual['membership.announce'], awaitsLog: false },
   'membership.announce, contract 0123456789abcdef': {
     ...usual['membership.announce'], contract: '0123456789abcdef',
   },
@@ -340,6 +342,9 @@ const events = {
   'membership.announce, incarnation 2': { ...usual['membership.announce'], incarnation: 2 },
   'membership.announce, isRetired false': { ...usual['membership.announce'], isRetired: false },
   'membership.announce, leader a': { ...usual['membership.announce'], leader: 'a' },
+  'membership.announce, log 1 0': {
+    ...usual['membership.announce'], log: { lastIndex: 1, lastTerm: 0 },
+  },
   'membership.announce, phase joining': { ...usual['membership.announce'], phase: 'joining' },
   'membership.announce, store sz': { ...usual['membership.announce'], store: 'sz' },
   'membership.announce, versions 2 3': { ...usual['membership.announce'], versions: [2, 3] },
@@ -357,6 +362,7 @@ const events = {
   'membership.contract, from c': { ...usual['membership.contract'], from: 'c' },
   'membership.contract, incarnation 2': { ...usual['membership.contract'], incarnation: 2 },
   'membership.goodbye, district other': { ...usual['membership.goodbye'], district: 'other' },
+  'membership.goodbye, endsCluster false': { ...usual['membership.goodbye'], endsCluster: false },
   'membership.goodbye, incarnation 2': { ...usual['membership.goodbye'], incarnation: 2 },
   'membership.goodbye, why refused': { ...usual['membership.goodbye'], why: 'refused' },
   'membership.life, announced 1': { ...usual['membership.life'], announced: 1 },
@@ -399,7 +405,7 @@ given('a node', `
   contract.changed, timing 3000 5000 320 8 300 40 500 1200 150 5000 → stays
     contract.timing.retryMs = 500; timing.retryMs = 500; digests.contract = 3f04b27028f68d38
   membership.announce → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, from b, incarnation 3 → stays
@@ -412,7 +418,7 @@ given('a node', `
     says wire.send of 588 characters, digest 482aabf3c1a95e80
     announcementsReceived = 1
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
     announcementsReceived = 1
   membership.contract → stays
@@ -483,11 +489,11 @@ given('a node; membership.goodbye, incarnation 2', `
 given('a node; wire.opened', `
   in joining.listening
   membership.announce → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, from c, store sc → stays
-    says membership.sighted {peer: c, store: sc, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, from b, incarnation 3 → joining.challenging
@@ -500,20 +506,20 @@ given('a node; wire.opened', `
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, district other → stays
   membership.announce, store sz → stays
-    says membership.sighted {peer: a, store: sz, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sz, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, phase joining → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: joining, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: joining, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, asks false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, versions 2 3 → stays
@@ -522,7 +528,7 @@ given('a node; wire.opened', `
       1–1)"}
     announcementsReceived = 1; refused.a = 1
   membership.announce, features none → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, contract 0123456789abcdef → stays
@@ -533,8 +539,16 @@ given('a node; wire.opened', `
       true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
+    announcementsReceived = 1
+  membership.announce, log 1 0 → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1
+  membership.announce, awaitsLog false → stays
+    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.challenge → stays
   membership.challenge, from c → stays
@@ -555,7 +569,7 @@ given('a node; wire.opened', `
     no listen of joining.listening; no joinAnnounce of joining.listening
   membership.present, from a, incarnation 1, store sa → stays
   node.stopping → left; no listen of joining.listening; no joinAnnounce of joining.listening
-  membership.announce, asks false, no features, from b, no isRetired, p → joining.challenging
+  membership.announce, asks false, no awaitsLog, no features, from b, n → joining.challenging
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.challenge {district: d,
       store: sb, reply: {host: 127.0.0.1, port: 6000}, presentMs: 0}}
     challenge of joining.challenging in 500 ms; no listen of joining.listening; no joinAnnounce of
@@ -642,12 +656,12 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
     contract.timing.retryMs = 500; timing.retryMs = 500; digests.contract = 3f04b27028f68d38
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, from c, store sc → member.answering
-    says membership.sighted {peer: c, store: sc, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
@@ -659,23 +673,23 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, district other → stays
   membership.announce, store sz → member.answering
-    says membership.sighted {peer: a, store: sz, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sz, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, phase joining → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: joining, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: joining, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, asks false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, versions 2 3 → member.answering
@@ -685,7 +699,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
     announcementsReceived = 1; refused.a = 1
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, features none → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
@@ -699,14 +713,25 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, isRetired false → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
+    announcementsReceived = 1
+    answer of member.answering in 50 ms; no announce of member.settled
+  membership.announce, log 1 0 → member.answering
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1
+    answer of member.answering in 50 ms; no announce of member.settled
+  membership.announce, awaitsLog false → member.answering
+    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
     announcementsReceived = 1
     answer of member.answering in 50 ms; no announce of member.settled
   membership.contract, district other → stays
   membership.contract, incarnation 2 → stays
   membership.contract, from c → stays
   membership.goodbye, why refused → stays; departed.a = {incarnation: 1, atMs: 500}
+  membership.goodbye, endsCluster false → stays; departed.a = {incarnation: 1, atMs: 500}
   membership.life → member.doubting
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: true, versions: [1, 1], contract: d09acf241316577d, term: 0}}
@@ -799,7 +824,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
   detector.obituary, peer a → stays
   detector.obituary, incarnation 2 → member.answering
     answer of member.answering in 50 ms; no announce of member.settled
-  membership.announce, asks false, no features, from b, no isRetired, p → member.answering
+  membership.announce, asks false, no awaitsLog, no features, from b, n → member.answering
     answer of member.answering in 50 ms; no announce of member.settled
   membership.challenge, from b, presentMs 3600000, store sz → duplicate
     says membership.duplicate {reason: "another node with the id b joined first (its store is sz);
@@ -919,11 +944,11 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
 given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; membership.life', `
   in member.doubting
   membership.announce → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, from c, store sc → stays
-    says membership.sighted {peer: c, store: sc, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, from b, incarnation 3 → stays
@@ -934,20 +959,20 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, district other → stays
   membership.announce, store sz → stays
-    says membership.sighted {peer: a, store: sz, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sz, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, phase joining → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: joining, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: joining, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, asks false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, versions 2 3 → stays
@@ -956,7 +981,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
       1–1)"}
     announcementsReceived = 1; refused.a = 1
   membership.announce, features none → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, contract 0123456789abcdef → stays
@@ -967,14 +992,22 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
       true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
+    announcementsReceived = 1
+  membership.announce, log 1 0 → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1
+  membership.announce, awaitsLog false → stays
+    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
     announcementsReceived = 1
   enrolment.refused → outbidding
     says wire.send {to: *, message: membership.goodbye {district: d, why: refused}}
     says membership.outlived {by: 2, outbids: 1}
     no stable of member; no listen of member.doubting
-  membership.announce, asks false, no features, from b, no isRetired, p → stays
+  membership.announce, asks false, no awaitsLog, no features, from b, n → stays
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: false, versions: [1, 1], contract: d09acf241316577d, term: 0}}
   wait → outbidding
@@ -985,13 +1018,13 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
 given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed', `
   in member.asking
   membership.announce → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
       1; checksum = 747237607; peersSinceAt = 500
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
@@ -1015,7 +1048,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
   contract.changed, timing 3000 5000 320 8 300 40 500 1200 150 5000 → stays
     contract.timing.retryMs = 500; timing.retryMs = 500; digests.contract = 3f04b27028f68d38
   membership.announce, from c, store sc → stays
-    says membership.sighted {peer: c, store: sc, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, group → stays
@@ -1023,20 +1056,20 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, district other → stays
   membership.announce, store sz → stays
-    says membership.sighted {peer: a, store: sz, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sz, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, phase joining → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: joining, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: joining, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, asks false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, versions 2 3 → stays
@@ -1045,7 +1078,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
       1–1)"}
     announcementsReceived = 1; refused.a = 1
   membership.announce, features none → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, contract 0123456789abcdef → stays
@@ -1056,10 +1089,19 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
       true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
     announcementsReceived = 1
+  membership.announce, log 1 0 → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1
+  membership.announce, awaitsLog false → stays
+    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    announcementsReceived = 1
   membership.goodbye, why refused → stays; departed.a = {incarnation: 1, atMs: 500}
+  membership.goodbye, endsCluster false → stays; departed.a = {incarnation: 1, atMs: 500}
   membership.life → outbidding
     says membership.outlived {by: 2, outbids: 1}
     reportedIncarnation = 2
@@ -1095,7 +1137,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
   detector.beat, view 1 → stays
   detector.beat, cannotWrite false → stays
   detector.obituary, peerIncarnation 1 → stays
-  membership.announce, asks false, no features, from b, no isRetired, p → stays
+  membership.announce, asks false, no awaitsLog, no features, from b, n → stays
   membership.challenge, from b, presentMs 3600000, store sz → stays
   wait → refused.said
     says wire.send {to: *, message: membership.goodbye {district: d, why: refused}}
@@ -1200,7 +1242,7 @@ given('a node that was superseded too often; wire.opened; membership.announce, f
 
 given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; membership.life; membership.announce', `
   in member.doubting
-  membership.announce, asks false, no features, from b, no isRetired, p → stays
+  membership.announce, asks false, no awaitsLog, no features, from b, n → stays
     says wire.send {to: *, message: membership.announce {district: d, host: 127.0.0.1, port: 6000,
       store: sb, phase: member, asks: false, versions: [1, 1], contract: d09acf241316577d, term: 0}}
     announcementsReceived = 0
@@ -1208,7 +1250,7 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
 
 given('a node; wire.opened; wait × 2; genesis.formed; wait', `
   in member.settled
-  membership.announce, asks false, no features, no isRetired → stays
+  membership.announce, asks false, no awaitsLog, no features, no isReti → stays
     says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
       6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
@@ -1238,7 +1280,7 @@ given('an observer; election.elected; wire.opened; membership.announce, from b, 
 given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed; membership.announce, incarnation 2', `
   in member.asking
   membership.announce, from c, store sc → stays
-    says membership.sighted {peer: c, store: sc, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: c, peerIncarnation: 1, store: sc, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 2, store: sa, host: 127.0.0.1, port: 6000}], [c, {incarnation: 1,
@@ -1260,14 +1302,14 @@ given('an observer; wire.opened; membership.announce, from b, incarnation 3; wai
 given('an observer; wire.opened; membership.announce, from b, incarnation 3; wait; genesis.formed; membership.announce, store sz', `
   in member.asking
   membership.announce → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.left {peer: a, how: restarted, reason: restarted as incarnation 1}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
       2
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
     says membership.left {peer: a, how: restarted, reason: restarted as incarnation 1}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
@@ -1275,10 +1317,10 @@ given('an observer; wire.opened; membership.announce, from b, incarnation 3; wai
       2
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no features, no isRetired', `
+given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti', `
   in member.settled
   membership.announce, from c, store sc → member.answering
-    says membership.sighted {peer: c, store: sc, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: c, peerIncarnation: 1, store: sc, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}], [c, {incarnation: 1,
@@ -1290,7 +1332,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
     announcementsReceived = 2
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, incarnation 2 → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.left {peer: a, how: restarted, reason: restarted as incarnation 2}
     says membership.joined {peer: a, peerIncarnation: 2, store: sa, host: 127.0.0.1, port: 6000}
@@ -1298,7 +1340,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       2; checksum = 3998156326
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, store sz → member.answering
-    says membership.sighted {peer: a, store: sz, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sz, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.left {peer: a, how: restarted, reason: restarted as incarnation 1}
     says membership.joined {peer: a, peerIncarnation: 1, store: sz, host: 127.0.0.1, port: 6000}
@@ -1319,9 +1361,9 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
   election.elected, leader a → stays; term = 1; leader = a; leaderSinceAt = 550
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no features, from n0, no isRetired,', `
+given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,', `
   in member.settled
-  membership.announce, asks false, no features, from n1, no isRetired, → stays
+  membership.announce, asks false, no awaitsLog, no features, from n1, → stays
     says membership.sighted {peer: n1, store: sn1, group: g, phase: member, host: 127.0.0.1, port:
       6000}
     says membership.joined {peer: n1, peerIncarnation: 1, store: sn1, host: 127.0.0.1, port: 6000}
@@ -1340,13 +1382,13 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000', `
 given('a node; wire.opened; wait × 2; genesis.formed; wait; lamps.outlived', `
   in member.doubting
   membership.announce → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
       1; checksum = 747237607; peersSinceAt = 550
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
@@ -1361,7 +1403,7 @@ given('an observer; election.elected; wire.opened; membership.announce, from b, 
     repeat of leaving in 50 ms; no handover of handingOver
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no features, no isRetired; election.elected, leader a', `
+given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a', `
   in member.settled
   membership.view, part 1 → stays; says membership.doubted {peer: a}
   detector.beat, term 1, view 1 → stays; mismatchSinceAt = 550
@@ -1372,20 +1414,20 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
 given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000; wait', `
   in member.settled
   membership.announce → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
       1; checksum = 747237607; peersSinceAt = 60550
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, asks false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
       1; checksum = 747237607; peersSinceAt = 60550
   membership.announce, isRetired false → member.answering
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = [[a, {incarnation: 1, store: sa, host: 127.0.0.1, port: 6000}]]; announcementsReceived =
@@ -1394,28 +1436,28 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; stall 60000; wait',
   wait → stays; no stable of member
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no features, no isRetired; election.elected, leader a; detector.obituary', `
+given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, no isReti; election.elected, leader a; detector.obituary', `
   in member.answering
   membership.view, part 1 → stays; says membership.doubted {peer: a}
   detector.beat, term 1, view 1 → stays; mismatchSinceAt = 550
 `);
 
-given('a node; wire.opened; membership.announce, asks false, no features, from n0, no isRetired,; membership.announce, asks false, no features, from n1, no isRetired,; membership.announce, asks false, no features, from n2, no isRetired,; membership.announce, asks false, no features, from n3, no isRetired,; membership.announce, asks false, no features, from n4, no isRetired,; membership.announce, asks false, no features, from n5, no isRetired,; membership.announce, asks false, no features, from n6, no isRetired,; membership.announce, asks false, no features, from n7, no isRetired,; membership.announce, asks false, no features, from n8, no isRetired,; membership.announce, asks false, no features, from n9, no isRetired,; membership.announce, asks false, no features, from n10, no isRetired,; membership.announce, asks false, no features, from n11, no isRetired,; membership.announce, asks false, no features, from n12, no isRetired,; membership.announce, asks false, no features, from n13, no isRetired,; membership.announce, asks false, no features, from n14, no isRetired,; membership.announce, asks false, no features, from n15, no isRetired,; membership.announce, asks false, no features, from n16, no isRetired,; membership.announce, asks false, no features, from n17, no isRetired,; membership.announce, asks false, no features, from n18, no isRetired,; membership.announce, asks false, no features, from n19, no isRetired,; membership.announce, asks false, no features, from n20, no isRetired,; membership.announce, asks false, no features, from n21, no isRetired,; membership.announce, asks false, no features, from n22, no isRetired,; membership.announce, asks false, no features, from n23, no isRetired,; membership.announce, asks false, no features, from n24, no isRetired,; membership.announce, asks false, no features, from n25, no isRetired,; membership.announce, asks false, no features, from n26, no isRetired,; membership.announce, asks false, no features, from n27, no isRetired,; membership.announce, asks false, no features, from n28, no isRetired,; membership.announce, asks false, no features, from n29, no isRetired,; membership.announce, asks false, no features, from n30, no isRetired,; membership.announce, asks false, no features, from n31, no isRetired,; membership.announce, asks false, no features, from n32, no isRetired,', `
+given('a node; wire.opened; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,', `
   in joining.listening
-  membership.announce, asks false, no features, from n33, no isRetired, → stays
+  membership.announce, asks false, no awaitsLog, no features, from n33, → stays
     says membership.sighted {peer: n33, store: sn33, group: g, phase: member, host: 127.0.0.1, port:
       6000}
     announcementsReceived = 34
 `);
 
-given('a node; wire.opened; membership.announce, asks false, no features, from n0, no isRetired,; membership.announce, asks false, no features, from n1, no isRetired,; membership.announce, asks false, no features, from n2, no isRetired,; membership.announce, asks false, no features, from n3, no isRetired,; membership.announce, asks false, no features, from n4, no isRetired,; membership.announce, asks false, no features, from n5, no isRetired,; membership.announce, asks false, no features, from n6, no isRetired,; membership.announce, asks false, no features, from n7, no isRetired,; membership.announce, asks false, no features, from n8, no isRetired,; membership.announce, asks false, no features, from n9, no isRetired,; membership.announce, asks false, no features, from n10, no isRetired,; membership.announce, asks false, no features, from n11, no isRetired,; membership.announce, asks false, no features, from n12, no isRetired,; membership.announce, asks false, no features, from n13, no isRetired,; membership.announce, asks false, no features, from n14, no isRetired,; membership.announce, asks false, no features, from n15, no isRetired,; membership.announce, asks false, no features, from n16, no isRetired,; membership.announce, asks false, no features, from n17, no isRetired,; membership.announce, asks false, no features, from n18, no isRetired,; membership.announce, asks false, no features, from n19, no isRetired,; membership.announce, asks false, no features, from n20, no isRetired,; membership.announce, asks false, no features, from n21, no isRetired,; membership.announce, asks false, no features, from n22, no isRetired,; membership.announce, asks false, no features, from n23, no isRetired,; membership.announce, asks false, no features, from n24, no isRetired,; membership.announce, asks false, no features, from n25, no isRetired,; membership.announce, asks false, no features, from n26, no isRetired,; membership.announce, asks false, no features, from n27, no isRetired,; membership.announce, asks false, no features, from n28, no isRetired,; membership.announce, asks false, no features, from n29, no isRetired,; membership.announce, asks false, no features, from n30, no isRetired,; membership.announce, asks false, no features, from n31, no isRetired,; membership.announce, asks false, no features, from n32, no isRetired,; membership.announce, asks false, no features, from n33, no isRetired,', `
+given('a node; wire.opened; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,', `
   in joining.listening
   wait → stays; no joinAnnounce of joining.listening
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no features, from n0, no isRetired,; membership.announce, asks false, no features, from n1, no isRetired,; membership.announce, asks false, no features, from n2, no isRetired,; membership.announce, asks false, no features, from n3, no isRetired,; membership.announce, asks false, no features, from n4, no isRetired,; membership.announce, asks false, no features, from n5, no isRetired,; membership.announce, asks false, no features, from n6, no isRetired,; membership.announce, asks false, no features, from n7, no isRetired,; membership.announce, asks false, no features, from n8, no isRetired,; membership.announce, asks false, no features, from n9, no isRetired,; membership.announce, asks false, no features, from n10, no isRetired,; membership.announce, asks false, no features, from n11, no isRetired,; membership.announce, asks false, no features, from n12, no isRetired,; membership.announce, asks false, no features, from n13, no isRetired,; membership.announce, asks false, no features, from n14, no isRetired,; membership.announce, asks false, no features, from n15, no isRetired,; membership.announce, asks false, no features, from n16, no isRetired,; membership.announce, asks false, no features, from n17, no isRetired,; membership.announce, asks false, no features, from n18, no isRetired,; membership.announce, asks false, no features, from n19, no isRetired,; membership.announce, asks false, no features, from n20, no isRetired,; membership.announce, asks false, no features, from n21, no isRetired,; membership.announce, asks false, no features, from n22, no isRetired,; membership.announce, asks false, no features, from n23, no isRetired,; membership.announce, asks false, no features, from n24, no isRetired,; membership.announce, asks false, no features, from n25, no isRetired,; membership.announce, asks false, no features, from n26, no isRetired,; membership.announce, asks false, no features, from n27, no isRetired,; membership.announce, asks false, no features, from n28, no isRetired,; membership.announce, asks false, no features, from n29, no isRetired,; membership.announce, asks false, no features, from n30, no isRetired,; membership.announce, asks false, no features, from n31, no isRetired,; membership.announce, asks false, no features, from n32, no isRetired,; membership.announce, asks false, no features, from n33, no isRetired,; membership.announce, asks false, no features, from n34, no isRetired,; membership.announce, asks false, no features, from n35, no isRetired,; membership.announce, asks false, no features, from n36, no isRetired,; membership.announce, asks false, no features, from n37, no isRetired,; membership.announce, asks false, no features, from n38, no isRetired,', `
+given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,; membership.announce, asks false, no awaitsLog, no features, from n34,; membership.announce, asks false, no awaitsLog, no features, from n35,; membership.announce, asks false, no awaitsLog, no features, from n36,; membership.announce, asks false, no awaitsLog, no features, from n37,; membership.announce, asks false, no awaitsLog, no features, from n38,', `
   in member.settled
-  membership.announce, asks false, no features, from n39, no isRetired, → stays
+  membership.announce, asks false, no awaitsLog, no features, from n39, → stays
     says membership.sighted {peer: n39, store: sn39, group: g, phase: member, host: 127.0.0.1, port:
       6000}
     says membership.joined {peer: n39, peerIncarnation: 1, store: sn39, host: 127.0.0.1, port: 6000}
@@ -1423,28 +1465,28 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       2667766232
 `);
 
-given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no features, from n0, no isRetired,; membership.announce, asks false, no features, from n1, no isRetired,; membership.announce, asks false, no features, from n2, no isRetired,; membership.announce, asks false, no features, from n3, no isRetired,; membership.announce, asks false, no features, from n4, no isRetired,; membership.announce, asks false, no features, from n5, no isRetired,; membership.announce, asks false, no features, from n6, no isRetired,; membership.announce, asks false, no features, from n7, no isRetired,; membership.announce, asks false, no features, from n8, no isRetired,; membership.announce, asks false, no features, from n9, no isRetired,; membership.announce, asks false, no features, from n10, no isRetired,; membership.announce, asks false, no features, from n11, no isRetired,; membership.announce, asks false, no features, from n12, no isRetired,; membership.announce, asks false, no features, from n13, no isRetired,; membership.announce, asks false, no features, from n14, no isRetired,; membership.announce, asks false, no features, from n15, no isRetired,; membership.announce, asks false, no features, from n16, no isRetired,; membership.announce, asks false, no features, from n17, no isRetired,; membership.announce, asks false, no features, from n18, no isRetired,; membership.announce, asks false, no features, from n19, no isRetired,; membership.announce, asks false, no features, from n20, no isRetired,; membership.announce, asks false, no features, from n21, no isRetired,; membership.announce, asks false, no features, from n22, no isRetired,; membership.announce, asks false, no features, from n23, no isRetired,; membership.announce, asks false, no features, from n24, no isRetired,; membership.announce, asks false, no features, from n25, no isRetired,; membership.announce, asks false, no features, from n26, no isRetired,; membership.announce, asks false, no features, from n27, no isRetired,; membership.announce, asks false, no features, from n28, no isRetired,; membership.announce, asks false, no features, from n29, no isRetired,; membership.announce, asks false, no features, from n30, no isRetired,; membership.announce, asks false, no features, from n31, no isRetired,; membership.announce, asks false, no features, from n32, no isRetired,; membership.announce, asks false, no features, from n33, no isRetired,; membership.announce, asks false, no features, from n34, no isRetired,; membership.announce, asks false, no features, from n35, no isRetired,; membership.announce, asks false, no features, from n36, no isRetired,; membership.announce, asks false, no features, from n37, no isRetired,; membership.announce, asks false, no features, from n38, no isRetired,; membership.announce, asks false, no features, from n39, no isRetired,', `
+given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce, asks false, no awaitsLog, no features, from n0,; membership.announce, asks false, no awaitsLog, no features, from n1,; membership.announce, asks false, no awaitsLog, no features, from n2,; membership.announce, asks false, no awaitsLog, no features, from n3,; membership.announce, asks false, no awaitsLog, no features, from n4,; membership.announce, asks false, no awaitsLog, no features, from n5,; membership.announce, asks false, no awaitsLog, no features, from n6,; membership.announce, asks false, no awaitsLog, no features, from n7,; membership.announce, asks false, no awaitsLog, no features, from n8,; membership.announce, asks false, no awaitsLog, no features, from n9,; membership.announce, asks false, no awaitsLog, no features, from n10,; membership.announce, asks false, no awaitsLog, no features, from n11,; membership.announce, asks false, no awaitsLog, no features, from n12,; membership.announce, asks false, no awaitsLog, no features, from n13,; membership.announce, asks false, no awaitsLog, no features, from n14,; membership.announce, asks false, no awaitsLog, no features, from n15,; membership.announce, asks false, no awaitsLog, no features, from n16,; membership.announce, asks false, no awaitsLog, no features, from n17,; membership.announce, asks false, no awaitsLog, no features, from n18,; membership.announce, asks false, no awaitsLog, no features, from n19,; membership.announce, asks false, no awaitsLog, no features, from n20,; membership.announce, asks false, no awaitsLog, no features, from n21,; membership.announce, asks false, no awaitsLog, no features, from n22,; membership.announce, asks false, no awaitsLog, no features, from n23,; membership.announce, asks false, no awaitsLog, no features, from n24,; membership.announce, asks false, no awaitsLog, no features, from n25,; membership.announce, asks false, no awaitsLog, no features, from n26,; membership.announce, asks false, no awaitsLog, no features, from n27,; membership.announce, asks false, no awaitsLog, no features, from n28,; membership.announce, asks false, no awaitsLog, no features, from n29,; membership.announce, asks false, no awaitsLog, no features, from n30,; membership.announce, asks false, no awaitsLog, no features, from n31,; membership.announce, asks false, no awaitsLog, no features, from n32,; membership.announce, asks false, no awaitsLog, no features, from n33,; membership.announce, asks false, no awaitsLog, no features, from n34,; membership.announce, asks false, no awaitsLog, no features, from n35,; membership.announce, asks false, no awaitsLog, no features, from n36,; membership.announce, asks false, no awaitsLog, no features, from n37,; membership.announce, asks false, no awaitsLog, no features, from n38,; membership.announce, asks false, no awaitsLog, no features, from n39,', `
   in member.settled
   membership.announce, from c, store sc → stays
-    says membership.sighted {peer: c, store: sc, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: c, store: sc, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: c, peerIncarnation: 1, store: sc, host: 127.0.0.1, port: 6000}
     view = 2723 characters, digest 6b6f4b88b284dabe; announcementsReceived = 41; checksum =
       3198172593
   membership.announce, incarnation 2 → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 2, store: sa, host: 127.0.0.1, port: 6000}
     view = 2723 characters, digest aeaac0bd1bcfcfd7; announcementsReceived = 41; checksum =
       2370955262
   membership.announce, store sz → stays
-    says membership.sighted {peer: a, store: sz, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sz, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sz, host: 127.0.0.1, port: 6000}
     view = 2723 characters, digest 3d616519825b7765; announcementsReceived = 41; checksum =
       3415003839
   membership.announce, phase joining → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: joining, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: joining, isRetired: true, host:
       127.0.0.1, port: 6000}
     announcementsReceived = 41
   membership.announce, versions 2 3 → stays
@@ -1453,7 +1495,7 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       1–1)"}
     announcementsReceived = 41; refused.a = 1
   membership.announce, features none → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
       127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = 2723 characters, digest 1e814d2ace737722; announcementsReceived = 41; checksum =
@@ -1468,8 +1510,20 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
     view = 2723 characters, digest 1e814d2ace737722; announcementsReceived = 41; checksum =
       3415003839
   membership.announce, isRetired false → stays
-    says membership.sighted {peer: a, store: sa, group: g, phase: member, host: 127.0.0.1, port:
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, host: 127.0.0.1, port:
       6000}
+    says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
+    view = 2723 characters, digest 1e814d2ace737722; announcementsReceived = 41; checksum =
+      3415003839
+  membership.announce, log 1 0 → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
+    says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
+    view = 2723 characters, digest 1e814d2ace737722; announcementsReceived = 41; checksum =
+      3415003839
+  membership.announce, awaitsLog false → stays
+    says membership.sighted {peer: a, store: sa, group: g, phase: member, isRetired: true, host:
+      127.0.0.1, port: 6000}
     says membership.joined {peer: a, peerIncarnation: 1, store: sa, host: 127.0.0.1, port: 6000}
     view = 2723 characters, digest 1e814d2ace737722; announcementsReceived = 41; checksum =
       3415003839

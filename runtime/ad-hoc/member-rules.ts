@@ -1,0 +1,49 @@
+/**
+ * Applies the rules of an application's members to one incarnation. They do what an operator does in
+ * a district: retire those that leave, make room on the roster, and replace a useless store.
+ */
+import type { AnyActorRef } from 'xstate';
+import type { Clock } from '../../actors/bus/clock.ts';
+import type { GreenwaveNode } from '../../actors/node.ts';
+import type { IncarnationIo } from '../host/node-host.ts';
+import { watchForRejoin } from './rejoin.ts';
+import { createRequestListener } from './retirement-requests.ts';
+import { createEvictionListener } from './roster-eviction.ts';
+
+const REJOIN_WARNINGS = {
+  retired: 'was retired, and joins again with a new store',
+  abandoned: 'starts again with a new store, because its cluster can elect no leader any more',
+};
+const OWNER = 'rejoin';
+
+interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
+  readonly supervisor: AnyActorRef;
+  readonly clock: Clock;
+  /** A member that is leaving is retired on purpose, and does not join again. */
+  readonly isLeaving: () => boolean;
+  readonly warn: (message: string) => void;
+  readonly fail: (reason: string) => void;
+}
+
+export const applyMemberRules = (node: GreenwaveNode, options: Options): void => {
+  const { store, restart, supervisor, clock, isLeaving, warn, fail } = options;
+  node.watch(createRequestListener(node, clock, { retiresDeadVoters: false }));
+  node.watch(createEvictionListener(node, clock));
+  node.watch((event) => {
+    if (event.type === 'enrolment.refused') fail(`${node.id} was refused: ${event.reason}`);
+    // Deferred until the bus is idle.
+    if (event.type === 'storage.written' && event.owner === OWNER)
+      clock.setTimeout(restart.onConfigurationChanged, 0);
+  });
+  // A substitute cannot be erased, and its repair restarts the member.
+  if (store.isSubstitute) return;
+  const stopWatching = watchForRejoin(node, clock, (cause) => {
+    if (isLeaving()) return;
+    warn(`${node.id} ${REJOIN_WARNINGS[cause]}`);
+    // Unlike the store itself, its actor ignores the writes that follow a reset.
+    supervisor.system
+      .get('storage')
+      ?.send({ type: 'storage.reset', owner: OWNER, ticket: 1, puts: [] });
+  });
+  supervisor.subscribe({ complete: stopWatching, error: stopWatching });
+};

@@ -1,0 +1,233 @@
+/**
+ * Runs the members of an application's cluster in virtual time. Each is the real `startMember`, with
+ * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
+ */
+import { createNode } from '../../../actors/node.ts';
+import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { startMember } from '../../../runtime/ad-hoc/join-cluster.ts';
+import type { HostedNode } from '../../../runtime/host/node-host.ts';
+import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
+import { createRandom } from '../../../simulation/district/random.ts';
+import { Disk } from '../../../simulation/district/simulated-disk.ts';
+import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
+import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
+import { compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
+import { withoutEchoes } from '../../../transport/echo-filter.ts';
+import { type Faults, MemoryNetwork } from '../../../transport/simulated/memory.ts';
+import type { Transport } from '../../../transport/transport.ts';
+
+/** More than the longest chain of promises in a start, a restart or a stop. */
+const PROMISE_TURNS = 16;
+const START_WALL_MS = 1_000_000_000_000;
+
+/** One process, from its start to its exit. */
+export interface Member {
+  readonly id: string;
+  readonly hasData: boolean;
+  readonly host: string;
+  readonly loop: EventLoop;
+  readonly disk: Disk;
+  readonly warnings: string[];
+  readonly failures: string[];
+  status: 'running' | 'stopping' | 'stopped' | 'crashed';
+  isFrozen: boolean;
+  /** The members on the same side reach each other. */
+  side: number;
+  /** The cluster that the present incarnation has joined, and the leader that it knows there. */
+  cluster: string | null;
+  leader: string | null;
+  /** The last voter set in the member's log, which is also known after its exit. */
+  lastVoters: readonly Voter[];
+  handle?: HostedNode;
+}
+
+export const isUp = ({ status }: Member): boolean => status === 'running' || status === 'stopping';
+
+export const replicaOf = ({ handle }: Member) =>
+  handle?.currentNode.getSnapshot('replica')?.context as Replica | undefined;
+
+export interface Listener {
+  onEvent?(member: Member, event: Fact): void;
+  /** Called when a member resets its store, before the next incarnation starts. */
+  onReset?(member: Member): void;
+  onStopped?(member: Member): void;
+}
+
+export class SimulatedMembers {
+  readonly clock = new VirtualClock();
+  readonly network: MemoryNetwork;
+  readonly all: Member[] = [];
+  readonly listeners: Listener[] = [];
+  /** What happened, for the message of a failed test. */
+  readonly history: string[] = [];
+  readonly #seed: number;
+  readonly #directories = new Map<string, Disk>();
+
+  constructor(seed: number, faults: Partial<Faults> = {}) {
+    this.#seed = seed;
+    const random = createRandom(seed, 'network').next;
+    this.network = new MemoryNetwork({ random, later: this.clock.setTimeout, faults });
+  }
+
+  get up(): Member[] {
+    return this.all.filter(isUp);
+  }
+
+  note(text: string): void {
+    this.history.push(`${(this.clock.now() / 1000).toFixed(3)} ${text}`);
+  }
+
+  start(id: string, { hasData = false, side = 0 } = {}): Member {
+    const host = `${id}/${this.all.length}`;
+    const random = createRandom(this.#seed, host);
+    const disk = (hasData && this.#directories.get(id)) || new Disk({ clock: this.clock, random });
+    if (hasData) this.#directories.set(id, disk);
+    disk.settle({});
+    const loop = new EventLoop(new HostClock(this.clock, { offsetMs: random.below(1e6) }));
+    const member: Member = {
+      id,
+      hasData,
+      host,
+      loop,
+      disk,
+      side,
+      warnings: [],
+      failures: [],
+      status: 'running',
+      isFrozen: false,
+      cluster: null,
+      leader: null,
+      lastVoters: [],
+    };
+    this.all.push(member);
+    this.partition();
+    this.note(`${id} starts${hasData ? ' with data' : ''}`);
+    void this.#join(member);
+    return member;
+  }
+
+  /** Stops a member as its application would. */
+  stop(member: Member): void {
+    this.note(`${member.id} is asked to stop`);
+    member.status = 'stopping';
+    const stop = async () => {
+      if (!member.handle) return void member.loop.setTimeout(stop, 1);
+      await member.handle.stop();
+      if (member.status !== 'stopping') return;
+      this.#end(member, 'stopped');
+      for (const listener of this.listeners) listener.onStopped?.(member);
+    };
+    member.loop.enqueue(stop);
+  }
+
+  /** Kills a process. If it is silent, as after a power cut, its host resets no connection. */
+  crash(member: Member, { isSilent = false } = {}): void {
+    if (isSilent) this.network.isolate(member.host);
+    this.network.crash(member.host);
+    member.disk.crash();
+    if (isSilent) member.side = -this.all.indexOf(member) - 1;
+    this.#end(member, 'crashed');
+  }
+
+  freeze(member: Member, forMs: number): void {
+    this.note(`${member.id} freezes for ${Math.round(forMs)} ms`);
+    member.isFrozen = true;
+    member.loop.stall();
+    this.clock.setTimeout(() => {
+      member.isFrozen = false;
+      member.loop.resume();
+    }, forMs);
+  }
+
+  /** Applies each member's `side` to the network. */
+  partition(): void {
+    const sides = [...new Set(this.all.map(({ side }) => side))];
+    this.network.partition(
+      sides.map((side) => this.all.filter((one) => one.side === side).map(({ host }) => host)),
+    );
+  }
+
+  /** Advances time by `ms`, or until the condition holds. Returns whether it does. */
+  async run(ms: number, until = () => false): Promise<boolean> {
+    const endMs = this.clock.now() + ms;
+    do {
+      for (let turn = 0; turn < PROMISE_TURNS; turn += 1) await undefined;
+      if (until()) return true;
+    } while (this.clock.step(endMs));
+    return false;
+  }
+
+  #end(member: Member, status: 'stopped' | 'crashed'): void {
+    this.note(`${member.id} has ${status}`);
+    member.loop.end();
+    Object.assign(member, { status, leader: null });
+  }
+
+  async #join(member: Member): Promise<void> {
+    const { id, hasData, loop, disk } = member;
+    const wall = () => START_WALL_MS + this.clock.now();
+    const onError = (message: string) => {
+      member.warnings.push(message);
+      this.note(message);
+    };
+    const onEvent = (event: Fact) => this.#record(member, event);
+    const options = {
+      cluster: 'jobs',
+      id,
+      onEvent,
+      onError,
+      ...(hasData && { data: member.host }),
+    };
+    member.handle = await startMember(options, (reason) => member.failures.push(reason), {
+      clock: loop,
+      openStore: async (previous) => {
+        const known = previous?.supersededBy;
+        // A store in memory survives only the restarts that reset it.
+        if (!hasData && known !== undefined) disk.settle({ wipe: true });
+        const store = disk.open(loop.enqueue, () => {}, { wallMs: wall(), known });
+        const reset: typeof store.reset = (puts, done) => {
+          for (const listener of this.listeners) listener.onReset?.(member);
+          store.reset(puts, done);
+        };
+        return { ...store, reset, ...(!hasData && { isVolatile: true }) };
+      },
+      createNode: ({ suspension: _, ...given }) => {
+        Object.assign(member, { cluster: null, leader: null, lastVoters: [] });
+        const transport = withoutEchoes(this.#connect(member));
+        return createNode(
+          { ...given, transport, wall, decode: decodeOnce },
+          compiledNodeMachines(),
+        );
+      },
+    });
+  }
+
+  #connect({ host, loop }: Member): Transport {
+    return {
+      open: (handlers) =>
+        this.network.transport(host).open({
+          heard: (bytes, origin) => loop.enqueue(() => handlers.heard(bytes, origin)),
+          lost: (to, why) => loop.enqueue(() => handlers.lost(to, why)),
+          troubled: (message) => loop.enqueue(() => handlers.troubled(message)),
+        }),
+    };
+  }
+
+  #record(member: Member, event: Fact): void {
+    const { id } = member;
+    if (event.type === 'genesis.formed') {
+      member.cluster = event.group;
+      this.note(`${id} joins ${event.group}`);
+    }
+    if (event.type === 'replica.configured') member.lastVoters = event.voters;
+    if (event.type === 'election.lost') member.leader = null;
+    if (event.type === 'election.elected') member.leader = event.leader;
+    if (event.type === 'election.elected' && event.leader === id)
+      this.note(`${id} leads term ${event.term}`);
+    if (event.type === 'replica.configured' && member.leader === id)
+      this.note(`${id} has the voters ${event.voters.map(({ node }) => node).join(' ')}`);
+    for (const listener of this.listeners) listener.onEvent?.(member, event);
+  }
+}
