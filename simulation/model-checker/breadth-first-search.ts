@@ -59,11 +59,12 @@ export interface SearchResult extends Progress {
 
 export interface ExploreOptions {
   readonly statesMax?: number;
-  /** Called after each level of the breadth-first search. */
+  /** Called at short intervals. One level of the search may take minutes. */
   readonly progress?: (progress: Progress) => void;
 }
 
 const STATES_MAX = 100_000_000;
+const STATES_PER_PROGRESS = 256;
 
 export const explore = (model: TransitionSystem, options: ExploreOptions = {}): SearchResult =>
   new Search(model, options).run();
@@ -94,10 +95,10 @@ class Search {
       this.#currentId = next;
       this.#prunedCount += this.#model.expand(this.#table.at(next), this.#visit);
       next += 1;
+      if (next % STATES_PER_PROGRESS === 0) progress?.(this.#progress());
       if (next < levelEnd || next === this.#table.size) continue;
       levelEnd = this.#table.size;
       this.#depth += 1;
-      progress?.(this.#progress());
     }
     const isDone = next === this.#table.size;
     return {

@@ -101,6 +101,13 @@ interface CandidateMove {
   readonly position: number;
 }
 
+export interface StateSpaceOptions {
+  /** The reductions are skipped if they would need more local states than this. */
+  readonly statesMax?: number | undefined;
+  /** Called often during any long computation, including that of the constructor. */
+  readonly onStep?: () => void;
+}
+
 export class StateSpace implements TransitionSystem {
   readonly model: Model;
   readonly width: number;
@@ -129,11 +136,11 @@ export class StateSpace implements TransitionSystem {
   readonly #summaryIds: number[] = [];
   readonly #invariantCache = new Map<string, string | undefined>();
 
-  constructor(model: Model) {
+  constructor(model: Model, options: StateSpaceOptions = {}) {
     this.model = model;
     const { setup, bounds } = model;
     const nodes = new NodeModel(setup);
-    this.transitions = new NodeTransitions(model, nodes);
+    this.transitions = new NodeTransitions(model, nodes, options.onStep);
     this.#layout = computeLayout(setup.nodes.length, bounds.letters);
     this.width = this.#layout.width;
     this.#bag = new MessageBagWriter(this.#layout);
@@ -148,7 +155,7 @@ export class StateSpace implements TransitionSystem {
       this.transitions.internEnvelope(envelope),
     );
     const locals = initialState.locals.map((local) => this.transitions.internState(local));
-    this.#relevance = this.#reduce({ locals, envelopes });
+    this.#relevance = this.#reduce({ locals, envelopes }, options);
     this.#next.set(locals.map((local) => this.transitions.representativeOf(local)));
     this.#next[this.#layout.history] = model.abstractLog
       ? this.#internLog(initialState.log)
@@ -219,28 +226,29 @@ export class StateSpace implements TransitionSystem {
 
   /**
    * Prepares two state-space reductions: merging equivalent local states, and dropping messages
-   * that can no longer have an effect. Both are skipped if the reachability analysis exceeds its
-   * step limit.
+   * that can no longer have an effect. Both are skipped if the reachability analysis exceeds a
+   * limit.
    */
-  #reduce({ locals, envelopes }: SearchStart): MessageRelevance | undefined {
+  #reduce(
+    { locals, envelopes }: SearchStart,
+    { statesMax = Number.POSITIVE_INFINITY, onStep }: StateSpaceOptions,
+  ): MessageRelevance | undefined {
     const { reachabilityStepsMax = REACHABILITY_STEPS_MAX, abstractLog } = this.model;
     // Skip the state-space reductions if the model uses an abstract log instead of Raft, because
     // they do not account for the events that this log delivers.
     if (abstractLog) return undefined;
-    const reachability = findReachable(
-      this.transitions,
-      { locals, envelopes },
-      reachabilityStepsMax,
-    );
+    const limits = { stepsMax: reachabilityStepsMax, statesMax };
+    const reachability = findReachable(this.transitions, { locals, envelopes }, limits);
     if (!reachability) return undefined;
     this.transitions.merge(
       findRepresentatives(reachability, this.transitions, (local) => this.#summarise(local)),
     );
+    onStep?.();
     const merged = locals.map((local) => this.transitions.representativeOf(local));
     const mergedReachability = findReachable(
       this.transitions,
       { locals: merged, envelopes },
-      reachabilityStepsMax,
+      limits,
     );
     return mergedReachability && new MessageRelevance(mergedReachability, this.transitions);
   }

@@ -77,7 +77,11 @@ export class NodeTransitions {
   readonly #choices: (readonly LocalStep[])[] = [];
   readonly #ticks: (readonly Tick[] | undefined)[] = [];
 
-  constructor(model: Model, nodes: NodeModel) {
+  readonly #onStep: (() => void) | undefined;
+
+  /** `onStep` is called whenever the machines of a node take a step, where most time is spent. */
+  constructor(model: Model, nodes: NodeModel, onStep?: () => void) {
+    this.#onStep = onStep;
     this.#model = model;
     this.#nodes = nodes;
   }
@@ -245,6 +249,7 @@ export class NodeTransitions {
    * because they are rarely needed.
    */
   transitionOf({ local, stimulus }: Pick<TransitionResult, 'local' | 'stimulus'>): Transition {
+    this.#onStep?.();
     const before = this.view(local);
     const input = this.stimuli.get(stimulus);
     try {

@@ -42,14 +42,26 @@ export interface SearchStart {
   readonly envelopes: readonly number[];
 }
 
-/** Runs the reachability analysis. Returns undefined if it needs more than `stepsMax` steps. */
+export interface ReachabilityLimits {
+  readonly stepsMax: number;
+  /** Counts the local states of all nodes. */
+  readonly statesMax: number;
+}
+
+/**
+ * A faulty machine may request a write for each copy of a message. Its states are then endless, and
+ * each takes longer than the last, so the limit on steps would be reached only after hours.
+ */
+const PENDING_WRITES_MAX = 16;
+
+/** Runs the reachability analysis. Returns undefined if it exceeds a limit. */
 export const findReachable = (
   transitions: NodeTransitions,
   start: SearchStart,
-  stepsMax: number,
+  limits: ReachabilityLimits,
 ): Reachability | undefined => {
   const search = new ReachabilitySearch(transitions, start);
-  return search.run(stepsMax) ? search : undefined;
+  return search.run(limits) ? search : undefined;
 };
 
 class ReachabilitySearch implements Reachability {
@@ -63,6 +75,8 @@ class ReachabilitySearch implements Reachability {
    * transitions that the node can take without receiving a message.
    */
   readonly #worklist: [number, number, number][] = [];
+  #stateCount = 0;
+  #isEndless = false;
 
   constructor(transitions: NodeTransitions, { locals, envelopes }: SearchStart) {
     this.#transitions = transitions;
@@ -74,12 +88,12 @@ class ReachabilitySearch implements Reachability {
     for (const envelope of envelopes) this.#addEnvelope(envelope);
   }
 
-  run(stepsMax: number): boolean {
+  run({ stepsMax, statesMax }: ReachabilityLimits): boolean {
     let count = 0;
     for (let next = this.#worklist.pop(); next; next = this.#worklist.pop()) {
       const [node, local, envelope] = next;
       count += 1;
-      if (count > stepsMax) return false;
+      if (count > stepsMax || this.#stateCount > statesMax || this.#isEndless) return false;
       if (envelope >= 0) this.#deliver(node, local, envelope);
       else {
         for (const { stimulus, fault } of this.#transitions.enabledSteps(local)) {
@@ -115,6 +129,8 @@ class ReachabilitySearch implements Reachability {
     const edges = this.graphs[node]?.edges;
     if (!edges || edges.has(local)) return;
     edges.set(local, []);
+    this.#stateCount += 1;
+    this.#isEndless ||= this.#transitions.view(local).local.writes.length > PENDING_WRITES_MAX;
     this.#worklist.push([node, local, -1]);
     for (const envelope of this.#envelopesTo[node] ?? [])
       this.#worklist.push([node, local, envelope]);

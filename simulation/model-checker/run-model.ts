@@ -11,7 +11,7 @@ import type { Bounds, Model, StateSpaceSize } from './model.ts';
 /** Minimum interval between progress reports. */
 export const PROGRESS_INTERVAL_MS = 2_000;
 
-/** A progress report from a running search. */
+/** A progress report from a running check. `states` is 0 while its search is being prepared. */
 export interface SearchProgress {
   readonly kind: 'progress';
   readonly name: string;
@@ -61,15 +61,20 @@ export const runModel = (
 ): ModelResult => {
   const startSeconds = clock.cpuSeconds();
   let lastReportMs = clock.nowMs();
-  const space = new StateSpace(model);
   const { name, title, bounds, limits } = model;
+  let searched = { states: 0, depth: 0 };
+  const report = () => {
+    if (clock.nowMs() - lastReportMs < PROGRESS_INTERVAL_MS) return;
+    lastReportMs = clock.nowMs();
+    const statesPerCpuSecond = computeRate(searched.states, clock.cpuSeconds() - startSeconds);
+    onProgress({ kind: 'progress', name, ...searched, statesPerCpuSecond });
+  };
+  const space = new StateSpace(model, { statesMax, onStep: report });
   const result = explore(space, {
     ...(statesMax !== undefined && { statesMax }),
     progress: ({ states, depth }) => {
-      if (clock.nowMs() - lastReportMs < PROGRESS_INTERVAL_MS) return;
-      lastReportMs = clock.nowMs();
-      const statesPerCpuSecond = computeRate(states, clock.cpuSeconds() - startSeconds);
-      onProgress({ kind: 'progress', name, states, depth, statesPerCpuSecond });
+      searched = { states, depth };
+      report();
     },
   });
   const cpuSeconds = Math.round((clock.cpuSeconds() - startSeconds) * 100) / 100;

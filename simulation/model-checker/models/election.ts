@@ -13,6 +13,7 @@ import type { Disk } from '../disk-model.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
+import { leadersStepDownOnHigherTerm, votesAreUpToDate } from './protocol-rules.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 
 export const CLUSTER_ID = 'g';
@@ -116,7 +117,12 @@ export const electionModel = ({ nodes, termMax, ...rest }: Options): Model => ({
   ],
   disks: (): Disk => ({ vote: { term: FIRST_TERM, votedFor: null } }),
   isWithinBounds: (view) => isWithinTermLimit(view, termMax),
-  stepProperties: [votesArePersisted, votesAreStable],
+  stepProperties: [
+    votesArePersisted,
+    votesAreStable,
+    votesAreUpToDate,
+    leadersStepDownOnHigherTerm,
+  ],
   summary,
   sometimes: { ...sometimes, ...(termMax > FIRST_TERM + 1 && sometimesInSecondTerm) },
 });

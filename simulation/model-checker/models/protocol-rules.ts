@@ -1,12 +1,11 @@
 /**
- * Rules from the Raft paper, expressed as properties of single transitions. The tests that inject
- * bugs check these rules directly, because a broken rule would take more terms to cause a safety
+ * Rules from the Raft paper, expressed as properties of single transitions. Models check these rules
+ * directly, because a broken rule would take more terms to cause a safety
  * violation than the model checker explores.
  */
 
 import type { Context as Election } from '../../../machines/consensus/election.ts';
 import { lastIndexOf } from '../../../machines/consensus/log.ts';
-import { isUpToDate } from '../../../machines/consensus/quorum.ts';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { Transition } from '../model.ts';
 import type { NodeView } from '../node-model.ts';
@@ -40,7 +39,10 @@ export const votesAreUpToDate: StepProperty = ({ before, after, envelopes }) => 
   const isGranted = envelopes.some(
     ({ message }) => message.type === 'election.vote' && message.granted,
   );
-  if (!voteRequest || !voter || !isGranted || isUpToDate(voteRequest, voter)) return undefined;
+  if (!voteRequest || !voter || !isGranted) return undefined;
+  // The comparison is not the machine's own, because that is what is being checked.
+  const lead = voteRequest.lastTerm - voter.lastTerm || voteRequest.lastIndex - voter.lastIndex;
+  if (lead >= 0) return undefined;
   const [theirs, ours] = [voteRequest, voter].map((end) => `${end.lastIndex}@${end.lastTerm}`);
   return `${voter.id}, whose log ends at ${ours}, votes for ${voteRequest.from}, whose log ends at ${theirs}`;
 };

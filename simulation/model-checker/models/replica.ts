@@ -15,6 +15,7 @@ import { recover } from '../disk-model.ts';
 import type { Bounds, InitStep, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
 import { CLUSTER_ID, createNodeInput, isWithinTermLimit, votersOf } from './election.ts';
+import { commitsOwnTerm } from './protocol-rules.ts';
 import {
   acksArePersisted,
   acksRespectVotes,
@@ -164,6 +165,7 @@ export const replicaModel = ({ name, title, nodes, bounds, ...options }: Options
     acksArePersisted,
     acksRespectVotes,
     leadersAreComplete,
+    commitsOwnTerm,
   ],
   summary,
   invariant: logsMatch,

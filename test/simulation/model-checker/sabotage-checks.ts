@@ -70,11 +70,7 @@ const electionWith = (
     reachabilityStepsMax: 0,
     isWithinBounds: (view) =>
       (model.isWithinBounds?.(view) ?? true) && view.local.writes.length <= WRITES_MAX,
-    stepProperties: [
-      ...model.stepProperties,
-      rules.leadersStepDownOnHigherTerm,
-      rules.followersIgnoreVoteRequests,
-    ],
+    stepProperties: [...model.stepProperties, rules.followersIgnoreVoteRequests],
   };
 };
 
@@ -133,7 +129,7 @@ const replicaWith = (
   return {
     ...model,
     reachabilityStepsMax: 0,
-    stepProperties: [...model.stepProperties, rules.commitsOwnTerm, rules.votersChangeOneByOne],
+    stepProperties: [...model.stepProperties, rules.votersChangeOneByOne],
     summary: (view) => ({ ...(model.summary(view) as object), ...summariseDurability(view) }),
     invariant: (summaries) => replica.logsMatch(summaries) ?? isOnMajority(summaries),
   };
@@ -242,7 +238,6 @@ export const checks = {
     return {
       ...model,
       requests: ({ local }) => (local.node === 'b' ? [grown] : []),
-      stepProperties: [...model.stepProperties, models.rules.votesAreUpToDate],
     };
   },
 

@@ -8,11 +8,12 @@
  * corresponding rule of the Raft paper directly
  * (`simulation/model-checker/models/protocol-rules.ts`).
  */
+import { spawnSync } from 'node:child_process';
 import { describe, expect, test } from 'vitest';
 import type * as Explore from '../../../simulation/model-checker/breadth-first-search.ts';
 import type * as Worlds from '../../../simulation/model-checker/cluster-state-space.ts';
 import { type CheckName, type CopiedModels, checks, shippedChecks } from './sabotage-checks.ts';
-import { type Copy, copyOf, original, type Sabotage } from './sabotaged-copy.ts';
+import { type Copy, copyCommands, copyOf, original, type Sabotage } from './sabotaged-copy.ts';
 
 /**
  * One test case: an injected bug, the model-checking run that must detect it, and the expected
@@ -368,4 +369,41 @@ describe('mutations of the machines', () => {
     expect(verdict).toBe('violated');
     expect(wrong).toMatch(found);
   });
+});
+
+describe('`greenwave check`', () => {
+  const LIMIT_MS = 120_000;
+  const findCase = (fault: string) =>
+    cases[`the model checker finds a violation if ${fault}`] as Case;
+  const { also: _, ...doubleVote } = findCase('a node votes twice in one term');
+
+  const check = (sabotage: Sabotage, ...args: string[]) =>
+    spawnSync(process.execPath, [copyCommands(sabotage), 'check', ...args], {
+      encoding: 'utf8',
+      timeout: LIMIT_MS,
+      env: { ...process.env, NO_COLOR: '1' },
+    });
+
+  test('prints a counterexample if a node votes twice and keeps its assertion', () => {
+    const { status, stdout } = check(doubleVote, 'election');
+    expect(stdout).toMatch(/^violation/m);
+    expect(status).toBe(1);
+  });
+
+  test.each([
+    ['a node votes twice in one term', 'election', /had persisted a vote|are both leaders/],
+    ['a vote is not restored after a restart', 'election', /had persisted a vote|are both leaders/],
+    ['a vote is sent before it is persisted', 'election', /but its persisted vote is/],
+    ['logs are not compared before voting', 'election', /whose log ends at 2@1, votes for c/],
+    ['an entry is acknowledged before it is durable', 'replica', /which is not on its disk/],
+    ['an entry of an older term is committed by counting replicas', 'replica', /by counting/],
+  ])(
+    'prints a counterexample within two minutes if %s',
+    { timeout: 2 * LIMIT_MS },
+    (fault, model, found) => {
+      const { status, stdout } = check(findCase(fault), model);
+      expect(/^violation.*/m.exec(stdout)?.[0], stdout).toMatch(found);
+      expect(status).toBe(1);
+    },
+  );
 });

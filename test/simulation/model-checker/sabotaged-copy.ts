@@ -26,6 +26,7 @@ export interface Sabotage {
 }
 
 const COPIED = ['machines', 'actors', 'simulation', 'cabinet', 'protocol', 'transport'];
+const COMMAND_FOLDERS = ['cli', 'runtime', 'integrations', 'studies'];
 /**
  * The copies must be inside the project so that package imports resolve. Git ignores this
  * directory.
@@ -53,14 +54,18 @@ const compile = (file: string, source: string): string => {
   return code;
 };
 
-const compileAll = () =>
-  COPIED.flatMap((name) =>
+const compiledFolders = new Map<string, (readonly [file: string, code: string])[]>();
+
+const compileFolder = (name: string) => {
+  const files =
+    compiledFolders.get(name) ??
     readdirSync(join(ROOT, name), { recursive: true, encoding: 'utf8' })
       .filter((file) => file.endsWith('.ts'))
-      .map((file) => join(name, file)),
-  ).map((file) => [file, compile(file, readSource(file))] as const);
-
-let compiledFiles: ReturnType<typeof compileAll> | undefined;
+      .map((file) => join(name, file))
+      .map((file) => [file, compile(file, readSource(file))] as const);
+  compiledFolders.set(name, files);
+  return files;
+};
 
 /** Returns the source of each file that the fault changes. */
 const change = (
@@ -76,16 +81,24 @@ const change = (
   return also ? change(also, sources) : sources;
 };
 
-/** Copies the source and applies the replacement. The copy is removed when the test ends. */
-export const copyOf = (sabotage: Sabotage): Copy => {
-  compiledFiles ??= compileAll();
+const writeCopy = (sabotage: Sabotage, folders: readonly string[]): string => {
   const changed = [...change(sabotage)].map(([file, text]) => [file, compile(file, text)] as const);
   mkdirSync(COPIES_DIRECTORY, { recursive: true });
   const folder = mkdtempSync(join(COPIES_DIRECTORY, 'copy-'));
   onTestFinished(() => removeFolder(folder));
-  for (const [file, code] of [...compiledFiles, ...changed]) {
+  for (const [file, code] of [...folders.flatMap(compileFolder), ...changed]) {
     mkdirSync(join(folder, dirname(file)), { recursive: true });
     writeFileSync(join(folder, toJavaScriptPath(file)), code);
   }
+  return folder;
+};
+
+/** Copies the source and applies the replacement. The copy is removed when the test ends. */
+export const copyOf = (sabotage: Sabotage): Copy => {
+  const folder = writeCopy(sabotage, COPIED);
   return { load: (path) => import(join(folder, toJavaScriptPath(path))) };
 };
+
+/** Like `copyOf`, but with the commands. Returns the path of the copy's `greenwave` executable. */
+export const copyCommands = (sabotage: Sabotage): string =>
+  join(writeCopy(sabotage, [...COPIED, ...COMMAND_FOLDERS]), 'cli', 'greenwave.js');
