@@ -116,6 +116,9 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
   })),
 );
 
+// Tests compare the output of commands, also after an edit that needs no new build.
+process.env['GREENWAVE_BUILD_CHECKED'] = '1';
+
 export default defineConfig({
   test: {
     reporters: ['default', new SkipReporter()],

@@ -4,6 +4,7 @@ import module from 'node:module';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
 import { ignoreHangUpWithoutTerminal } from '../runtime/io/stop-signals.ts';
 import { disableColoursWithoutTerminal } from './output/colour-support.ts';
+import { warnOfStaleBuild } from './stale-build.ts';
 
 // This comes first, because loading the commands takes a second on a small host.
 ignoreHangUpWithoutTerminal();
@@ -14,6 +15,8 @@ disableColoursWithoutTerminal();
 if ('enableCompileCache' in module && typeof module.enableCompileCache === 'function') {
   module.enableCompileCache(resolvePackagePath('dist/code-cache'));
 }
+
+await warnOfStaleBuild();
 
 // The import is dynamic because the compile cache applies only to modules loaded after it is
 // enabled.

@@ -1,0 +1,30 @@
+/** Compares a clone's source with its build. This is JavaScript because it runs without a build. */
+import { readdirSync, readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+
+const buildConfig = readFileSync(new URL('../tsconfig.build.json', import.meta.url), 'utf8');
+/** What the compiler and the web UI's bundler read. Any other folder may hold a user's output. */
+const SOURCE_FOLDERS = [...JSON.parse(buildConfig).include, 'visualizer', 'districts'];
+const TOP_LEVEL_SOURCE = /^((package|tsconfig).*\.json|.*\.ts)$/;
+
+const list = (folder) => readdirSync(folder, { withFileTypes: true });
+
+export const readModifiedMs = (file) =>
+  statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? Number.NaN;
+
+/** Returns a source file, relative to `root`, that has changed since the last build began. */
+export const findChangedSource = (root) => {
+  const startedMs = readModifiedMs(join(root, 'dist/index.js'));
+  const listFiles = (folder, entry) => {
+    const path = join(folder, entry.name);
+    return entry.isDirectory()
+      ? list(join(root, path)).flatMap((one) => listFiles(path, one))
+      : path;
+  };
+  return list(root)
+    .filter((entry) =>
+      entry.isDirectory() ? SOURCE_FOLDERS.includes(entry.name) : TOP_LEVEL_SOURCE.test(entry.name),
+    )
+    .flatMap((entry) => listFiles('.', entry))
+    .find((file) => readModifiedMs(join(root, file)) > startedMs);
+};
