@@ -42,17 +42,20 @@ const createPanelDisplay = async (): Promise<NodeDisplay> => {
   const screen = new Screen();
   // A hidden cursor would stay hidden after `kill -9`.
   const draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
+  // log-update would break a long line inside a word.
+  const { fitTextTo } = await import('../output/fitted-text.ts');
+  const wrap = (lines: readonly string[]) => fitTextTo(lines.join('\n'), screen.columns || 80);
   const plain = createPlainDisplay();
   const panel = new Map<Section, readonly string[]>();
   let pending: string[] = [];
   let isOpen = true;
   const flush = () => {
-    if (pending.length > 0) draw.persist(pending.join('\n'));
+    if (pending.length > 0) draw.persist(wrap(pending));
     pending = [];
   };
   let drawn = '';
   const timer = setInterval(() => {
-    const text = ['', ...SECTIONS.flatMap((section) => panel.get(section) ?? [])].join('\n');
+    const text = wrap(['', ...SECTIONS.flatMap((section) => panel.get(section) ?? [])]);
     if (!screen.isReady || (text === drawn && pending.length === 0)) return;
     flush();
     draw(text);

@@ -9,13 +9,13 @@ const LINE_CHARS_MAX = 100;
 const CELL_FRAME_CHARS = 3;
 
 /** Wraps text at spaces. Words are kept whole, so that paths and commands can be copied. */
-export const fitText = (text: string): string =>
+export const fitTextTo = (text: string, width: number): string =>
   text
     .split('\n')
-    .flatMap((line) =>
-      widthOf(line) > LINE_CHARS_MAX ? wrapText(line, LINE_CHARS_MAX, '  ', widthOf) : line,
-    )
+    .flatMap((line) => (widthOf(line) > width ? wrapText(line, width, '  ', widthOf) : line))
     .join('\n');
+
+export const fitText = (text: string): string => fitTextTo(text, LINE_CHARS_MAX);
 
 export const breakLine = (line: string, width: number): string[] => {
   const parts: string[] = [];

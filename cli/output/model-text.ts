@@ -31,8 +31,10 @@ export const formatSearchProgress = ({
   depth,
   statesPerCpuSecond,
 }: SearchProgress): string =>
-  `${name}: ${count(states)} states, depth ${depth}, ` +
-  `${count(statesPerCpuSecond)} states per CPU-second`;
+  states === 0
+    ? `${name}: preparing the search`
+    : `${name}: ${count(states)} states, depth ${depth}, ` +
+      `${count(statesPerCpuSecond)} states per CPU-second`;
 
 export const formatModelResult = (result: ModelResult): string => {
   const { verdict, states, transitions, depth, cpuSeconds, statesPerCpuSecond } = result;

@@ -48,7 +48,7 @@ export interface InspectorPage {
 export const buildInspectorPage = (inspector: URL, statecharts?: URL): InspectorPage => {
   const fallback = statecharts
     ? `<a href="${escapeHtml(statecharts.href)}">the statecharts of the web UI</a>`
-    : 'the Statecharts view of the web UI, whose address <code>greenwave up</code> prints';
+    : 'the Statecharts view of the web UI, whose address <code>greenwave watch</code> prints';
   const script = buildScript(inspector.origin);
   const policy = [
     "default-src 'none'",

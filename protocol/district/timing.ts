@@ -17,7 +17,7 @@ export const timingSchema = Type.Object(
       'Heartbeat timeout (T_hb): a peer from which no message arrives for this long is declared failed. If the timeout is too short, brief pauses remove nodes from the cluster; if it is too long, failed nodes remain members for longer.',
     ),
     electionTimeoutMs: duration(
-      'Election timeout (T_elect): maximum duration of a whole election. If the timeout is too short, a heavily loaded district elects no leader; if it is too long, new plans are delayed.',
+      'Time that the rest of a node allows for an election (T_elect). It bounds how long commits may stall before the leader steps down and an alarm is raised, how long a merge waits, and the reserve in a right-of-way grant. It does not time elections: acceptablePauseMs, suspicionPhi and leaderSilenceMs decide when a leader is given up, and placeSpacingMs when a voter campaigns. If the time is too short, a leader with slow disks steps down; if it is too long, a stalled leader is replaced later.',
     ),
     beatMs: duration(
       'Heartbeat interval. A shorter interval increases network traffic; a longer interval delays failure detection.',
