@@ -120,11 +120,10 @@ const describeStepDown = (event: Events): LeaderLoss => {
       };
     case 'progress.stalled':
       return { code: 'commitsStalled', reason: `stepped down: ${event.reason}` };
+    case 'clock.due':
+      return { code: 'noQuorum', reason: 'stepped down: lost contact with a majority of voters' };
     default:
-      return {
-        code: event.type === 'clock.due' ? 'noQuorum' : 'higherTerm',
-        reason: 'stepped down: lost contact with a majority of voters, or saw a higher term',
-      };
+      return { code: 'higherTerm', reason: 'stepped down: another node has begun a higher term' };
   }
 };
 

@@ -1185,16 +1185,16 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     rejectedPreVote = {from: a, term: 3, lastTerm: 0, lastIndex: 0}
   election.poll, from b, term 3 → stays
   election.claim, term 3 → follower.voting
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says storage.write {owner: election, ticket: 2, puts: [{key: vote, value: {term: 3, votedFor:
       a}}], removes: []}
     term = 3; votedFor = a; leader = null; ticket = 2; pendingVote = {from: a, term: 3, lastTerm: 0,
       lastIndex: 0}
   election.claim, from b, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []
     place of follower.leaderless in 150 ms
@@ -1202,24 +1202,24 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     says wire.send {to: a, message: election.vote {term: 2, store: sb, granted: false, lastTerm: 0,
       lastIndex: 0}, refusal: alreadyVoted}
   election.claim, term 3, transfer true → follower.voting
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says storage.write {owner: election, ticket: 2, puts: [{key: vote, value: {term: 3, votedFor:
       a}}], removes: []}
     term = 3; votedFor = a; leader = null; ticket = 2; pendingVote = {from: a, term: 3, lastTerm: 0,
       lastIndex: 0}
   election.claim, lastTerm 1, term 3 → follower.voting
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says storage.write {owner: election, ticket: 2, puts: [{key: vote, value: {term: 3, votedFor:
       a}}], removes: []}
     term = 3; votedFor = a; leader = null; ticket = 2; pendingVote = {from: a, term: 3, lastTerm: 1,
       lastIndex: 0}
   election.claim, lastIndex 1, term 3 → follower.voting
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says storage.write {owner: election, ticket: 2, puts: [{key: vote, value: {term: 3, votedFor:
       a}}], removes: []}
@@ -1229,8 +1229,8 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
   election.vote, term 2 → stays
   election.vote, from c, store sc, term 2 → stays
   election.vote, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []
     place of follower.leaderless in 150 ms
@@ -1244,8 +1244,8 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
   detector.beat, from b, leader b, store sb, term 2 → stays
     followers.b = {at: 0, store: sb, index: 0}
   detector.beat, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []
     place of follower.leaderless in 150 ms
@@ -1256,8 +1256,8 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
   replica.prepare, term 2 → stays
   replica.prepare, from c, term 2 → stays
   replica.prepare, term 3 → follower.following
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says election.elected {leader: a, term: 3}
     term = 3; votedFor = null; leader = a
@@ -1277,8 +1277,8 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     leader = null; granted = []
     place of follower.leaderless in 150 ms
   election.claim, from b, term 3, transfer true → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []
     place of follower.leaderless in 150 ms
@@ -1286,8 +1286,8 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     says wire.send {to: a, message: election.vote {term: 2, store: sb, granted: false, lastTerm: 0,
       lastIndex: 0}, refusal: termOutdated}
   election.claim, from c, term 3, transfer true → follower.voting
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says storage.write {owner: election, ticket: 2, puts: [{key: vote, value: {term: 3, votedFor:
       c}}], removes: []}
@@ -1297,14 +1297,14 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
   election.vote, from c, term 2 → stays
   detector.beat, from b, no leader, store sb → stays
   detector.beat, from b, no leader, store sb, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []
     place of follower.leaderless in 150 ms
   wait → follower.leaderless
-    says election.lost {term: 2, code: noQuorum, reason: "stepped down: lost contact with a majority
-      of voters, or saw a higher term"}
+    says election.lost {term: 2, code: noQuorum, reason: stepped down: lost contact with a majority
+      of voters}
     leader = null; lostLeader = b; attempt = 6; granted = []
     place of follower.leaderless in 1350 ms
 `);
@@ -1421,8 +1421,8 @@ given('a node; replica.configured; detector.beat, term 2; election.poll, from c,
 given('a node; replica.appended; replica.configured; wait; election.lean, lastIndex 1; storage.written; election.vote, lastIndex 1, term 2', `
   in leader
   election.claim, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says wire.send {to: a, message: election.vote {term: 3, store: sb, granted: false, lastTerm: 0,
       lastIndex: 1}, refusal: logOutdated}
@@ -1438,26 +1438,26 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
       rejectedPreVote = null
     place of follower.leaderless in 150 ms
   election.claim, from b, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []; rejectedPreVote = null
     place of follower.leaderless in 150 ms
   election.vote, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []; rejectedPreVote = null
     place of follower.leaderless in 150 ms
   detector.beat, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []; rejectedPreVote = null
     place of follower.leaderless in 150 ms
   replica.prepare, term 3 → follower.following
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says election.elected {leader: a, term: 3}
     term = 3; votedFor = null; leader = a; rejectedPreVote = null
@@ -1472,8 +1472,8 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     leader = null; granted = []; rejectedPreVote = null
     place of follower.leaderless in 150 ms
   wait → follower.leaderless
-    says election.lost {term: 2, code: noQuorum, reason: "stepped down: lost contact with a majority
-      of voters, or saw a higher term"}
+    says election.lost {term: 2, code: noQuorum, reason: stepped down: lost contact with a majority
+      of voters}
     leader = null; lostLeader = b; attempt = 6; granted = []; rejectedPreVote = null
     place of follower.leaderless in 1350 ms
 `);
@@ -1481,34 +1481,34 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
 given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; detector.beat, leader b, term 2', `
   in leader
   election.claim, term 3 → follower.voting
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says storage.write {owner: election, ticket: 2, puts: [{key: vote, value: {term: 3, votedFor:
       a}}], removes: []}
     term = 3; votedFor = a; leader = null; ticket = 2; pendingVote = {from: a, term: 3, lastTerm: 0,
       lastIndex: 0}; followers.a = null
   election.claim, from b, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []; followers.a = null
     place of follower.leaderless in 150 ms
   election.vote, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []; followers.a = null
     place of follower.leaderless in 150 ms
   detector.beat, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []; followers.a = null
     place of follower.leaderless in 150 ms
   replica.prepare, term 3 → follower.following
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     says election.elected {leader: a, term: 3}
     term = 3; votedFor = null; leader = a; followers.a = null
@@ -1551,8 +1551,8 @@ given('a node; replica.configured; detector.beat, term 2; wait × 4', `
 given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; replica.configured, voters a b c; detector.beat, leader b, term 2', `
   in leader
   wait → follower.leaderless
-    says election.lost {term: 2, code: noQuorum, reason: "stepped down: lost contact with a majority
-      of voters, or saw a higher term"}
+    says election.lost {term: 2, code: noQuorum, reason: stepped down: lost contact with a majority
+      of voters}
     leader = null; lostLeader = b; attempt = 6; granted = []; followers.a = null
     place of follower.leaderless in 1350 ms
 `);
@@ -1560,8 +1560,8 @@ given('a node; replica.configured; wait; election.lean; storage.written; electio
 given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; replica.configured, voters a z c; detector.beat, leader b, term 2', `
   in leader
   wait → follower.leaderless
-    says election.lost {term: 2, code: noQuorum, reason: "stepped down: lost contact with a majority
-      of voters, or saw a higher term"}
+    says election.lost {term: 2, code: noQuorum, reason: stepped down: lost contact with a majority
+      of voters}
     leader = null; lostLeader = b; attempt = 6; granted = []; followers.a = null
     place of follower.leaderless in 1500 ms
 `);
@@ -1592,34 +1592,34 @@ given('a node; replica.configured; detector.beat, term 2; wait × 4; election.le
 given('a node; replica.configured; detector.beat, term 2; wait × 4; election.lean, term 3; storage.written; election.vote, term 3', `
   in leader
   election.claim, term 4 → follower.voting
-    says election.lost {term: 3, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 3, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 4}
     says storage.write {owner: election, ticket: 2, puts: [{key: vote, value: {term: 4, votedFor:
       a}}], removes: []}
     term = 4; votedFor = a; leader = null; lostLeader = null; ticket = 2; pendingVote = {from: a,
       term: 4, lastTerm: 0, lastIndex: 0}
   election.claim, from b, term 4 → follower.leaderless
-    says election.lost {term: 3, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 3, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 4}
     term = 4; votedFor = null; leader = null; lostLeader = null; granted = []
     place of follower.leaderless in 150 ms
   election.vote, term 4 → follower.leaderless
-    says election.lost {term: 3, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 3, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 4}
     term = 4; votedFor = null; leader = null; lostLeader = null; granted = []
     place of follower.leaderless in 150 ms
   detector.beat, term 4 → follower.leaderless
-    says election.lost {term: 3, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 3, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 4}
     term = 4; votedFor = null; leader = null; lostLeader = null; granted = []
     place of follower.leaderless in 150 ms
   replica.prepare, term 4 → follower.following
-    says election.lost {term: 3, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 3, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 4}
     says election.elected {leader: a, term: 4}
     term = 4; votedFor = null; leader = a; lostLeader = null
@@ -1767,8 +1767,8 @@ given('a node; replica.configured, voters a b c d; wait; election.lean; election
 given('a node; replica.configured, voters a b c d; wait; election.lean; election.lean, from c, store sc; storage.written; election.vote, term 2; election.vote, from c, store sc, term 2; stall 1000; detector.beat, leader b, term 2', `
   in leader
   wait → follower.leaderless
-    says election.lost {term: 2, code: noQuorum, reason: "stepped down: lost contact with a majority
-      of voters, or saw a higher term"}
+    says election.lost {term: 2, code: noQuorum, reason: stepped down: lost contact with a majority
+      of voters}
     leader = null; lostLeader = b; attempt = 6; granted = []; followers.a = null
     place of follower.leaderless in 1500 ms
 `);
@@ -1820,8 +1820,8 @@ given('a node; replica.configured; wait; election.lean; storage.written; electio
   in leader
   detector.beat, from c, store sc, term 3 → stays
   detector.beat, from c, leader c, store sc, term 3 → follower.leaderless
-    says election.lost {term: 2, code: higherTerm, reason: "stepped down: lost contact with a
-      majority of voters, or saw a higher term"}
+    says election.lost {term: 2, code: higherTerm, reason: stepped down: another node has begun a
+      higher term}
     says election.advanced {term: 3}
     term = 3; votedFor = null; leader = null; granted = []
     place of follower.leaderless in 150 ms
@@ -1841,8 +1841,8 @@ given('a node; replica.configured, voters a z c', `
 given('a node; replica.configured; wait; election.lean; storage.written; election.vote, term 2; detector.beat, leader b, term 2; wait', `
   in leader
   wait → follower.leaderless
-    says election.lost {term: 2, code: noQuorum, reason: "stepped down: lost contact with a majority
-      of voters, or saw a higher term"}
+    says election.lost {term: 2, code: noQuorum, reason: stepped down: lost contact with a majority
+      of voters}
     leader = null; lostLeader = b; attempt = 6; granted = []; followers.a = null
     place of follower.leaderless in 1350 ms
 `);
