@@ -10,6 +10,9 @@ import type { Command, Member, Retirement, State, Voter } from './log-commands.t
  */
 export const VACANT = '(vacant)';
 
+/** An ad hoc node lists this among its features to ask for its retirement. */
+export const LEAVING = 'leaving';
+
 /** A node lists this among its features if it loses its votes and its log when it stops. */
 export const VOLATILE_STORE = 'volatileStore';
 

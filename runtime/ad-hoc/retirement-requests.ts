@@ -11,10 +11,13 @@ import type { GreenwaveNode } from '../../actors/node.ts';
 import { type RosterView, readRosterView } from '../../actors/roster-view.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand, isRetired, isSameVoter } from '../../protocol/cluster/roster.ts';
+import {
+  buildRetireCommand,
+  isRetired,
+  isSameVoter,
+  LEAVING,
+} from '../../protocol/cluster/roster.ts';
 import { readReplica } from './cluster-view.ts';
-
-const LEAVING = 'leaving';
 
 export interface Proposer extends Pick<GreenwaveNode, 'stateOf'> {
   propose(command: Command): unknown;

@@ -8,6 +8,7 @@ import { listFoldable, listInitiallyFolded } from '../../visualizer/views/statec
 import { buildChartGraph } from '../../visualizer/views/statecharts/graph.ts';
 import { fitTokens } from '../../visualizer/views/statecharts/node-tokens.ts';
 import { computeLayout, SMALL_PANE } from '../../visualizer/views/statecharts/positions.ts';
+import { findRaftLabel } from '../../visualizer/views/statecharts/raft-labels.ts';
 import type { Box } from '../../visualizer/views/statecharts/text-size.ts';
 import {
   detailTransition,
@@ -24,36 +25,34 @@ const layOut = (chart: Chart, folded: readonly string[]) =>
 
 describe('a label', () => {
   test('is never a bare `always` or `clock.due`, with or without details', () => {
-    const labels = charts
-      .flatMap(({ transitions }) => transitions)
-      .flatMap((one) => [
-        ...summariseTransitions([one]),
+    const labels = charts.flatMap(({ name, transitions }) =>
+      transitions.flatMap((one) => [
+        summariseTransitions(name, [one]),
         detailTransition(one).filter(({ kind }) => kind !== 'actions'),
-      ]);
+      ]),
+    );
     expect(labels.map(toText).filter((text) => /^(always|clock\.due|)$/.test(text))).toEqual([]);
   });
 
   test.each([
     ['phases', 'amber', 'redClearance', 'The yellow change interval has ended'],
-    ['election', 'leader', 'follower.leaderless', 'CheckQuorum failed'],
-    ['election', 'leader', 'follower.voting', 'election.claim (RequestVote) [canVoteForPeer]'],
-    [
-      'election',
-      'follower.leaderless',
-      'prospective',
-      'Election timeout, staggered by rank [canCampaign]',
-    ],
-    [
-      'election',
-      'follower.voting',
-      'follower.leaderless',
-      'storage.written [isValidVotePersisted or isOwnWrite]',
-    ],
+    ['phases', 'green.held', 'green.decided', 'A preemption needs another stage or 1 more'],
+    ['membership', 'member', 'leaving', 'node.stopping'],
+    ['election', 'follower.leaderless', 'prospective', 'election timeout'],
   ])('of %s from %s to %s says: %s', (name, source, target, text) => {
     const edge = chartNamed(name).transitions.filter(
       ({ from, to }) => from === source && to === target,
     );
-    expect(summariseTransitions(edge).map(toText)).toContain(text);
+    expect(toText(summariseTransitions(name, edge))).toBe(text);
+  });
+
+  test.each(['election', 'replica'])('of %s is in Raft’s words, folded or not', (name) => {
+    const chart = chartNamed(name);
+    const foldable = listFoldable(chart);
+    for (const folded of [[], foldable, ...foldable.map((path) => [path])])
+      for (const [id, { transitions }] of buildChartGraph(chart, { showsDetails: false, folded })
+        .edges)
+        if (transitions.length > 0) expect(findRaftLabel(name, transitions), id).toBeDefined();
   });
 });
 

@@ -6,6 +6,8 @@ import { describe, expect, test } from 'vitest';
 import { and, assign, emit, not, setup, stateIn } from 'xstate';
 import { concerns } from '../../machines/node.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { createDistrict } from '../../simulation/district/generated-district.ts';
+import { History } from '../../visualizer/model/history.ts';
 import { inferTransitions, listActiveStates } from '../../visualizer/views/statecharts/activity.ts';
 import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
 import {
@@ -14,7 +16,7 @@ import {
   listHandledEvents,
 } from '../../visualizer/views/statecharts/chart.ts';
 import { formatStateValue } from '../../visualizer/views/statecharts/implementation-names.ts';
-import { findTriggeringEvent } from '../../visualizer/views/statecharts/last-step.ts';
+import { describeCause, findLastStep } from '../../visualizer/views/statecharts/last-step.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 
 const chartNamed = (name: string): Chart => charts.find((one) => one.name === name) as Chart;
@@ -210,38 +212,22 @@ describe('the last transition', () => {
     expect(steps('last', 'end')).toEqual(['end']);
   });
 
-  test('is attributed to the latest preceding message that the node received and the machine handles', () => {
-    const received = (node: string, type: string): JournalLine =>
-      ({
-        t: 1,
-        node,
-        kind: 'heard',
-        type,
-        peer: 'n9',
-        id: '1.1',
-        bytes: 1,
-      }) as const;
-    const state = (machine: string, value: string): JournalLine =>
-      ({
-        t: 1,
-        node: 'n1',
-        kind: 'state',
-        machine,
-        value,
-      }) as const;
-    const chart = chartNamed('election');
-    const lines = [
-      received('n1', 'election.poll'),
-      received('n1', 'election.claim'),
-      received('n2', 'election.vote'),
-      received('n1', 'demand.tell'),
-      state('replica', 'backup'),
-      state('election', 'leader'),
-      received('n1', 'election.lean'),
-    ];
-    expect(findTriggeringEvent(lines, chart, 'n1')).toBe('election.claim');
-    const twice = [...lines.slice(0, -1), state('election', 'prospective')];
-    expect(findTriggeringEvent(twice, chart, 'n1')).toBeUndefined();
-    expect(findTriggeringEvent([state('election', 'leader')], chart, 'n1')).toBeUndefined();
+  test('is attributed by the causes of the lines, however slow the host is', () => {
+    const describeLast = (...rest: object[]) => {
+      const state = { node: 'n1', kind: 'state', machine: 'election' };
+      const lines = [{ ...state, t: 1, value: follower('following') }, ...rest].map(
+        (line) => ({ ...state, ...line }) as JournalLine,
+      );
+      const { intersections, links } = createDistrict(2);
+      const history = new History({ name: '', streets: { intersections, links }, lines });
+      const district = history.at(history.lastMs);
+      return describeCause(findLastStep(chartNamed('election'), 'n1', { district, history })!);
+    };
+    const heard = { t: 100, kind: 'heard', type: 'election.vote', peer: 'n2', id: '1.1', bytes: 1 };
+    const leaderless = { t: 400, value: follower('leaderless') };
+    expect(describeLast(heard, { ...leaderless, cause: 'n2 1.1' })).toMatch(
+      /^RequestVote response/,
+    );
+    expect(describeLast(heard, leaderless)).toMatch(/^Heartbeat timeout/);
   });
 });

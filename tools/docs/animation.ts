@@ -47,15 +47,16 @@ const recordFrames = async (page: Page, url: string, folder: string): Promise<st
   await page.getByRole('button', { name: /^Kill the leader \(/ }).click();
   await page.waitForTimeout(EPISODE_MS);
   await page.getByRole('button', { name: /^Replay the crash/ }).click();
-  const steps = await page.getByRole('button', { name: /^Step \d+:/ }).all();
+  await page.getByRole('button', { name: 'Before' }).click();
+  const [, count] = /step 1 of (\d+)/.exec(await page.locator('.replay-title').innerText()) ?? [];
   const [bar, picture] = await Promise.all(
     ['.replay-bar', '.cluster-picture'].map((selector) => page.locator(selector).boundingBox()),
   );
   if (!bar || !picture) throw new Error('the Cluster view shows no replay');
   const clip = { ...bar, height: bar.height + picture.height };
   const frames: string[] = [];
-  for (const step of steps) {
-    await step.click();
+  while (frames.length < Number(count)) {
+    if (frames.length > 0) await page.getByRole('button', { name: 'Next step' }).click();
     const { length } = (await page.locator('.replay-text, .replay-rule').allInnerTexts()).join();
     const frame = join(folder, `frame${`${frames.length}`.padStart(3, '0')}`);
     await page.screenshot({ path: `${frame}.png`, clip });

@@ -73,6 +73,7 @@ export interface Rate {
 }
 
 export interface LastTransition {
+  /** The time of the node's own line, which may take effect later in the history. */
   readonly atMs: number;
   readonly from: unknown;
 }

@@ -7,13 +7,14 @@
 import { formatLogCommand, MERGE_TEXT } from '../../protocol/cluster/command-text.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
+import { LEAVING } from '../../protocol/cluster/roster.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from './district-view.ts';
 import { type Fault, findFault, isOutage } from './faults.ts';
 import { formatIds, formatList } from './wording.ts';
 
-/** The owners of the requests that a node makes for an operator. */
+/** The owners of the requests that come from outside a node's machines. */
 const OPERATOR_OWNERS = ['operator', 'submitter'];
 const EPISODES_MAX = 12;
 /** An episode ends after this time, or when the next one begins. */
@@ -30,7 +31,18 @@ export const LATE_REPORT_MS = 4000;
  * the strongest that is recorded, so the loss of a leader is an election only once a term begins.
  * An `attempt` is an operator's command that is refused, or not committed so far.
  */
-const KINDS = ['leaderLoss', 'election', 'transfer', 'fault', 'attempt', 'command'] as const;
+const KINDS = [
+  'leaderLoss',
+  'election',
+  'transfer',
+  'fault',
+  'attempt',
+  'command',
+  'retirement',
+] as const;
+
+/** What the title of an episode names. A retirement has the consequences of a fault. */
+type Incident = Fault | { readonly kind: 'retired'; readonly node: string };
 
 export interface Episode {
   readonly kind: (typeof KINDS)[number];
@@ -42,7 +54,9 @@ export interface Episode {
   /** When its last fault was recorded, or its command was committed. */
   readonly settledMs?: number;
   /** The faults that the title names: the first of each node, and each kind of network fault. */
-  readonly faults?: readonly Fault[];
+  readonly faults?: readonly Incident[];
+  /** The node that is leaving. Its retirement, its transfer and its shutdown are one episode. */
+  readonly leaver?: string | undefined;
 }
 
 /** Returns the episodes after `line`. `before` is the district before that line. */
@@ -61,6 +75,7 @@ const createFaultEpisode = (fault: Fault, fromMs: number, settledMs = fromMs): E
   fromMs,
   settledMs,
   faults: [fault],
+  ...(fault.kind === 'stopping' && { leaver: fault.node }),
 });
 
 const addEpisode = (episodes: readonly Episode[], found: Episode): readonly Episode[] => {
@@ -74,6 +89,7 @@ const addEpisode = (episodes: readonly Episode[], found: Episode): readonly Epis
   const settledMs = Math.max(known.settledMs ?? 0, found.settledMs ?? 0);
   return episodes.with(position, {
     ...cause,
+    leaver: known.leaver ?? found.leaver,
     ...(faults.length > 0 && { faults, title: formatTitle(faults), settledMs }),
     fromMs: Math.min(known.fromMs, found.fromMs),
   });
@@ -102,9 +118,24 @@ export const isElection = (
   { leader, term }: { readonly leader: string; readonly term: number },
 ): boolean => leader === reporter || term > (findElectedTerm(district, leader) ?? term);
 
-/** Returns why a node has refused an operator's command, if that is what `event` records. */
-export const findRefusal = (event: Fact): string | undefined =>
-  event.type === 'replica.answered' && OPERATOR_OWNERS.includes(event.owner)
+/** True if the node has asked to be retired. It repeats that request until it stops. */
+const isLeaving = ({ log }: DistrictView, node: string): boolean => {
+  const admissions = log.flatMap(({ command }) =>
+    command.kind === 'district.admit' && command.node === node ? command : [],
+  );
+  // The node's routine registration may follow the request, without that feature.
+  const current = admissions.filter(({ store }) => store === admissions.at(-1)?.store);
+  return current.some(({ features }) => features?.includes(LEAVING));
+};
+
+/** Returns why a node has refused a command other than its own, if that is what the line records. */
+export const findRefusal = (
+  before: DistrictView,
+  { node, event }: { readonly node: string; readonly event: Fact },
+): string | undefined =>
+  event.type === 'replica.answered' &&
+  OPERATOR_OWNERS.includes(event.owner) &&
+  !isLeaving(before, node)
     ? event.problems[0]
     : undefined;
 
@@ -113,6 +144,10 @@ const isCommand = ({ kind }: Episode): boolean => kind === 'attempt' || kind ===
 const isSameEpisode = (known: Episode, found: Episode): boolean => {
   const [first, second] = found.fromMs < known.fromMs ? [found, known] : [known, found];
   const afterMs = second.fromMs - first.fromMs;
+  const isRetirement = known.kind === 'retirement' || found.kind === 'retirement';
+  if (isRetirement && known.index === found.index) return afterMs < EPISODE_MS;
+  const hasLeft = known.faults?.some(({ kind }) => kind !== 'retired');
+  if (found.leaver && found.leaver === known.leaver && !hasLeft) return afterMs < EPISODE_MS;
   if (isCommand(known) !== isCommand(found)) return false;
   // A command is retried while it is refused, and may be committed long after it was appended.
   if (isCommand(known) && known.title === found.title && known.index === found.index)
@@ -130,8 +165,10 @@ const findEpisode = (before: DistrictView, line: JournalLine): Episode | undefin
     const isLate = missedMs !== undefined && line.t - missedMs < LATE_REPORT_MS;
     return createFaultEpisode(fault, isLate ? Math.min(missedMs, line.t) : line.t, line.t);
   }
-  if (line.kind === 'said' && line.type === 'election.handover')
-    return { kind: 'transfer', title: `leadership transfer from ${line.node}`, fromMs: line.t };
+  if (line.kind === 'said' && line.type === 'election.handover') {
+    const title = `leadership transfer from ${line.node}`;
+    return { kind: 'transfer', title, fromMs: line.t, leaver: line.node };
+  }
   if (line.kind === 'log') {
     const { leader, log } = before.nodes.get(line.node) ?? {};
     const appended = line.pending?.find(({ index }) => index > (log?.last ?? line.last));
@@ -142,7 +179,7 @@ const findEpisode = (before: DistrictView, line: JournalLine): Episode | undefin
   if (line.kind !== 'fact') return undefined;
   const { event, node, t } = line;
   const reporter = before.nodes.get(node);
-  if (findRefusal(event)) return { kind: 'attempt', title: 'refused command', fromMs: t };
+  if (findRefusal(before, line)) return { kind: 'attempt', title: 'refused command', fromMs: t };
   // An observer's own suspicion changes nothing in the cluster.
   if (event.type === 'election.lost' && reporter) {
     const title =
@@ -171,17 +208,29 @@ const findEpisode = (before: DistrictView, line: JournalLine): Episode | undefin
     (isObserver || event.index <= (reporter.ownPlanIndex ?? 0))
   )
     return undefined;
-  const title = formatCommandTitle(formatLogCommand(event.command));
-  return { kind: 'command', title, fromMs: t, index: event.index, settledMs: t };
+  const { command, index } = event;
+  const commit = { fromMs: t, index, settledMs: t };
+  if (command.kind !== 'district.dismiss' || !command.retire?.nodes.length)
+    return { kind: 'command', title: formatCommandTitle(formatLogCommand(command)), ...commit };
+  const faults = command.retire.nodes.map((id): Incident => ({ kind: 'retired', node: id }));
+  return {
+    kind: 'retirement',
+    title: formatTitle(faults),
+    faults,
+    leaver: command.node,
+    ...commit,
+  };
 };
 
 /** The entries of a merge are validated like an operator's commands, but no operator sends them. */
 const formatCommandTitle = (text: string): string =>
   text === MERGE_TEXT ? 'merge of two clusters' : `command “${text}”`;
 
-const subjectOf = (fault: Fault): string => ('node' in fault ? `node ${fault.node}` : fault.kind);
+const subjectOf = (fault: Incident): string =>
+  'node' in fault ? `node ${fault.node}` : fault.kind;
 
-const FAULT_NOUNS: Readonly<Record<Fault['kind'], string>> = {
+const FAULT_NOUNS: Readonly<Record<Incident['kind'], string>> = {
+  retired: 'retirement',
   killed: 'crash',
   stopping: 'shutdown',
   exited: 'exit',
@@ -194,7 +243,7 @@ const FAULT_NOUNS: Readonly<Record<Fault['kind'], string>> = {
 };
 
 /** Names faults together, such as `crash of n2 and n3`. */
-export const formatTitle = (faults: readonly Fault[]): string =>
+export const formatTitle = (faults: readonly Incident[]): string =>
   formatList(
     [...new Set(faults.map(({ kind }) => kind))].map((kind) => {
       const nodes = faults.flatMap((one) => (one.kind === kind && 'node' in one ? [one.node] : []));

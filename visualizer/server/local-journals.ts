@@ -44,7 +44,8 @@ export const followLocalJournals = (
     appendObserved: (line) => {
       if (line.kind === 'heard') closed.delete(line.peer);
       const isOverruled =
-        line.kind === 'seen' && (line.standing === 'gone' ? local : closed).has(line.node);
+        line.kind === 'seen' &&
+        (closed.has(line.node) || (line.standing === 'gone' && local.has(line.node)));
       if (!isOverruled) stream.append(line);
     },
     close,

@@ -11,7 +11,7 @@ const JUMP_MS = 1000;
 
 export const SHORTCUTS: readonly (readonly [string, string])[] = [
   ['Space', 'pause or resume'],
-  ['← →', 'previous or next event (with Shift: skip one second)'],
+  ['← →', 'previous or next event (with Shift: skip one second, or a chapter of a replay)'],
   ['L', 'jump to live'],
   ['1 2 …', 'switch view'],
   ['I', 'open the selected intersection'],
@@ -48,7 +48,10 @@ const findHandler = (
   model: ViewModel,
   { key, shiftKey }: KeyboardEvent,
 ): (() => void) | undefined => {
-  const jump = (ms: number) => () => model.pause((model.frame.value?.t ?? 0) + ms);
+  const jump = (ms: number) => () => {
+    if (model.replay.position.value) model.replay.skipChapter(ms < 0);
+    else model.pause((model.frame.value?.t ?? 0) + ms);
+  };
   switch (key) {
     case ' ':
       return () => model.toggle();

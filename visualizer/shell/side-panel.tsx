@@ -15,10 +15,12 @@ export const SidePanel = ({ model, opener }: { model: ViewModel; opener: FileOpe
   const isSelected = isNode || intersection !== undefined;
   const { readOnly } = model.source;
   return (
-    <aside class="side-panel" aria-label="Selection">
+    <aside
+      class={readOnly === undefined ? 'side-panel' : 'side-panel read-only'}
+      aria-label="Selection"
+    >
       <FirstSteps model={model} />
       {isSelected && <SelectionPanel model={model} />}
-      {readOnly !== undefined && <p class="read-only">Read-only: {readOnly}.</p>}
       <NetworkPanel model={model} />
       <FilePanel opener={opener} source={model.source} />
     </aside>

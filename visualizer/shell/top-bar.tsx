@@ -31,7 +31,9 @@ export const TopBar = ({ model, onNavigate, opener }: Props) => (
       Greenwave
     </h1>
     <Summary model={model} />
-    <span class="room" />
+    <span class="room read-only-note" title={model.source.readOnly}>
+      {model.source.readOnly !== undefined && `Read-only: ${model.source.readOnly}.`}
+    </span>
     <SourceMenu model={model} onNavigate={onNavigate} opener={opener} />
     <button
       type="button"

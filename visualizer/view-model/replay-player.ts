@@ -49,6 +49,15 @@ export class ReplayPlayer {
     this.#moveTo(index, { isPlaying: false });
   }
 
+  /** Shows the first step of the next chapter, or the nearest such step before the current one. */
+  skipChapter(isBackward: boolean): void {
+    const { replay, index = 0 } = this.position.value ?? {};
+    const chapter = isBackward
+      ? replay?.chapters.findLast(({ start }) => start < index)
+      : replay?.chapters.find(({ start }) => start > index);
+    if (chapter) this.seek(chapter.start);
+  }
+
   /** Pauses or resumes. After the last step, begins again. */
   toggle(): void {
     const position = this.position.value;

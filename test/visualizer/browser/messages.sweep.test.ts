@@ -64,6 +64,8 @@ test('the diagram of an election shows vote requests, lost messages and the effe
 test('messages can be filtered by type and selected with the keyboard', async () => {
   const { page, errors } = await openMessages();
   const filter = page.getByRole('toolbar', { name: 'Message types' });
+  expect(await filter.getByRole('button').count()).toBe(4);
+  await filter.getByRole('button', { name: 'More filters' }).click();
   await filter.getByRole('button', { name: /^election.claim/ }).dblclick();
   await page.waitForFunction(() => {
     const types = [...document.querySelectorAll('[data-type]')].map(
@@ -90,6 +92,8 @@ test('messages can be filtered by type and selected with the keyboard', async ()
 test('a filter for one type also hides the types that first appear later', async () => {
   const { page } = await openPaused(fixture.browser, `${fixture.url}?seed=5&t=300#view=messages`);
   const filter = page.getByRole('toolbar', { name: 'Message types' });
+  expect(await filter.getByRole('button').count()).toBe(4);
+  await filter.getByRole('button', { name: 'More filters' }).click();
   const votes = filter.getByRole('button', { name: /^election.vote/ });
   await filter.getByRole('button', { name: /^membership.announce/ }).dblclick();
   expect(await votes.count()).toBe(0);

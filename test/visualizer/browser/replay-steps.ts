@@ -5,7 +5,7 @@ import type { ShownStep } from '../replay/journal-claims.ts';
 /** Starts the replay with the given title, and leaves it open at its last step. */
 export const readReplaySteps = async (page: Page, title: string): Promise<ShownStep[]> => {
   await page.getByRole('button', { name: `Replay the ${title}` }).click();
-  await page.getByRole('button', { name: /^Step 1:/ }).click();
+  await page.getByRole('button', { name: 'Before' }).click();
   const steps: ShownStep[] = [];
   while (steps.at(-1)?.kind !== 'signals') {
     // An episode that is still going on is read again, and may then have fewer steps.
@@ -30,4 +30,14 @@ export const waitForOpenedTerm = async (page: Page, leader: string): Promise<voi
   const term = await page.locator(`tr[data-node=${leader}] [data-label=term]`).innerText();
   const name = `term ${term}, committed`;
   await page.locator(`[data-log=${leader}]`).getByRole('img', { name }).first().waitFor();
+};
+
+/** Goes to the start of a chapter, and from there to the next step of the given kind. */
+export const seekStep = async (page: Page, chapter: string, kind: string): Promise<void> => {
+  await page.locator('.replay-chapters').getByRole('button', { name: chapter }).first().click();
+  for (let count = 0; count < 60; count += 1) {
+    if ((await page.locator('.replay-step').getAttribute('data-step')) === kind) return;
+    await page.getByRole('button', { name: 'Next step' }).click();
+  }
+  throw new Error(`no step of the kind ${kind} follows the start of the chapter ${chapter}`);
 };

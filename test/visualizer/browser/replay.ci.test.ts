@@ -11,7 +11,7 @@ import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
 import { expectTakeover } from '../replay/journal-claims.ts';
 import { findSeriousViolations } from './axe.ts';
 import { BrowserFixture, open, openPaused, waitForLeader } from './chromium.ts';
-import { readGroups, readReplaySteps, waitForOpenedTerm } from './replay-steps.ts';
+import { readGroups, readReplaySteps, seekStep, waitForOpenedTerm } from './replay-steps.ts';
 
 const fixture = new BrowserFixture();
 let sandbox: Sandbox;
@@ -52,7 +52,7 @@ test('a simulated crash of the leader is replayed as the journal records it, and
   await page.getByRole('button', { name: 'Play the replay' }).click();
   await page.locator('[data-step=before]').waitFor();
   await page.locator('[data-step=fault]').waitFor();
-  await page.getByRole('button', { name: /^Step \d+: Votes$/ }).click();
+  await seekStep(page, 'Election', 'votes');
   expect(await page.locator('[data-card][data-look=candidate]').count()).toBe(1);
   expect(await countMovingMessages(page)).toBe(3);
   await page.emulateMedia({ reducedMotion: 'reduce' });
@@ -60,7 +60,7 @@ test('a simulated crash of the leader is replayed as the journal records it, and
   expect(await page.locator('.flight text').allTextContents()).toContain('vote');
 
   await page.getByRole('tab', { name: 'Statecharts' }).click();
-  await page.getByRole('button', { name: /^Step \d+: Election$/ }).click();
+  await seekStep(page, 'Election', 'candidacy');
   await page.getByRole('img', { name: /^election of n\d: candidate.writing/ }).waitFor();
   const listOutlined = () =>
     page
@@ -70,11 +70,19 @@ test('a simulated crash of the leader is replayed as the journal records it, and
           .filter((box) => getComputedStyle(box).strokeWidth === '2px')
           .map((box) => box.nextElementSibling?.textContent),
       );
-  expect(await listOutlined()).toEqual(['A majority has granted the PreVote']);
-  await page.getByRole('button', { name: /^Step \d+: A new leader$/ }).click();
+  expect(await listOutlined()).toEqual(['majority of pre-votes']);
+  await seekStep(page, 'Election', 'votes');
+  await page.locator('.chart .spotlight .edge.taken').waitFor();
+  await page
+    .locator('.chart-facts .spotlight')
+    .getByText(/^The vote is on disk/)
+    .waitFor();
+  await seekStep(page, 'Election', 'elected');
   await page.getByRole('img', { name: /^election of n[2-6]: leader/ }).waitFor();
-  expect(await listOutlined()).toEqual(['A majority has voted for this node']);
+  expect(await listOutlined()).toEqual(['majority of votes']);
   expect(await page.locator('.replay-rule').innerText()).toContain('at most one leader');
+  await page.keyboard.press('Shift+ArrowRight');
+  await page.locator('.replay-chapters [aria-current]', { hasText: 'Replication' }).waitFor();
   await page.keyboard.press('Escape');
   await page.locator('.replay-bar').waitFor({ state: 'detached' });
   expect(errors).toEqual([]);
@@ -88,10 +96,7 @@ test('a simulated partition is drawn as two groups, and replayed as the journal 
   const steps = await readReplaySteps(page, 'network cut');
   expectTakeover(steps, await saveJournal(page), 'n1');
 
-  await page
-    .getByRole('button', { name: /^Step \d+: Store$/ })
-    .first()
-    .click();
+  await seekStep(page, 'Replication', 'store');
   await page.emulateMedia({ colorScheme: 'dark' });
   await page.setViewportSize({ width: 360, height: 740 });
   const measureOverflowPx = () =>

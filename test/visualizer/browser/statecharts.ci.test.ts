@@ -28,7 +28,7 @@ test('the leader’s statechart highlights its active state, and rewinding shows
   // The statechart must highlight the transition by which the node became leader, which is guarded
   // by `hasMajority`.
   const taken = page.locator('.edge-label.taken');
-  expect(await taken.locator('text').textContent()).toBe('A majority has voted for this node');
+  expect(await taken.locator('text').textContent()).toBe('majority of votes');
   const engine = page.waitForResponse((response) => response.url().includes('elk-worker'));
   await page.getByRole('checkbox', { name: 'details' }).check();
   await engine;
@@ -118,7 +118,7 @@ test('the active states are described, and so is any state or transition that is
   await page.getByRole('button', { name: 'Fit to view' }).click();
   await page.locator('.chart [data-state=prospective]').click();
   await descriptions.getByText('PreVote response: counts the grant').waitFor();
-  const label = page.locator('.edge-label', { hasText: 'Election timeout' });
+  const label = page.locator('.edge-label', { hasText: 'election timeout' });
   expect(await label.locator('title').textContent()).toContain('after place [canCampaign]');
   await label.click();
   await descriptions.getByText('Election timeout, staggered by rank').waitFor();

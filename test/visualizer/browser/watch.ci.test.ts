@@ -69,6 +69,10 @@ test('watch shows the machines of three bare nodes, and replays the election aft
 
   await page.getByRole('tab', { name: 'Cluster' }).click();
   await waitForOpenedTerm(page, await waitForLeader(page, former));
+  const alarms = await page.getByRole('region', { name: 'Active alarms' }).boundingBox();
+  const timeBar = await page.locator('.time-bar').boundingBox();
+  expect(alarms?.width).toBeGreaterThan(1300);
+  expect((alarms?.y ?? 0) + (alarms?.height ?? 0)).toBeLessThan(timeBar?.y ?? 0);
   const steps = await readReplaySteps(page, `loss of ${former}`);
   const lines = [...nodes.values()].flatMap((node) => node.lines).filter(({ t }) => t >= killedMs);
   expectTakeover(

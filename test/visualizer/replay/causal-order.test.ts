@@ -33,6 +33,17 @@ test('a process exits before its host refuses a connection, whenever the exit is
   expect(sort([refused, started, ended])).toEqual([refused, started, ended]);
 });
 
+test('a second record of an exit is not moved before the connections that were refused since', () => {
+  const event = { type: 'wire.lost', peer: 'a', why: 'refused' } as const;
+  const gone: JournalLine = { t: 1, node: 'a', kind: 'seen', by: 'watch', standing: 'gone' };
+  const lines: JournalLine[] = [
+    gone,
+    { t: 5, node: 'b', kind: 'fact', event },
+    { ...gone, t: 3000 },
+  ];
+  expect(sort(lines)).toEqual(lines);
+});
+
 test('no line of another node comes between an event and the state that it leads to', () => {
   const event = { type: 'election.lost', term: 1, reason: '' } as const;
   const lost: JournalLine = { t: 1, node: 'a', kind: 'fact', event };

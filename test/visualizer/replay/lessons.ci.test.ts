@@ -7,6 +7,7 @@ import { findGroups } from '../../../visualizer/model/groups.ts';
 import { darkOrder } from '../../actors/faulty-district.ts';
 import { findUntruths, type ShownFrame, type ShownNode } from './oracle.ts';
 import { judgeReplays, listReplays, showReplay } from './shown-replays.ts';
+import type { ShownTransition } from './transition-claims.ts';
 
 const FAULT_MS = 12_000;
 
@@ -138,12 +139,28 @@ test('a count of other voters than before names them', async () => {
   );
 });
 
+test('a cut has a few chapters, says why the voters change, and gives each rule once', async () => {
+  const { find, tell } = await simulate(32_000, (city) => city.partition([['n1', 'n2']]));
+  const { chapters, steps } = find(/cut/);
+  expect(chapters.map(({ title }) => title).join()).toBe(
+    'Before,Fault,Detection,Election,Replication,New voters,Result',
+  );
+  expect(tell(/cut/)).toMatch(
+    /removes (n[12]) from the voters, because it has had no contact with \1/,
+  );
+  const rules = steps.flatMap(({ rule }) => rule ?? []);
+  expect(rules.length).toBeGreaterThan(8);
+  expect(rules).toEqual([...new Set(rules)]);
+});
+
 const truth = showReplay(inherited.find(/crash/));
 const indexOf = (words: string) => truth.frames.findIndex(({ text }) => text.includes(words));
 const leader = truth.frames[indexOf('elected by')]!.text.slice(0, 2);
 const changeNodes = (change: (node: ShownNode) => Partial<ShownNode>) => (frame: ShownFrame) => ({
   nodes: frame.nodes.map((node) => ({ ...node, ...change(node) })),
 });
+const changeTransitions = (change: Partial<ShownTransition>) =>
+  changeNodes(({ transition }) => ({ transition: transition && { ...transition, ...change } }));
 const ABSENT = { status: 'absent' };
 
 test.each<[string, string, (frame: ShownFrame) => Partial<ShownFrame>]>([
@@ -192,6 +209,14 @@ test.each<[string, string, (frame: ShownFrame) => Partial<ShownFrame>]>([
     'commits entry 9',
     () => ({ text: `${leader} commits entry 9 (“n1 starts its term as leader”).` }),
   ],
+  ['is in the future', 'elected by', changeTransitions({ atMs: 99_000 })],
+  ['is not in the journal at that time', 'elected by', changeTransitions({ atMs: FAULT_MS })],
+  [
+    'was not “Heartbeat timeout',
+    'up the leader',
+    changeTransitions({ cause: 'Heartbeat timeout' }),
+  ],
+  ['was not “Withholds', 'elected by', changeTransitions({ cause: 'Withholds the vote' })],
   ['several clusters', 'elected by', changeNodes(({ node }) => ({ cluster: node }))],
   [
     'did not change its control mode',

@@ -5,6 +5,7 @@
  */
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { checkNetwork, checkResumptions } from './fault-claims.ts';
+import { checkTransition, type ShownTransition } from './transition-claims.ts';
 
 export interface ShownNode {
   readonly node: string;
@@ -13,6 +14,8 @@ export interface ShownNode {
   readonly term: number;
   /** The node's row of the logs, from entry 1 on. */
   readonly cells: readonly { readonly status: string; readonly term?: number | undefined }[];
+  /** The last transition of its `election` machine. */
+  readonly transition?: ShownTransition | undefined;
 }
 
 export interface ShownFrame {
@@ -402,6 +405,16 @@ export const findUntruths = (replay: ShownReplay, journal: Journal): string[] =>
     ((line.kind === 'said' || line.kind === 'heard') && line.type.startsWith('election.')) ||
     (line.kind === 'fact' && /^(election|replica|detector|genesis|merge)\./.test(line.event.type));
   const consensus = { ...journal, lines: journal.lines.filter(isConsensus) };
+  const ownLines = new Map<string, JournalLine[]>();
+  const checkTransitions = ({ nodes, atMs }: ShownFrame) =>
+    nodes.flatMap(({ node, transition }) => {
+      if (!transition) return [];
+      const own = ownLines.get(node) ?? journal.lines.filter((line) => line.node === node);
+      ownLines.set(node, own);
+      return checkTransition(transition, own, atMs + journal.slackMs).map(
+        (problem) => `the last transition of ${node} ${problem}`,
+      );
+    });
   const inSteps = frames.flatMap((frame, k) => {
     const previousMs = frames[k - 1]?.atMs ?? frame.atMs;
     const told = frames
@@ -416,6 +429,7 @@ export const findUntruths = (replay: ShownReplay, journal: Journal): string[] =>
       ...checkNetwork(frame.text, frame.proof, journal.lines),
       ...checkResumptions(frame.text, frame.proof, journal.lines),
       ...checkInstant(frame, consensus),
+      ...checkTransitions(frame),
     ].map((problem) => `step ${k + 1} (${frame.text}): ${problem}`);
   });
   return [...inSteps, ...checkProofs(replay, journal), ...checkEnding(replay, journal)].map(

@@ -127,8 +127,12 @@ test('the oracle finds nothing untrue in any replay', () => {
   expect(judgeReplays(listReplays(opening, lines), lines)).toEqual([]);
 });
 
-test('every step that tells what the protocol does gives its rule', () => {
-  const steps = [CUT_MS, HEAL_MS, KILL_MS].flatMap((fromMs) => replayAt(fromMs).steps);
+test('the first step of each kind that tells what the protocol does gives its rule', () => {
+  const steps = [CUT_MS, HEAL_MS, KILL_MS].flatMap((fromMs) =>
+    replayAt(fromMs).steps.filter(
+      (step, _, all) => step === all.find((one) => one.kind === step.kind),
+    ),
+  );
   // A refusal has its rule in its sentence.
   const bare = steps
     .filter(({ rule, text }) => !rule && !/vote: (?!the journal)/.test(text))

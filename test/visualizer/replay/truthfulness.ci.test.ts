@@ -2,10 +2,9 @@
 import { expect, test } from 'vitest';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
-import { History } from '../../../visualizer/model/history.ts';
-import { listEpisodes, type Replay, readReplay } from '../../../visualizer/model/replay/replay.ts';
+import type { Replay } from '../../../visualizer/model/replay/replay.ts';
 import { simulateJournal } from '../simulated-journal.ts';
-import { judgeReplays } from './shown-replays.ts';
+import { judgeReplays, listReplays as listAllReplays } from './shown-replays.ts';
 
 /** Late enough that the first election does not explain the next. */
 const FAULT_MS = 12_000;
@@ -43,10 +42,9 @@ for (const [name, inject] of Object.entries(FAULTS))
 const listReplays = (name: string, change = (line: JournalLine) => [line]): Replay[] => {
   const { opening, lines } = runs.get(name)!;
   const changed = lines.flatMap(change).sort((a, b) => a.t - b.t);
-  const history = new History({ ...opening, lines: changed });
-  return listEpisodes(history)
-    .filter(({ fromMs }) => fromMs >= FAULT_MS - 1000)
-    .map((episode) => readReplay(history, episode));
+  return listAllReplays(opening, changed).filter(
+    ({ episode }) => episode.fromMs >= FAULT_MS - 1000,
+  );
 };
 const listTitles = (replays: readonly Replay[]) => replays.map(({ episode }) => episode.title);
 const listTexts = ([replay]: readonly Replay[], kind: string) =>
@@ -92,7 +90,7 @@ test('a late answer is not counted, even if nothing records the suspension', () 
   ]);
 });
 
-test('a leader that hands over long before it shuts down is replayed in that order', () => {
+test('a leader that hands over long before it shuts down has one replay, in that order', () => {
   const replays = listReplays('shutdown', (line) => {
     if (line.node === 'city') return [];
     const isStop =
@@ -100,10 +98,10 @@ test('a leader that hands over long before it shuts down is replayed in that ord
       (line.kind === 'state' && line.machine === 'node' && line.t >= FAULT_MS);
     return [isStop ? { ...line, t: line.t + 2000 } : line];
   });
-  expect(listTitles(replays)).toEqual(['leadership transfer from n1', 'shutdown of n1']);
+  expect(listTitles(replays)).toEqual(['shutdown of n1']);
   const kinds = replays[0]?.steps.map(({ kind }) => kind);
   expect(kinds?.slice(0, 3)).toEqual(['before', 'transfer', 'candidacy']);
-  expect(listTexts(replays.slice(1), 'fault')).toEqual(['n1 begins to shut down.']);
+  expect(listTexts(replays, 'fault')).toEqual(['n1 begins to shut down.']);
 });
 
 test('the two ends of a cut link suspect each other', () => {
@@ -123,9 +121,7 @@ test('several crashes are named together, and the survivors notice the last of t
 test('a command without a majority is replayed as refused', () => {
   const replays = listReplays('crashes').slice(1);
   expect(listTitles(replays)).toEqual(['refused command']);
-  expect(listTexts(replays, 'refusal')).toEqual([
-    'n1 refuses an operator’s command: no leader is known.',
-  ]);
+  expect(listTexts(replays, 'refusal')).toEqual(['n1 refuses a command: no leader is known.']);
 });
 
 test('nothing is claimed about the signals of a node that has fallen silent', () => {

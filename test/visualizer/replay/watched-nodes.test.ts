@@ -9,7 +9,7 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { roleOf } from '../../../visualizer/model/district-view.ts';
 import { judgeReplays, listReplays, PROCESS_SLACK_MS } from './shown-replays.ts';
 
-const file = readFileSync(new URL('watched-nodes.jsonl.gz', import.meta.url));
+const file = readFileSync(new URL('journals/before-reason-codes.jsonl.gz', import.meta.url));
 const [head = '', ...rows] = gunzipSync(file).toString().trim().split('\n');
 const lines = rows.map((row) => JSON.parse(row) as JournalLine);
 const replays = listReplays(JSON.parse(head).opening, lines);

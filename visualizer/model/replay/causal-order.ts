@@ -83,10 +83,13 @@ export const sortCausally = (lines: readonly JournalLine[]): Transition[] => {
   }
   const cursors = new Map<string, number>();
   const peek = (queue: string) => queues.get(queue)?.[cursors.get(queue) ?? 0];
+  const exited = new Set<string>();
   const findCause = (line: JournalLine): JournalLine | undefined => {
     if (line.kind === 'heard') return sent.get(`${line.peer} ${line.id}`);
     if (line.kind !== 'fact' || line.event.type !== 'wire.lost') return undefined;
-    const next = line.event.why === 'refused' ? peek(line.event.peer) : undefined;
+    // An exit may be recorded several times, and only its first record is a cause.
+    const { why, peer } = line.event;
+    const next = why === 'refused' && !exited.has(peer) ? peek(peer) : undefined;
     return next && isExit(next) ? next : undefined;
   };
   const transitions: Transition[] = [];
@@ -98,6 +101,8 @@ export const sortCausally = (lines: readonly JournalLine[]): Transition[] => {
       const own = all.slice(start, findEnd(all, start, first) + 1);
       cursors.set(queue, start + own.length);
       for (const line of own) taken.add(line);
+      if (isExit(first)) exited.add(queue);
+      else exited.delete(queue);
       const cause = findCause(first);
       if (cause) takeThrough(cause, atMs);
       transitions.push({ atMs, lines: own });

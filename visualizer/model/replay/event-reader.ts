@@ -24,6 +24,7 @@ import {
   type ReplayEvent,
   type Tally,
 } from './event.ts';
+import { explainVoterChange } from './voter-changes.ts';
 
 type LineOf<K extends JournalLine['kind']> = JournalLine & { readonly kind: K };
 type Receipt = LineOf<'heard' | 'repeated'>;
@@ -82,6 +83,8 @@ class EventReader {
   readonly #candidates = new Map<string, string[]>();
   /** The nodes whose journal shows the message with which their current term began. */
   readonly #advanced = new Set<string>();
+  /** Why a leader has changed the voters, by its id, its term and the entry's index. */
+  readonly #voterChanges = new Map<string, string | undefined>();
 
   constructor(start: DistrictView) {
     this.#district = copyView(start);
@@ -133,14 +136,18 @@ class EventReader {
   }
 
   #readFact({ event, node: id }: LineOf<'fact'>, node: NodeView | undefined): Draft[] {
-    const reason = findRefusal(event);
+    const reason = findRefusal(this.#district, { node: id, event });
     if (reason !== undefined) return [{ kind: 'refusal', reason }];
     const message = this.#findReceipt(id);
     if (event.type === 'replica.committed') {
       const entries = [{ index: event.index, term: event.term }];
-      return [
-        node?.leader === id ? { kind: 'commit', entries } : { kind: 'learn', entries, message },
-      ];
+      if (node?.leader !== id) return [{ kind: 'learn', entries, message }];
+      const key = `${id} ${event.term} ${event.index}`;
+      return [{ kind: 'commit', entries, reason: this.#voterChanges.get(key) }];
+    }
+    if (event.type === 'replica.configured' && event.former && node?.leader === id) {
+      const key = `${id} ${node.term} ${event.index}`;
+      this.#voterChanges.set(key, explainVoterChange(this.#district, node, event));
     }
     if (event.type === 'election.elected') {
       const { leader, term } = event;

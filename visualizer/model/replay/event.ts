@@ -80,8 +80,8 @@ export interface ReplayEvent {
   /** In the order of the log. Of a long range, only the first and the last few are listed. */
   readonly entries?: readonly Entry[];
   readonly code?: SuspicionCode | LeaderLossCode | VoteRefusalCode | undefined;
-  /** The node's own words for a refusal, which the replay only quotes. */
-  readonly reason?: string;
+  /** The node's own words for a refusal, or why it has changed the voters with a committed entry. */
+  readonly reason?: string | undefined;
   /** How long the peer, or the node itself, has been silent. */
   readonly silenceMs?: number | undefined;
   readonly isGranted?: boolean | undefined;

@@ -13,6 +13,7 @@ import { type Episode, findEpisodeEnd, formatTitle } from '../episodes.ts';
 import type { History } from '../history.ts';
 import { markSilent } from '../silence.ts';
 import { sortCausally, type Transition } from './causal-order.ts';
+import { type Chapter, listChapters } from './chapters.ts';
 import type { ReplayEvent } from './event.ts';
 import { readEvents } from './event-reader.ts';
 import { selectEvents } from './selection.ts';
@@ -37,6 +38,7 @@ export interface Replay {
   /** False while further lines of the episode may arrive. */
   readonly isComplete: boolean;
   readonly steps: readonly Step[];
+  readonly chapters: readonly Chapter[];
   readonly signals: readonly SignalRecord[];
 }
 
@@ -129,6 +131,11 @@ export const listEpisodes = (history: History): Episode[] => {
 
 const endOf = (events: readonly ReplayEvent[]): number => events.at(-1)?.position ?? 0;
 
+const omitRepeatedRules = (steps: readonly Step[]): Step[] =>
+  steps.map((step) =>
+    steps.find(({ rule }) => rule === step.rule) === step ? step : { ...step, rule: undefined },
+  );
+
 /** Builds the replay of an episode from what has been recorded so far. */
 export const readReplay = (history: History, episode: Episode): Replay => {
   const { fromMs } = episode;
@@ -169,12 +176,13 @@ export const readReplay = (history: History, episode: Episode): Replay => {
   ];
   const signals = listSignalRecords(span);
   const street = [...describeSignals(signals, span), ...describeRemainingFaults(closing)];
-  const steps = [
+  const steps = omitRepeatedRules([
     describeOpening(span),
     ...story,
     ...(runs.length > told.length ? [summarise('omission', 'Later', omission)] : []),
     ...describeUncommitted(span, history.at(history.lastMs)),
     summarise('signals', 'On the street', street),
-  ];
-  return { episode, untilMs, isComplete: history.lastMs >= endMs + MARGIN_MS, steps, signals };
+  ]);
+  const isComplete = history.lastMs >= endMs + MARGIN_MS;
+  return { episode, untilMs, isComplete, steps, chapters: listChapters(steps), signals };
 };

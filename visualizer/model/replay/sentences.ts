@@ -18,6 +18,7 @@ const SENTENCES_MAX = 3;
 interface Clause extends ReplayEvent {
   readonly nodes: readonly string[];
   readonly entries: readonly Entry[];
+  readonly reasons: readonly string[];
   /** The nodes as the subject of a verb, which is given in the singular and in the plural. */
   readonly says: (singular: string, plural: string) => string;
   /** The district at the end of the step. */
@@ -183,7 +184,7 @@ const describeYield = ({ node, cluster, district }: Clause): Sentence => {
 };
 
 const describeCommit = (clause: Clause): Sentence => {
-  const { node, cluster, voters, entries, district, log } = clause;
+  const { node, cluster, voters, entries, reasons, district, log } = clause;
   const last = entries.at(-1) as Entry;
   const own = entries.filter(({ term }) => term === last.term);
   const inherited = entries.filter(({ term }) => term !== last.term);
@@ -208,7 +209,7 @@ const describeCommit = (clause: Clause): Sentence => {
     clause.hasNewVoters && command?.kind !== 'voters.change'
       ? `${nameVoters(clause)} Such a change applies as soon as it is appended.`
       : '';
-  const text = `${sentences.filter(Boolean).join('')}.${change}`;
+  const text = [...reasons, `${sentences.filter(Boolean).join('')}.${change}`].join(' ');
   return { title: 'Commit', text, rule, tag: `committed ${last.index}` };
 };
 
@@ -249,9 +250,9 @@ const SENTENCES: Readonly<Record<EventKind, (clause: Clause) => Sentence>> = {
           : 'A leader commits nothing without a majority, so it makes way for one that has it.',
     tag: 'steps down',
   }),
-  transfer: ({ node, peer }) => ({
+  transfer: ({ node, peer, district }) => ({
     title: 'The leader transfers leadership',
-    text: `${node} tells ${peer} to start an election at once (TimeoutNow).`,
+    text: `${node}${district.nodes.get(node)?.isRetired ? ' is retired, so it' : ''} tells ${peer} to start an election at once (TimeoutNow).`,
     rule: 'A planned change of leader waits for no timeout, and needs no pre-vote.',
     tag: 'transfers',
   }),
@@ -328,7 +329,7 @@ const SENTENCES: Readonly<Record<EventKind, (clause: Clause) => Sentence>> = {
   }),
   refusal: ({ node, reason }) => ({
     title: 'A command is refused',
-    text: `${node} refuses an operator’s command: ${reason}.`,
+    text: `${node} refuses a command: ${reason}.`,
     tag: 'refuses',
   }),
 };
@@ -360,6 +361,7 @@ const listClauses = (events: readonly ReplayEvent[], { district, closing }: Cont
     hasNewVoters: same.some(({ hasNewVoters }) => hasNewVoters),
     peer: formatIds(same.flatMap(({ peer }) => peer ?? [])),
     silences: same.flatMap(({ silenceMs }) => silenceMs ?? []),
+    reasons: same.flatMap(({ reason }) => reason ?? []),
   }));
   const agreeing = groupBy(joined, (one) => [
     keyOf(one),

@@ -4,7 +4,7 @@ import { describeMode, type ModeReport } from '../../../protocol/control-mode.ts
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { logOf } from '../clusters.ts';
-import { type DistrictView, roleOf } from '../district-view.ts';
+import { type DistrictView, type Role, roleOf } from '../district-view.ts';
 import { isOutage } from '../faults.ts';
 import { formatDelay, formatIds } from '../wording.ts';
 import type { ReplayEvent } from './event.ts';
@@ -35,8 +35,8 @@ export interface SignalRecord {
   /** The lamps at the start of the episode, and then each change. Empty lamps are unknown. */
   readonly changes: readonly { readonly atMs: number; readonly lamps: Lamps }[];
   readonly findings: readonly Finding[];
-  /** True if one of its nodes was down at the end of the episode. */
-  readonly hasLostNode: boolean;
+  /** Set if one of its nodes was not running at the end of the episode. */
+  readonly lostRole: Role | undefined;
 }
 
 /** An episode's lines and events, between the district at its start and at its end. */
@@ -161,13 +161,13 @@ export const listSignalRecords = (span: Span): SignalRecord[] => {
     const found = (Object.keys(tests) as Finding[]).filter((finding) => tests[finding]);
     const undisturbed = before?.plan === undefined ? 'ran' : 'kept';
     const usual = isOut ? 'orphaned' : (findInactivity(reports.flat()) ?? undisturbed);
-    const hasLostNode = nodes.some((node) => closing.nodes.get(node)?.standing === 'down');
+    const lost = nodes.map((id) => closing.nodes.get(id)).find((one) => one?.standing === 'down');
     return {
       intersection: one.id,
       nodes,
       changes,
       findings: found.length > 0 ? found : [usual],
-      hasLostNode,
+      lostRole: lost && roleOf(lost),
     };
   });
 };

@@ -13,7 +13,7 @@ const SERIES: readonly (readonly EventKind[])[] = [['append', 'replicate'], ['co
 export interface StepText {
   readonly title: string;
   readonly text: string;
-  /** The rule behind the step. */
+  /** The rule behind the step, unless an earlier step has given it. */
   readonly rule?: string | undefined;
   /** A few words for each node that acts in this step. */
   readonly tags?: Readonly<Record<string, string>>;

@@ -118,12 +118,10 @@ export const describeUncommitted = (
 
 export const describeRemainingFaults = (district: DistrictView): string[] => {
   const list = (role: string) =>
-    [...district.nodes.values()].flatMap((one) =>
-      [one.standing, roleOf(one)].some((word) => word === role) ? one.node : [],
-    );
+    [...district.nodes.values()].flatMap((one) => (roleOf(one) === role ? one.node : []));
   const isCut = district.network.sides.length + district.network.cuts.length > 0;
   const faults = [
-    ...['down', 'silent'].flatMap((role) =>
+    ...['down', 'stopped', 'silent'].flatMap((role) =>
       list(role).length > 0 ? `${formatSubject(list(role), 'is', 'are')} still ${role}` : [],
     ),
     ...(isCut ? ['the network is still cut'] : []),

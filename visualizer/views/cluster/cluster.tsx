@@ -1,6 +1,6 @@
 /**
  * The cluster view. It opens with a drawing of the nodes and their logs, which also shows the steps
- * of a replay. Below are the nodes' figures, active alarms, operator overrides, notable events and
+ * of a replay. Below are active alarms, operator overrides, the nodes' figures, notable events and
  * the committed commands.
  */
 import { EmptyState } from '../../elements/empty-state.tsx';
@@ -39,11 +39,11 @@ export const ClusterPane = ({ model }: PaneProps) => {
           <LogRows district={playback.district} replay={replay} step={step} />
         )}
       </div>
-      <NodeTable model={model} playback={playback} />
       <div class="standing">
         <AlarmList model={model} playback={playback} />
         <OrderList district={playback.district} />
       </div>
+      <NodeTable model={model} playback={playback} />
       <div class="cluster-lists">
         <NoteList model={model} playback={playback} />
         <LogTable playback={playback} />

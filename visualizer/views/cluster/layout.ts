@@ -43,6 +43,8 @@ export const TAG_PX = 14;
 /** Leaves room for a group's heading, and for the tag above the top node. */
 const HEADING_PX = 42;
 const RING_HEIGHT_PX = 310;
+/** Three nodes need less, which leaves room for their table. */
+const TRIANGLE_HEIGHT_PX = 240;
 /** The ring is lower if small boxes and their caption follow. */
 const CAPTION_PX = 28;
 
@@ -60,6 +62,8 @@ export const layOut = (groups: readonly GroupPlan[], width: number): Layout => {
   const total = minimums.reduce((sum, one) => sum + one, 0);
   const room = width - GAP_PX * (groups.length - 1);
   const isStacked = total > room;
+  const count = groups.reduce((sum, { ring, small }) => sum + ring.length + small.length, 0);
+  const fullHeight = count <= 3 ? TRIANGLE_HEIGHT_PX : RING_HEIGHT_PX;
   const places = new Map<string, Place>();
   const areas: Area[] = [];
   for (const [k, group] of groups.entries()) {
@@ -69,7 +73,7 @@ export const layOut = (groups: readonly GroupPlan[], width: number): Layout => {
     const areaWidth = isStacked ? width : (room * (minimums[k] ?? 0)) / total;
     const isFlat = isStacked && groups.length > 1 && group.ring.length <= 2;
     const captionPx = group.small.length > 0 ? CAPTION_PX : 0;
-    const ringHeight = isFlat ? CARD.height : RING_HEIGHT_PX - captionPx;
+    const ringHeight = isFlat ? CARD.height : fullHeight - captionPx;
     const ring = {
       x,
       y: y + HEADING_PX,

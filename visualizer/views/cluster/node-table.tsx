@@ -1,5 +1,6 @@
 /** Table of nodes, showing each node's own state and its status as observed by its peers. */
 
+import { signal } from '@preact/signals';
 import { nameRole } from '../../../protocol/cluster/raft-names.ts';
 import { countToleratedFailures } from '../../../protocol/quorum-status.ts';
 import { roleSymbolOf } from '../../elements/badge.ts';
@@ -29,12 +30,17 @@ const COLUMNS: readonly (readonly [string, string])[] = [
   ['Commit', 'The highest log index that the node knows to be committed'],
   ['View', 'Number of peers that the node lists as members, out of all other running nodes'],
   ['φ', 'The failure detector’s suspicion level for the node, or how many peers suspect it'],
+  ['Stage', 'The stage that is currently green, the control mode, and why it is not adaptive'],
+];
+const DETAIL_COLUMNS: typeof COLUMNS = [
   ['Incarnation', 'The node’s incarnation number, which increases with every restart'],
   ['Clock', 'Maximum offset between the node’s clock and cluster time'],
   ['Sent', 'Bytes sent per second'],
   ['Received', 'Bytes received per second'],
-  ['Stage', 'The stage that is currently green, the control mode, and why it is not adaptive'],
 ];
+
+/** This state is at module level so that it persists when the user switches views. */
+const showsDetails = signal(false);
 
 const TEXT_COLUMNS = ['Node', 'Role', 'φ', 'Stage'];
 
@@ -53,19 +59,31 @@ export const NodeTable = ({ model, playback }: Props) => {
         <caption>
           <span class="unseen">Nodes. </span>
           {hasSummary && `Voters: ${describeVoters(district)}`}
+          <label>
+            <input
+              type="checkbox"
+              checked={showsDetails.value}
+              onChange={({ currentTarget }) => {
+                showsDetails.value = currentTarget.checked;
+              }}
+            />{' '}
+            details
+          </label>
         </caption>
         <thead>
           <tr>
-            {COLUMNS.map(([name, description]) => (
-              <th
-                key={name}
-                scope="col"
-                class={TEXT_COLUMNS.includes(name) ? '' : 'number'}
-                title={description}
-              >
-                {name}
-              </th>
-            ))}
+            {[...COLUMNS, ...(showsDetails.value ? DETAIL_COLUMNS : [])].map(
+              ([name, description]) => (
+                <th
+                  key={name}
+                  scope="col"
+                  class={TEXT_COLUMNS.includes(name) ? '' : 'number'}
+                  title={description}
+                >
+                  {name}
+                </th>
+              ),
+            )}
           </tr>
         </thead>
         <tbody>
@@ -154,25 +172,34 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
         {isUp ? formatViewSize(node, runningCount) : ''}
       </td>
       <td class="suspicion">{formatSuspicion(node, district, leaderPhi)}</td>
-      <td class="number" data-label="incarnation">
-        {node.incarnation}
+      <td class="stage">
+        {isUp && node.stage}{' '}
+        <span class="faint">
+          {control?.mode}
+          {control?.reason && <span class="mode-reason">: {control.reason}</span>}
+        </span>
       </td>
-      <td class="number" data-label="clock">
-        {node.boundMs === undefined ? '' : `± ${formatMilliseconds(node.boundMs)}`}
-      </td>
-      <td class="number" data-label="sent">
-        {formatByteRate(node.sent.perSecond)}
-      </td>
-      <td class="number" data-label="received">
-        {formatByteRate(node.received.perSecond)}
-      </td>
-      <td>
-        {isUp && node.stage} <span class="faint">{control?.mode}</span>
-        {control?.reason && <div class="faint mode-reason">{control.reason}</div>}
-      </td>
+      {showsDetails.value && <DetailCells node={node} />}
     </tr>
   );
 };
+
+const DetailCells = ({ node }: { node: NodeView }) => (
+  <>
+    <td class="number" data-label="incarnation">
+      {node.incarnation}
+    </td>
+    <td class="number" data-label="clock">
+      {node.boundMs === undefined ? '' : `± ${formatMilliseconds(node.boundMs)}`}
+    </td>
+    <td class="number" data-label="sent">
+      {formatByteRate(node.sent.perSecond)}
+    </td>
+    <td class="number" data-label="received">
+      {formatByteRate(node.received.perSecond)}
+    </td>
+  </>
+);
 
 /**
  * Formats the size of a node's membership list. Returns a dash if the journal was written by a

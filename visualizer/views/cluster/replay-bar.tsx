@@ -2,6 +2,7 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { Icon } from '../../elements/icon.tsx';
 import type { History } from '../../model/history.ts';
+import { findChapter } from '../../model/replay/chapters.ts';
 import { listEpisodes } from '../../model/replay/replay.ts';
 import { formatDelay } from '../../model/wording.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
@@ -64,7 +65,7 @@ const Offer = ({ model, playback }: { model: ViewModel; playback: PlaybackFrame 
 };
 
 const Player = ({ model, replay, index, isPlaying }: ReplayPosition & { model: ViewModel }) => {
-  const { steps, episode } = replay;
+  const { steps, chapters, episode } = replay;
   const step = steps[index];
   if (!step) return null;
   return (
@@ -87,21 +88,24 @@ const Player = ({ model, replay, index, isPlaying }: ReplayPosition & { model: V
           </button>
         </div>
         <h2>Replay of the {episode.title}</h2>
-        <ol class="replay-steps">
-          {steps.map(({ title }, k) => (
-            <li key={k}>
-              <button
-                type="button"
-                title={title}
-                aria-label={`Step ${k + 1}: ${title}`}
-                aria-current={k === index ? 'step' : undefined}
-                data-done={k < index}
-                onClick={() => model.replay.seek(k)}
-              >
-                {k + 1}
-              </button>
-            </li>
-          ))}
+        <ol class="replay-chapters" aria-label="Chapters">
+          {chapters.map(({ title, start }, k) => {
+            const length = (chapters[k + 1]?.start ?? steps.length) - start;
+            const share = Math.min(1, Math.max(0, (index + 1 - start) / length));
+            return (
+              <li key={start}>
+                <button
+                  type="button"
+                  title={`Go to step ${start + 1}`}
+                  aria-current={k === findChapter(chapters, index) ? 'step' : undefined}
+                  style={{ '--done': `${100 * share}%` }}
+                  onClick={() => model.replay.seek(start)}
+                >
+                  {title}
+                </button>
+              </li>
+            );
+          })}
         </ol>
         <button type="button" aria-label="Close the replay" onClick={() => model.goLive()}>
           <Icon name="close" />

@@ -17,8 +17,8 @@ const ROW_GAP_PX = 8;
 const AXIS_PX = 8;
 
 /** Lower ranks are shown first if not all intersections fit. */
-const rankOf = ({ findings, hasLostNode }: SignalRecord): number =>
-  hasLostNode ? 0 : findings.includes('kept') || findings.includes('ran') ? 2 : 1;
+const rankOf = ({ findings, lostRole }: SignalRecord): number =>
+  lostRole ? 0 : findings.includes('kept') || findings.includes('ran') ? 2 : 1;
 
 /** Chooses the signal groups that changed most often. */
 const chooseGroups = ({ changes }: SignalRecord): string[] => {
@@ -75,8 +75,8 @@ export const SignalRows = ({ replay }: { replay: Replay }) => {
                 <text class="name" y="14">
                   {record.intersection}
                 </text>
-                <text class={record.hasLostNode ? 'lost' : 'axis'} y="28">
-                  {record.nodes[0]} {record.hasLostNode && 'is down'}
+                <text class={record.lostRole ? 'lost' : 'axis'} y="28">
+                  {record.nodes[0]} {record.lostRole && `is ${record.lostRole}`}
                 </text>
                 {chooseGroups(record).map((group, k) => (
                   <g key={group} transform={`translate(0 ${3 + k * LINE_PX})`}>

@@ -13,7 +13,8 @@ const LAMPS = [
 const FLASHING_LAMPS = ['flashingGreen', 'flashingAmber', 'flashingRed'] as const;
 
 export const MapLegend = ({ model }: PaneProps) => {
-  const network = model.throttledFrame.value?.district.network;
+  const { network, nodes } = model.throttledFrame.value?.district ?? {};
+  const [example] = (!model.source.logged && nodes?.values()) || [];
   const isPartitioned = network && network.sides.length > 0;
   return (
     <div class="map-legend">
@@ -45,6 +46,12 @@ export const MapLegend = ({ model }: PaneProps) => {
           </span>
           leader
         </li>
+        {example?.intersection !== undefined && (
+          <li class="node-key">
+            Node <b>{example.node}</b> is the computer of intersection <b>{example.intersection}</b>
+            .
+          </li>
+        )}
       </ul>
     </div>
   );

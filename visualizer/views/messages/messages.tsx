@@ -6,7 +6,6 @@
 import { signal } from '@preact/signals';
 import type { RefObject } from 'preact';
 import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
-import { ROUTINE_MESSAGES } from '../../../protocol/cluster/routine-messages.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import { leaderOf } from '../../model/district-view.ts';
@@ -19,11 +18,11 @@ import { buildSequenceScene, type SequenceScene } from './scene.ts';
 import { Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import { TimeColumn } from './time-column.tsx';
-import { selectAllExcept } from './type-selection.ts';
+import { INITIAL_SELECTION } from './type-selection.ts';
 import './messages.css';
 
 /** This state is at module level so that it persists when the user switches views. */
-const types = signal(selectAllExcept(ROUTINE_MESSAGES));
+const types = signal(INITIAL_SELECTION);
 const selectedKey = signal<string | undefined>(undefined);
 
 export const MessagesPane = ({ model }: PaneProps) => {
@@ -65,7 +64,6 @@ const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) 
           onChange={(next) => {
             types.value = next;
           }}
-          routine={ROUTINE_MESSAGES}
         />
         <DiagramArea
           containerRef={containerRef}

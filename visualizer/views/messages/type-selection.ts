@@ -1,4 +1,6 @@
 /** The message types that the sequence diagram displays, including those that have yet to occur. */
+import type { MessageType } from '../../../protocol/cluster/event.ts';
+
 export interface TypeSelection {
   readonly isShownByDefault: boolean;
   readonly exceptions: readonly string[];
@@ -9,9 +11,9 @@ export const selectAllExcept = (exceptions: readonly string[]): TypeSelection =>
   exceptions,
 });
 
-export const selectOnly = (type: string): TypeSelection => ({
+export const selectOnly = (exceptions: readonly string[]): TypeSelection => ({
   isShownByDefault: false,
-  exceptions: [type],
+  exceptions,
 });
 
 export const isTypeShown = (
@@ -19,12 +21,31 @@ export const isTypeShown = (
   type: string,
 ): boolean => isShownByDefault !== exceptions.includes(type);
 
-export const toggleType = (
-  { isShownByDefault, exceptions }: TypeSelection,
-  type: string,
-): TypeSelection => ({
-  isShownByDefault,
-  exceptions: exceptions.includes(type)
-    ? exceptions.filter((other) => other !== type)
-    : [...exceptions, type],
-});
+/** Hides the types if all of them are shown, and otherwise shows them. */
+export const toggleTypes = (selection: TypeSelection, types: readonly string[]): TypeSelection => {
+  const { isShownByDefault, exceptions } = selection;
+  const areShown = types.every((type) => isTypeShown(selection, type));
+  const others = exceptions.filter((type) => !types.includes(type));
+  return {
+    isShownByDefault,
+    exceptions: areShown === isShownByDefault ? [...others, ...types] : others,
+  };
+};
+
+/** The groups of types that have a filter of their own. */
+export const MESSAGE_KINDS = {
+  Elections: [
+    'election.poll',
+    'election.lean',
+    'election.claim',
+    'election.vote',
+    'election.handover',
+  ],
+  'Log replication': ['replica.prepare', 'replica.ack', 'replica.nack', 'replica.chunk'],
+  Heartbeats: ['detector.beat'],
+} satisfies Record<string, readonly MessageType[]>;
+
+export const INITIAL_SELECTION = selectOnly([
+  ...MESSAGE_KINDS.Elections,
+  ...MESSAGE_KINDS['Log replication'],
+]);

@@ -54,6 +54,12 @@ export const flattenStates = (state: ChartState): ChartState[] => [
 export const isWithin = (path: string, other: string): boolean =>
   other === '' || path === other || path.startsWith(`${other}.`);
 
+/** The event that the clock sends for every deadline. */
+export const DEADLINE_EVENT = 'clock.due';
+
+export const isTimer = ({ kind, trigger }: ChartTransition): boolean =>
+  kind === 'after' || trigger === DEADLINE_EVENT;
+
 /** Returns the event types that the machine handles, sorted by name. */
 export const listHandledEvents = ({ transitions }: Chart): string[] =>
   [

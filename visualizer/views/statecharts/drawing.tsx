@@ -24,20 +24,25 @@ export interface DrawingProps {
   readonly occupancy: Occupancy;
   readonly active: ReadonlySet<string>;
   readonly taken: readonly ChartTransition[];
+  /** True if the transition was taken in the current step of a replay. */
+  readonly hasSpotlight: boolean;
   /** The test coverage to display, or undefined if the coverage overlay is off. */
   readonly coverage: ChartCoverage | undefined;
 }
 
+/** How far the arc of a transition inside a folded state reaches out. */
+const ARC_PX = 48;
+
 export const Drawing = (props: DrawingProps) => {
-  const { layout, selectedNode, occupancy, active, taken, coverage } = props;
+  const { layout, selectedNode, occupancy, active, taken, hasSpotlight, coverage } = props;
   const isTaken = ({ content }: PositionedEdge) =>
     content.transitions.some((transition) => taken.includes(transition));
   // Draw the last transition on top of the others.
   const edges = layout.edges.toSorted((a, b) => Number(isTaken(a)) - Number(isTaken(b)));
   return (
-    <>
-      <Arrowhead id="arrow" />
-      <Arrowhead id="arrow-taken" />
+    <g class={hasSpotlight ? 'spotlight' : ''}>
+      <Arrowhead id="arrow" size={8} />
+      <Arrowhead id="arrow-taken" size={13} />
       {layout.nodes.map((node) => (
         <Node key={node.id} node={node} active={active} coverage={coverage} />
       ))}
@@ -60,19 +65,37 @@ export const Drawing = (props: DrawingProps) => {
       {layout.edges.map((edge) => (
         <Label key={edge.id} edge={edge} taken={taken} />
       ))}
-    </>
+      {!edges.some(isTaken) && taken[0] && <FoldedEdge layout={layout} transition={taken[0]} />}
+    </g>
   );
 };
 
-const Arrowhead = ({ id }: { id: string }) => (
+/** Draws a transition inside a folded state, which has no edge, as an arc beside its two rows. */
+const FoldedEdge = ({ layout, transition }: { layout: Layout; transition: ChartTransition }) => {
+  const [from, to] = [transition.from, transition.to].map((path) =>
+    layout.nodes.find(({ id }) => id === path),
+  );
+  if (!from || !to || from === to) return null;
+  const x = from.x + from.width;
+  const [startY, endY] = [from.y + from.height / 2, to.y + to.height / 2];
+  return (
+    <path
+      class="edge taken"
+      d={`M${x} ${startY}C${x + ARC_PX} ${startY} ${x + ARC_PX} ${endY} ${x + 14} ${endY}H${x + 2}`}
+      marker-end="url(#arrow-taken)"
+    />
+  );
+};
+
+const Arrowhead = ({ id, size }: { id: string; size: number }) => (
   <marker
     id={id}
     class={id}
     viewBox="0 0 8 8"
     refX="7.5"
     refY="4"
-    markerWidth="8"
-    markerHeight="8"
+    markerWidth={size}
+    markerHeight={size}
     markerUnits="userSpaceOnUse"
     orient="auto"
   >

@@ -2,8 +2,8 @@
  * Converts a statechart into a graph for the layout engine.
  *
  * - Nested states become nested nodes.
- * - Transitions between the same two states are merged into one edge whose label lists them all,
- *   because readers want to see every way to get from one state to another.
+ * - Transitions between the same two states are merged into one edge. It has one short label, or
+ *   with details one that lists them all.
  * - Targetless transitions and self-transitions become lines of text in the state's box.
  * - A transition from a state to one of its descendants starts at a pseudo-node labelled `any`,
  *   which represents any child state.
@@ -113,7 +113,7 @@ export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph
     const id = `${from} > ${to}`;
     const phrases = showsDetails
       ? transitions.map(detailTransition)
-      : summariseTransitions(transitions);
+      : [summariseTransitions(chart.name, transitions)];
     const lines = phrases.flatMap((phrase) => wrapSpans(phrase, labelChars));
     const texts = lines.map(joinSpans);
     const { width, height } = estimateTextSize(texts);

@@ -1,17 +1,21 @@
 /**
- * Reconstructs a machine's last transition from the journal: its time, its source and target
- * states, and the preceding event.
+ * Reconstructs a machine's last transition from the journal, which records only states. The trigger
+ * is found by the order and the causes of the node's lines, because the lines of one transition may
+ * be hundreds of milliseconds apart on a busy host.
  */
 
+import { addReasonCode } from '../../../protocol/compatibility/reason-texts.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 import { inferTransitions } from './activity.ts';
-import { type Chart, type ChartTransition, listHandledEvents } from './chart.ts';
+import { type Chart, type ChartTransition, isTimer, listHandledEvents } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
 
 export interface LastStep {
   readonly atMs: number;
+  /** The time at which the history first shows the new state. */
+  readonly shownMs: number;
   readonly from: unknown;
   readonly to: unknown;
   readonly taken: readonly ChartTransition[];
@@ -23,11 +27,27 @@ interface JournalPosition {
   readonly history: History;
 }
 
-/**
- * An event counts as the cause of a transition only if it occurred at most this long before the
- * transition.
- */
-const CAUSE_WINDOW_MS = 2;
+type StateLine = JournalLine & { readonly kind: 'state' };
+
+/** The lines of one transition are at most this far from its `state` line. */
+const WINDOW_MS = 1000;
+
+/** The triggers that `election.lost` names by its code. */
+const LOSS_TRIGGERS: Readonly<Record<string, string>> = {
+  leaderSuspected: 'detector.suspected',
+  leaderLeft: 'membership.left',
+  leaderStale: 'replica.diverged',
+  heartbeatTimeout: 'leaderSilence',
+  noQuorum: 'clock.due',
+  commitsStalled: 'progress.stalled',
+  clockJumped: 'clock.jumped',
+};
+
+/** The lines that actions leave. They tell apart transitions that differ only in their guards. */
+const EFFECTS: Readonly<Record<string, string>> = {
+  sendVote: 'election.vote',
+  advanceTerm: 'election.advanced',
+};
 
 export const findLastStep = (
   chart: Chart,
@@ -39,41 +59,81 @@ export const findLastStep = (
   const step = nodeView?.steps[chart.name];
   if (to === undefined || step === undefined) return undefined;
   const { atMs, from } = step;
-  const lines = history.between(atMs - CAUSE_WINDOW_MS, atMs);
+  const isState = (line: JournalLine): line is StateLine =>
+    line.kind === 'state' && line.node === node && line.machine === chart.name;
   // A replay can stop between two transitions that have the same time.
-  const end = lines.findLastIndex(
-    (line) =>
-      line.kind === 'state' &&
-      line.node === node &&
-      line.machine === chart.name &&
-      formatStateValue(line.value) === formatStateValue(to),
-  );
-  const eventType = findTriggeringEvent(lines.slice(0, end + 1), chart, node);
-  const taken = inferTransitions(chart, from, to, eventType);
-  return { atMs, from, to, taken };
+  const isResult = (line: JournalLine): line is StateLine =>
+    line.t === atMs && isState(line) && formatStateValue(line.value) === formatStateValue(to);
+  const shownMs = history.findTime(isResult, atMs - 1) ?? atMs;
+  const lines = history
+    .between(atMs - WINDOW_MS, shownMs + WINDOW_MS)
+    .filter((line) => line.node === node);
+  const result = lines.findLast(isResult);
+  if (!result)
+    return { atMs, shownMs, from, to, taken: inferTransitions(chart, from, to, undefined) };
+  const own = listOwnLines(lines, result, isState);
+  const trigger = findTrigger(own.slice(0, own.indexOf(result)), chart);
+  // Nothing that a timer triggers has a message as its cause.
+  const transitions = chart.transitions.filter((one) => !(result.cause && isTimer(one)));
+  const fitting = inferTransitions({ ...chart, transitions }, from, to, trigger);
+  return { atMs, shownMs, from, to, taken: selectByEffects(fitting, own) };
+};
+
+const causeOf = (line: JournalLine): string | undefined => {
+  if (line.kind === 'heard') return `${line.peer} ${line.id}`;
+  return 'cause' in line ? line.cause : undefined;
 };
 
 /**
- * Returns the type of the most recent event that preceded the transition, among the event types
- * that the machine handles. An event before the previous transition has already been handled.
+ * Returns the lines around `result` that have its cause. They end where the node receives another
+ * message, or the machine enters another state.
  */
-export const findTriggeringEvent = (
+const listOwnLines = (
   lines: readonly JournalLine[],
-  chart: Chart,
-  node: string,
-): string | undefined => {
-  const nodeLines = lines.filter((line) => 'node' in line && line.node === node);
-  const stepIndices = nodeLines.flatMap((line, index) =>
-    line.kind === 'state' && line.machine === chart.name ? [index] : [],
-  );
-  const handledEvents = new Set(listHandledEvents(chart));
-  return nodeLines
-    .slice(stepIndices.at(-2) ?? 0, stepIndices.at(-1) ?? 0)
-    .map(eventTypeOf)
-    .findLast((type) => type !== undefined && handledEvents.has(type));
+  result: StateLine,
+  isState: (line: JournalLine) => boolean,
+): JournalLine[] => {
+  const position = lines.indexOf(result);
+  const isBorder = (line: JournalLine) =>
+    isState(line) || (line.kind === 'heard' && causeOf(line) !== result.cause);
+  const start = lines.findLastIndex((line, k) => k < position && isBorder(line)) + 1;
+  const end = lines.findIndex((line, k) => k > position && isBorder(line));
+  return lines.slice(start, end < 0 ? undefined : end).filter((l) => causeOf(l) === result.cause);
 };
 
-const eventTypeOf = (line: JournalLine): string | undefined => {
-  if (line.kind === 'heard') return line.type;
-  return line.kind === 'fact' ? line.event.type : undefined;
+/** Returns the trigger that the lines name, or else their latest event that the machine handles. */
+const findTrigger = (lines: readonly JournalLine[], chart: Chart): string | undefined => {
+  const handled = new Set(listHandledEvents(chart));
+  const triggers = lines.flatMap((line) => {
+    if (line.kind === 'heard') return handled.has(line.type) ? line.type : [];
+    if (line.kind !== 'fact') return [];
+    const { event } = addReasonCode(line);
+    if (chart.name === 'election' && event.type === 'election.lost')
+      return LOSS_TRIGGERS[event.code ?? ''] ?? [];
+    return handled.has(event.type) ? event.type : [];
+  });
+  return triggers.at(-1);
+};
+
+/** Of several alternatives, keeps those whose actions have left exactly the lines that are there. */
+const selectByEffects = (
+  transitions: readonly ChartTransition[],
+  lines: readonly JournalLine[],
+): readonly ChartTransition[] => {
+  const types = lines.map((line) =>
+    line.kind === 'fact' ? line.event.type : line.kind === 'said' && line.type,
+  );
+  const fitting = transitions.filter(({ actions }) =>
+    Object.entries(EFFECTS).every(
+      ([action, effect]) => actions.includes(action) === types.some((type) => type === effect),
+    ),
+  );
+  const isChain = transitions.some(({ kind }) => kind === 'always');
+  return fitting.length > 0 && !isChain ? fitting : transitions;
+};
+
+/** Several transitions may fit what the journal recorded. */
+export const describeCause = ({ taken }: LastStep): string => {
+  const descriptions = [...new Set(taken.map(({ description }) => description))];
+  return `${descriptions.length > 1 ? 'One or more of these: ' : ''}${descriptions.join(' ')}`;
 };

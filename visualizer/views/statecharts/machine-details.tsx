@@ -7,9 +7,9 @@ import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { listActiveStates } from './activity.ts';
-import { type Chart, type ChartTransition, listHandledEvents } from './chart.ts';
+import { type Chart, listHandledEvents } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
-import type { LastStep } from './last-step.ts';
+import { describeCause, type LastStep } from './last-step.ts';
 import { MachineContext } from './machine-context.tsx';
 import { TrailList } from './trail-list.tsx';
 
@@ -20,21 +20,31 @@ interface Props {
   readonly node: string;
   readonly value: unknown;
   readonly step: LastStep | undefined;
+  /** True if the transition was taken in the current step of a replay. */
+  readonly hasSpotlight: boolean;
 }
 
-export const MachineDetails = ({ model, playback, chart, node, value, step }: Props) => {
+export const MachineDetails = ({
+  model,
+  playback,
+  chart,
+  node,
+  value,
+  step,
+  hasSpotlight,
+}: Props) => {
   const active = listActiveStates(value);
   const handledEvents = new Set(
     chart.transitions.filter(({ from }) => active.has(from)).map(({ trigger }) => trigger),
   );
   return (
     <div class="chart-facts">
-      <section aria-label="Last transition">
+      <section aria-label="Last transition" class={hasSpotlight ? 'spotlight' : ''}>
         <h2>Last transition</h2>
         {step ? (
           <>
             <p>
-              <button type="button" class="plain" onClick={() => model.pause(step.atMs)}>
+              <button type="button" class="plain" onClick={() => model.pause(step.shownMs)}>
                 <time title={`${Math.round(playback.t - step.atMs)} ms before the displayed time`}>
                   {formatTimestamp(step.atMs)}
                 </time>
@@ -45,7 +55,7 @@ export const MachineDetails = ({ model, playback, chart, node, value, step }: Pr
               <strong>{formatStateValue(step.to)}</strong>
             </p>
             <p title="Inferred from the preceding event, because a journal records only states">
-              {describeCause(step.taken)}
+              {describeCause(step)}
             </p>
           </>
         ) : (
@@ -72,10 +82,4 @@ export const MachineDetails = ({ model, playback, chart, node, value, step }: Pr
       </section>
     </div>
   );
-};
-
-/** Several transitions may fit what the journal recorded. */
-const describeCause = (taken: readonly ChartTransition[]): string => {
-  const descriptions = [...new Set(taken.map(({ description }) => description))];
-  return `${descriptions.length > 1 ? 'One or more of these: ' : ''}${descriptions.join(' ')}`;
 };

@@ -9,6 +9,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { compareMachines } from '../../../actors/observability/principal-machines.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { leaderOf } from '../../model/district-view.ts';
+import type { ReplayPosition } from '../../view-model/replay-player.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { ReplayBar } from '../cluster/replay-bar.tsx';
 import { listActiveStates } from './activity.ts';
@@ -59,9 +60,14 @@ export const StatechartsPane = ({ model }: PaneProps) => {
       </EmptyState>
     );
   }
-  // Unless a node is selected, a replay highlights the one that has just acted.
-  const actor = model.replay.step?.events?.findLast((one) => playback.district.nodes.has(one.node));
-  const node = pickNode(playback, model.selection.value.node ?? actor?.node);
+  // Unless a node is selected, a replay highlights one that has just changed its state, or acted.
+  const movers = listMovers(model.replay.position.value, chart.name);
+  const actors = (model.replay.step?.events ?? []).flatMap((one) =>
+    playback.district.nodes.has(one.node) ? one.node : [],
+  );
+  const actor = actors.findLast((id) => movers.includes(id)) ?? actors.at(-1);
+  const node = pickNode(playback, model.selection.value.node ?? actor);
+  const hasSpotlight = movers.includes(node);
   const { machines = {}, phi } = playback.district.nodes.get(node) ?? {};
   const value = machines[chart.name];
   // Only an observer measures `phi`, and only while it receives the node's heartbeats.
@@ -112,6 +118,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
           node={node}
           value={value}
           step={step}
+          hasSpotlight={hasSpotlight}
         />
       </aside>
       <div class="chart-main">
@@ -128,6 +135,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
               layout={layout}
               active={listActiveStates(value)}
               taken={step?.taken ?? []}
+              hasSpotlight={hasSpotlight}
               coverage={coverage}
               selectedNode={node}
               occupancy={occupancy}
@@ -156,6 +164,17 @@ export const StatechartsPane = ({ model }: PaneProps) => {
       />
     </div>
   );
+};
+
+/** Lists the nodes whose machine has taken a transition in the current step of a replay. */
+const listMovers = (position: ReplayPosition | undefined, machine: string): string[] => {
+  const { replay, index = 0 } = position ?? {};
+  const [before, step] = [replay?.steps[index - 1], replay?.steps[index]];
+  if (!before || !step?.events) return [];
+  return [...step.district.nodes.values()].flatMap(({ node, steps }) => {
+    const [last, earlier] = [steps[machine], before.district.nodes.get(node)?.steps[machine]];
+    return last && JSON.stringify(last) !== JSON.stringify(earlier) ? node : [];
+  });
 };
 
 /** Returns the selected node, or else the leader. Nodes with known machines are preferred. */

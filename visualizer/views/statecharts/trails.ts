@@ -26,8 +26,13 @@ export const findTrails = (position: Position, machine: string): Trail[] => {
   const latestMs = findLatestStepMs(position, machine);
   if (!Number.isFinite(latestMs)) return [];
   const trails = new Map<string, Trail['states']>();
-  for (const line of position.history.between(latestMs - BURST_MS, latestMs, LINES_MAX)) {
-    if (line.kind !== 'state' || line.machine !== machine) continue;
+  // A line that arrives late takes effect after its own time.
+  for (const line of position.history.between(
+    latestMs - BURST_MS,
+    latestMs + BURST_MS,
+    LINES_MAX,
+  )) {
+    if (line.kind !== 'state' || line.machine !== machine || line.t > latestMs) continue;
     const step = { atMs: line.t, state: formatStateValue(line.value) };
     trails.set(line.node, [...(trails.get(line.node) ?? []), step].slice(-STATES_MAX));
   }

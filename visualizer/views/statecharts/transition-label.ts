@@ -1,21 +1,18 @@
 /**
- * Words the labels of transitions. An event is shown by its type, with Raft's name and its guard.
+ * Words the labels of transitions. Outside Raft, an event is shown by its type.
  * The triggers `always` and `clock.due` and the name of a delay do not say when a transition is
  * taken, so the condition from its description is shown instead.
  */
 
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
-import { appendTo } from '../../../protocol/collections.ts';
-import { type ChartTransition, formatTrigger } from './chart.ts';
+import { type ChartTransition, DEADLINE_EVENT, formatTrigger } from './chart.ts';
+import { findRaftLabel } from './raft-labels.ts';
 
 export interface Span {
   readonly text: string;
   /** Determines the colour. */
   readonly kind: 'trigger' | 'condition' | 'guard' | 'actions' | 'note';
 }
-
-/** The event that the clock sends for every deadline. */
-const DEADLINE_EVENT = 'clock.due';
 
 /** Formats the trigger as the machine declares it, with Raft's name for a message. */
 export const formatNamedTrigger = (transition: ChartTransition): string =>
@@ -25,22 +22,20 @@ export const formatNamedTrigger = (transition: ChartTransition): string =>
 const readCondition = ({ kind, trigger, description }: ChartTransition): string | undefined =>
   kind === 'event' && trigger !== DEADLINE_EVENT ? undefined : description?.replace(/:.*|\.$/, '');
 
-/** Returns one short phrase for each distinct trigger or condition of the transitions of an edge. */
-export const summariseTransitions = (transitions: readonly ChartTransition[]): Span[][] => {
-  const groups = new Map<string, ChartTransition[]>();
-  for (const transition of transitions) {
-    const text = readCondition(transition) ?? formatNamedTrigger(transition);
-    appendTo(groups, text, transition);
-  }
-  return [...groups].map(([text, group]) => {
-    const isCondition = group.some((transition) => readCondition(transition) !== undefined);
-    const guards = [...new Set(group.map(({ guard }) => guard))];
-    // The condition of a delayed transition describes the delay, and its guard adds to that.
-    const addsGuard = !isCondition || group.every(({ kind }) => kind === 'after');
-    const head: Span = { text, kind: isCondition ? 'condition' : 'trigger' };
-    if (!addsGuard || guards.includes(undefined)) return [head];
-    return [head, { text: `[${guards.join(' or ')}]`, kind: 'guard' }];
-  });
+/** Returns the one short label of an edge. It names the first trigger, and counts the others. */
+export const summariseTransitions = (
+  machine: string,
+  transitions: readonly ChartTransition[],
+): Span[] => {
+  const raftLabel = findRaftLabel(machine, transitions);
+  if (raftLabel !== undefined) return [{ text: raftLabel, kind: 'condition' }];
+  const [text, ...others] = new Set(
+    transitions.map((one) => readCondition(one) ?? formatNamedTrigger(one)),
+  );
+  if (text === undefined) return [];
+  const rest: Span[] =
+    others.length > 0 ? [{ text: `or ${others.length} more`, kind: 'note' }] : [];
+  return [{ text, kind: 'condition' }, ...rest];
 };
 
 /** Returns the trigger, the guard and the actions of a transition, as the machine declares them. */

@@ -1,0 +1,58 @@
+/**
+ * Replays journals that the web UI saved of real nodes on a busy host. In `watch` and `up`, the
+ * leader is killed and returns, the next leader is frozen, and the last one gets a Ctrl-C. The other
+ * two are excerpts from a release whose `watch` reported a killed node twice.
+ */
+import { readFileSync } from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { expect, test } from 'vitest';
+import { parseJournal } from '../../../visualizer/sources/file-source.ts';
+import { judgeReplays, listReplays, PROCESS_SLACK_MS, showReplay } from './shown-replays.ts';
+
+/** Of the time before this, an excerpt keeps too few lines for a replay. */
+const COMPLETE_FROM_MS: Record<string, number> = { 'watch-retirement': 1_798_785_525_000 };
+
+const read = (name: string) => {
+  const file = readFileSync(new URL(`journals/${name}.jsonl.gz`, import.meta.url));
+  const { lines = [], ...opening } = parseJournal(gunzipSync(file).toString(), name);
+  const replays = listReplays(opening, lines).filter(
+    ({ episode }) => episode.fromMs >= (COMPLETE_FROM_MS[name] ?? 0),
+  );
+  return { lines, replays };
+};
+
+test.each([
+  ['watch', ['loss of n1', 'restart of n1 and silence of n2', 'retirement of n3']],
+  ['watch-kill', ['loss of n1']],
+  ['watch-retirement', ['retirement of n1']],
+])('%s: each incident has one replay, in which the oracle finds nothing untrue', (name, titles) => {
+  const { lines, replays } = read(name);
+  expect(replays.map(({ episode }) => episode.title)).toEqual(titles);
+  expect(judgeReplays(replays, lines, PROCESS_SLACK_MS)).toEqual([]);
+});
+
+// This host was so busy that leaders also changed between the faults. Routine lines are left out.
+test('up: each incident has a replay, and the oracle finds nothing untrue in any', () => {
+  const { lines, replays } = read('up');
+  const titles = replays.flatMap(({ episode }) => (episode.faults ? episode.title : []));
+  expect(titles).toEqual(['crash of n5', 'restart of n5', 'silence of n3', 'shutdown of n1']);
+  expect(judgeReplays(replays, lines, PROCESS_SLACK_MS)).toEqual([]);
+});
+
+test('after a kill, the last transitions name the suspicion and the vote that was sent', () => {
+  const frames = read('watch-kill').replays.flatMap((replay) => showReplay(replay).frames);
+  const findCause = (words: string) =>
+    frames.find(({ text }) => text.includes(words))?.nodes.find(({ node }) => node === 'n3')
+      ?.transition?.cause;
+  expect(findCause('refuses connections')).toBe('The failure detector suspects the leader.');
+  expect(findCause('n3 votes for n2')).toBe('The vote is on disk: sends the RequestVote response.');
+});
+
+test('a leader’s Ctrl-C is told as a retirement and a transfer, without an operator or a failure', () => {
+  const steps = read('watch-retirement').replays.flatMap((replay) => replay.steps);
+  const story = steps.map(({ text }) => text).join(' ');
+  expect(story).toMatch(
+    /n1 is retired, so it tells n2 .* n2 is the leader of term 4.* because n1 is retired.* n1 begins to shut down/,
+  );
+  expect(story).not.toMatch(/operator|refuses a command|still down/);
+});

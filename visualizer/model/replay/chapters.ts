@@ -1,0 +1,74 @@
+/**
+ * Divides the steps of a replay into chapters. The two sides of a cut act in turns, so a chapter
+ * does not follow every step: it ends only when the story advances, or begins anew.
+ */
+import type { Step } from './step.ts';
+
+export interface Chapter {
+  readonly title: string;
+  /** The index of its first step. */
+  readonly start: number;
+}
+
+/** The usual order of the chapters. */
+const TITLES = [
+  'Before',
+  'Fault',
+  'Repair',
+  'Detection',
+  'Election',
+  'Replication',
+  'New voters',
+  'Result',
+] as const;
+type Title = (typeof TITLES)[number] | 'Shutdown';
+
+const TITLES_BY_KIND: Partial<Record<Step['kind'], Title>> = {
+  before: 'Before',
+  resumption: 'Repair',
+  yield: 'Repair',
+  suspicion: 'Detection',
+  leaderLost: 'Detection',
+  stepDown: 'Detection',
+  transfer: 'Election',
+  preVoteRequest: 'Election',
+  candidacy: 'Election',
+  elected: 'Election',
+  append: 'Replication',
+  discard: 'Replication',
+  catchUp: 'Replication',
+  commit: 'Replication',
+  refusal: 'Replication',
+  omission: 'Result',
+  uncommitted: 'Result',
+  signals: 'Result',
+};
+
+/** The kinds of step with which the story begins anew. */
+const TURNS: readonly Step['kind'][] = ['fault', 'resumption', 'yield', 'transfer', 'candidacy'];
+
+const titleOf = ({ kind, events = [] }: Step): Title | undefined => {
+  if (kind === 'commit' && events.some(({ reason }) => reason)) return 'New voters';
+  const fault = events.find((event) => event.fault)?.fault?.kind;
+  if (fault === 'stopping') return 'Shutdown';
+  if (fault === 'restarted' || fault === 'reconnected') return 'Repair';
+  return fault ? 'Fault' : TITLES_BY_KIND[kind];
+};
+
+const rankOf = (title: string | undefined): number =>
+  (TITLES as readonly (string | undefined)[]).indexOf(title);
+
+export const listChapters = (steps: readonly Step[]): Chapter[] => {
+  const chapters: Chapter[] = [];
+  for (const [start, step] of steps.entries()) {
+    const [title, current] = [titleOf(step), chapters.at(-1)?.title];
+    if (!title || title === current) continue;
+    if (TURNS.includes(step.kind) || rankOf(title) > rankOf(current))
+      chapters.push({ title, start });
+  }
+  return chapters;
+};
+
+/** Returns the position of the chapter that has the step. */
+export const findChapter = (chapters: readonly Chapter[], step: number): number =>
+  chapters.findLastIndex(({ start }) => start <= step);
