@@ -26,11 +26,10 @@ export const withoutEchoes = (transport: Transport): Transport => ({
       return index >= 0;
     };
     const port = await transport.open({
+      ...handlers,
       heard: (bytes, origin) => {
         if (origin.via !== 'all' || !consumeEcho(bytes)) handlers.heard(bytes, origin);
       },
-      lost: (to, reason) => handlers.lost(to, reason),
-      troubled: (message) => handlers.troubled(message),
     });
     return {
       address: port.address,

@@ -59,3 +59,21 @@ test('only the most recent datagrams are remembered', async () => {
   time.run(10);
   expect(own.received).toEqual(['1', '2']);
 });
+
+test('a rejected key is passed on, because it locks out a new board with seed peers', async () => {
+  const network = new MemoryNetwork({ random: seeded(1), later: new VirtualTime().later });
+  const rejecting: Transport = {
+    open: (handlers) => {
+      handlers.onKeyRejected?.('10.0.0.2');
+      return network.transport('own').open(handlers);
+    },
+  };
+  const hosts: string[] = [];
+  await withoutEchoes(rejecting).open({
+    heard: () => {},
+    lost: () => {},
+    troubled: () => {},
+    onKeyRejected: (host) => hosts.push(host),
+  });
+  expect(hosts).toEqual(['10.0.0.2']);
+});
