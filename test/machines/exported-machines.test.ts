@@ -24,7 +24,10 @@ const shapeOf = (machine: AnyStateMachine): string[] =>
 const plainShape = shapeOf(createMachine({}));
 
 test('importing the library leaves every exported machine as XState created it', () => {
-  expect(machines).toHaveLength(Object.keys(library.concerns).length + 1);
+  const { concerns, nodeMachine, incarnationsMachine } = library;
+  expect(new Set(machines)).toEqual(
+    new Set([...Object.values(concerns), nodeMachine, incarnationsMachine]),
+  );
   for (const machine of machines) expect(shapeOf(machine), machine.id).toEqual(plainShape);
 });
 
