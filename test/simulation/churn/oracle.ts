@@ -3,7 +3,7 @@
  * It uses no announcement, view or rule of the members.
  */
 import { lastIndexOf, lastTermOf } from '../../../machines/consensus/log.ts';
-import { votersOf } from '../../../machines/consensus/replica-state.ts';
+import { type Replica, votersOf } from '../../../machines/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isUp, type Member, replicaOf, type SimulatedMembers } from './simulated-members.ts';
@@ -13,6 +13,8 @@ const CHECK_MS = 250;
 const COMMAND_MS = 2_000;
 const MAJORITY_MS = 15_000;
 const ABANDONMENT_MS = 30_000;
+/** The longest time for which a response can be on its way. */
+const IN_FLIGHT_MS = 500;
 const START_AGAIN = 'the members may start again';
 
 const isActive = (member: Member) => isUp(member) && !member.isFrozen;
@@ -149,6 +151,18 @@ export class Oracle {
       if (known !== event.leader)
         this.#violate(`${term} has the leaders ${known} and ${event.leader}`);
       this.#leaders.set(term, known);
+    }
+    // Partitions and pauses hold responses back for longer.
+    const isPrompt = this.expectsProgress && !member.hasPaused;
+    if (event.type === 'replica.configured' && member.leader === id && event.former && isPrompt) {
+      const added = event.voters.find(
+        (one) => !event.former?.some(({ store }) => store === one.store),
+      );
+      const endedMs = added && this.#owners.get(added.store)?.endedMs;
+      // A new leader may report a change of its predecessor.
+      const isOwn = event.index === lastIndexOf((replicaOf(member) as Replica).log);
+      if (isOwn && endedMs && this.#members.clock.now() - endedMs > IN_FLIGHT_MS)
+        this.#violate(`${id} gives a vote to ${added.node}, which has long ended`);
     }
     if (event.type === 'replica.committed' && member.leader === id && cluster !== null) {
       if (event.index <= (this.#commits.get(cluster) ?? 0)) return;

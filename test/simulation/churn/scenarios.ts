@@ -79,17 +79,22 @@ export const scenarios: readonly Scenario[] = [
       await expectLeader(15_000);
     },
   })),
-  {
-    name: 'the successor of the only member leads, whenever that member stops',
-    delayMsMax: 1_200,
-    run: async (delayMs) => {
+  // The successor is not in the view until 50 ms after it has joined the cluster.
+  ...[
+    { moment: 'starts', delayMsMax: 3_000 },
+    { moment: 'joins', delayMsMax: 60 },
+  ].map(({ moment, delayMsMax }) => ({
+    name: `the successor of the only member leads if that member stops after it ${moment}`,
+    delayMsMax,
+    run: async (delayMs: number) => {
       const { members, leader, expectLeader, stop } = await startCluster(['old']);
-      members.start('new');
+      const successor = members.start('new');
+      if (moment === 'joins') await members.run(5_000, () => successor.cluster !== null);
       await members.run(delayMs);
       await stop(leader);
       await expectLeader(12_000);
     },
-  },
+  })),
   {
     name: 'members without a log do not keep each other in a dead cluster',
     delayMsMax: 12_000,

@@ -33,6 +33,8 @@ export interface Member {
   readonly failures: string[];
   status: 'running' | 'stopping' | 'stopped' | 'crashed';
   isFrozen: boolean;
+  hasPaused?: boolean;
+  endedMs?: number;
   /** The members on the same side reach each other. */
   side: number;
   /** The cluster that the present incarnation has joined, and the leader that it knows there. */
@@ -134,6 +136,7 @@ export class SimulatedMembers {
   freeze(member: Member, forMs: number): void {
     this.note(`${member.id} freezes for ${Math.round(forMs)} ms`);
     member.isFrozen = true;
+    member.hasPaused = true;
     member.loop.stall();
     this.clock.setTimeout(() => {
       member.isFrozen = false;
@@ -162,7 +165,7 @@ export class SimulatedMembers {
   #end(member: Member, status: 'stopped' | 'crashed'): void {
     this.note(`${member.id} has ${status}`);
     member.loop.end();
-    Object.assign(member, { status, leader: null });
+    Object.assign(member, { status, leader: null, endedMs: this.clock.now() });
   }
 
   async #join(member: Member): Promise<void> {
