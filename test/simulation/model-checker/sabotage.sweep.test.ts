@@ -372,7 +372,9 @@ describe('mutations of the machines', () => {
 });
 
 describe('`greenwave check`', () => {
-  const LIMIT_MS = 120_000;
+  /** The two minutes are processor time, which a busy machine may take much longer to give. */
+  const CPU_SECONDS_MAX = 120;
+  const TIMEOUT_MS = 900_000;
   const findCase = (fault: string) =>
     cases[`the model checker finds a violation if ${fault}`] as Case;
   const { also: _, ...doubleVote } = findCase('a node votes twice in one term');
@@ -380,7 +382,7 @@ describe('`greenwave check`', () => {
   const check = (sabotage: Sabotage, ...args: string[]) =>
     spawnSync(process.execPath, [copyCommands(sabotage), 'check', ...args], {
       encoding: 'utf8',
-      timeout: LIMIT_MS,
+      timeout: TIMEOUT_MS,
       env: { ...process.env, NO_COLOR: '1' },
     });
 
@@ -399,10 +401,11 @@ describe('`greenwave check`', () => {
     ['an entry of an older term is committed by counting replicas', 'replica', /by counting/],
   ])(
     'prints a counterexample within two minutes if %s',
-    { timeout: 2 * LIMIT_MS },
+    { timeout: TIMEOUT_MS },
     (fault, model, found) => {
       const { status, stdout } = check(findCase(fault), model);
       expect(/^violation.*/m.exec(stdout)?.[0], stdout).toMatch(found);
+      expect(Number(/in (\S+) CPU-seconds/.exec(stdout)?.[1])).toBeLessThan(CPU_SECONDS_MAX);
       expect(status).toBe(1);
     },
   );
