@@ -21,7 +21,7 @@ const COMPARISON_DELAY_MS = 2_000;
 const ABSENCE_ALARMS_MAX = ALARMS_MAX / 2;
 
 const RETIRED_REASON =
-  'an operator has removed this node from the district; stop its services, or start it with an empty data directory to add it again';
+  'this node has been removed from the district; stop its services, or start it with an empty data directory to add it again';
 
 /** True if a board with this node id has been retired, and none has replaced it. */
 const hasRetired = (state: RosterView['state'], id: string): boolean =>

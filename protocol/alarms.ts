@@ -61,7 +61,7 @@ export const alarmTable = {
   controllerLost: 'passing',
   /** `greenwave ntcip` cannot steer the signal controller, which runs its own program. */
   steeringSuspended: 'passing',
-  /** An operator has removed this node from the roster, but it is still running. */
+  /** This node has been removed from the roster, but it is still running. */
   nodeRetired: 'urgent',
   /** This node cannot reach a node of the roster, which has failed, is stopped or is cut off. */
   nodeLost: 'passing',
