@@ -62,6 +62,7 @@ export const searchSplits = (
   { cycleS, stopS, filed, filedShareMin }: SplitSearchOptions,
 ): SignalTiming['splits'] | undefined => {
   const targets = listAdjustableSplits(intersection, timing);
+  if (targets.length === 0) return cycleS === timing.cycleS ? timing.splits : undefined;
   const availableS = sumOf(targets.map(({ splitS }) => splitS)) + cycleS - timing.cycleS;
   if (sumOf(targets.map(({ minS }) => minS)) > availableS + 1e-6) return undefined;
   const withSplits = (changed: SignalTiming['splits']) => {

@@ -231,16 +231,3 @@ const longestAmberMs = (intersection: Intersection, times: GreenTimes): number =
     clearanceMs(intersection),
     ...Object.values(times).map((greens) => greens.at(-1)?.amberMs ?? 0),
   );
-
-/**
- * Builds a lamp sequence that continues the active green until its end time, including any
- * extension. The lamp driver must receive the sequence before `beforeMs`.
- */
-export const buildExtendedSequence = (
-  intersection: Intersection,
-  green: Green,
-  beforeMs: number,
-): Pick<ShowLampsRequest, 'timelines' | 'notAfterMs'> => ({
-  ...buildSequence(intersection, { current: green, next: green }),
-  notAfterMs: beforeMs,
-});

@@ -45,6 +45,8 @@ export interface TransitionOptions extends EndingOptions {
   readonly startMs?: number;
   /** Time that is added to every minimum green, to allow for late timers. */
   readonly marginMs?: number;
+  /** True if each green ends as early as it can, instead of as late. */
+  readonly endsAtOnce?: boolean;
   /** Overlaps whose arrow is on only while a parent is green, or between two parents. */
   readonly arrows?: readonly Overlap[];
 }
@@ -90,7 +92,9 @@ export const transition = (
   if (options.startMs === undefined) holdWalks(change, starts);
   holdTurns(change, starts);
   holdArrows(change, starts);
-  const ends = computeLatestEnds(change, { earliestEnds, starts, lastStartMs });
+  const ends = options.endsAtOnce
+    ? earliestEnds
+    : computeLatestEnds(change, { earliestEnds, starts, lastStartMs });
   const outlasting = findOutlastingTurns(change, ends, starts);
   if (outlasting.length > 0) {
     const interrupted = [...(options.interrupted ?? []), ...outlasting];

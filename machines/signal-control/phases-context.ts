@@ -41,6 +41,8 @@ export interface Context extends PhasesInput {
    * The next green interval. It is set after its lamp sequence has been sent to the lamp driver.
    */
   readonly next: Green | null;
+  /** The time at which the running sequence was cut, if it exceeded the lamp driver's horizon. */
+  readonly cutMs?: number | undefined;
   /** The signal states last reported by the lamp driver. */
   readonly shown: Lamps | null;
   /** The active operator overrides for this intersection. */

@@ -2,9 +2,10 @@
 
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { isGreen, isLit } from '../../protocol/cabinet/lamp.ts';
-import type { Emitted, ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { Emitted } from '../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
+import { findSequenceWarnings } from '../../protocol/district/sequence-limit.ts';
 import {
   findExpiredCalls,
   isCallActive,
@@ -12,17 +13,10 @@ import {
 } from '../intersection-model/active-calls.ts';
 import { timedBy, withRule } from '../intersection-model/green-reasons.ts';
 import { hasGreenAfter, lastGreenOf, pruneGreenTimes } from '../intersection-model/green-times.ts';
-import {
-  buildExtendedSequence,
-  buildSequence,
-  type Green,
-  lastAmberEndMs,
-  withLateStart,
-} from '../intersection-model/stage-sequence.ts';
+import { type Green, lastAmberEndMs, withLateStart } from '../intersection-model/stage-sequence.ts';
 import { findNewPlan } from '../replicated-state/log-replay.ts';
 import { checkForecast, isInFallback } from './adaptive/forecast-check.ts';
 import { adaptGreen, advanceChange, isSensorDriven } from './adaptive/sensor-control.ts';
-import { planBridge } from './fallback/fallback-bridge.ts';
 import {
   type Context,
   confirmedGreen,
@@ -32,6 +26,7 @@ import {
   isConfirmedLit,
   type PhasesInput,
 } from './phases-context.ts';
+import { sendSequence } from './phases-lamps.ts';
 import { assignWithMode, withMode } from './phases-mode.ts';
 import { listTerminations, summariseEnds } from './phases-reasons.ts';
 import { assessSchedule, computeFirstGreenMs } from './phases-start.ts';
@@ -74,17 +69,6 @@ const FLASH_VALIDITY_MS = 240_000;
 /** Interval at which the flash command is renewed. */
 const FLASH_RENEWAL_INTERVAL_MS = 30_000;
 
-/** Returns the request for a sequence that ends with `green`, with its bridge if it needs one. */
-const createShowRequest = (
-  context: Context,
-  { green, at }: { readonly green: Green; readonly at: number },
-  sequence: Omit<ShowLampsRequest, 'type'>,
-): ShowLampsRequest => {
-  const state = context.fallbackCycle ? controllerStateOf(context, at) : null;
-  const bridge = state && planBridge(state, { green, plan: context.plan, at });
-  return { type: 'lamps.show', ...sequence, ...(bridge && { bridge }) };
-};
-
 /** Stores a call for each of the signal groups that is neither green nor already called. */
 const addCalls = ({ walks, walkCallsMs, shown }: Context, groups: string[], at: number) => {
   const added = groups.filter((group) => !isGreen(shown?.[group]) && !walks.includes(group));
@@ -123,7 +107,8 @@ const callsToServe = (context: Context, at: number) => {
 export const phasesSetup = setup({
   types: {} as { input: PhasesInput; context: Context; events: Events; emitted: Emitted },
   guards: {
-    hasNoIntersection: ({ context: { intersection } }) => intersection === null,
+    hasNothingToRun: ({ context: { intersection } }) =>
+      intersection === null || findSequenceWarnings(intersection).length > 0,
     isShared: ({ context: { intersection } }) => intersection !== null && isShared(intersection),
     /**
      * Flashing amber is treated as all-red here, because no lamp sequence is running while the
@@ -155,6 +140,10 @@ export const phasesSetup = setup({
     isFlashTimer: ({ event }) => {
       assertEvent(event, 'clock.due');
       return event.id === 'phases:flash';
+    },
+    isRenewalTimer: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === 'phases:renew';
     },
     hasOrderedLamps: ({ context, event }) =>
       orderedLamps(event.type === 'orders.changed' ? event.orders : context.orders) !== undefined,
@@ -189,11 +178,12 @@ export const phasesSetup = setup({
   },
   actions: {
     storeLampControl: enqueueActions((args, { lampControl }: Pick<Context, 'lampControl'>) => {
-      assignWithMode(args, { lampControl });
+      assignWithMode(args, { lampControl, cutMs: undefined });
     }),
     storeStartUpCause: enqueueActions((args) => {
       assignWithMode(args, {
         lampControl: args.event.type === 'lamps.refused' ? 'rejected' : 'starting',
+        cutMs: undefined,
       });
     }),
     /** Selects the first control mode, or ends a suspension that no sensor update has ended. */
@@ -241,7 +231,7 @@ export const phasesSetup = setup({
       if (!lamps) return;
       assignWithMode(
         { context, event, enqueue },
-        { current: null, next: null, lampControl: 'starting' },
+        { current: null, next: null, lampControl: 'starting', cutMs: undefined },
       );
       const flash = { lamps, untilMs: event.at + FLASH_VALIDITY_MS };
       enqueue.emit({ type: 'lamps.show', notAfterMs: flash.untilMs, timelines: {}, flash });
@@ -369,8 +359,8 @@ export const phasesSetup = setup({
         ...(context.startedMs === 0 && addCalls(context, onCall, at)),
       };
       enqueue.assign(changes);
-      const sequence = { ...buildSequence(intersection, changes), notAfterMs, resumes: true };
-      enqueue.emit(createShowRequest({ ...context, ...changes }, { green: next, at }, sequence));
+      const args = { context: { ...context, ...changes }, event: { at }, enqueue };
+      sendSequence(args, changes, { notAfterMs, resumes: true });
     }),
     /** Sends the start-up sequence to the lamp driver: all-red, followed by the first stage. */
     sendFirstStage: enqueueActions(({ context, event: { at }, enqueue }) => {
@@ -382,8 +372,7 @@ export const phasesSetup = setup({
       const next = chooseGreen({ ...state, startedMs: fromMs }, fromMs);
       const changes = { current: null, next, startedMs: fromMs };
       enqueue.assign({ ...changes, ...(context.resumption && { resumption: undefined }) });
-      const sequence = buildSequence(intersection, changes);
-      enqueue.emit(createShowRequest({ ...context, ...changes }, { green: next, at }, sequence));
+      sendSequence({ context: { ...context, ...changes }, event: { at }, enqueue }, changes);
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: next.fromMs });
     }),
     /**
@@ -398,8 +387,7 @@ export const phasesSetup = setup({
       const from = context.preemption ? state : { ...state, current: context.current };
       const { current, next } = decideNext(from, context.preemption, event.at);
       enqueue.assign({ current, next });
-      const sequence = buildSequence(state.intersection, { current, next });
-      enqueue.emit(createShowRequest(context, { green: next, at: event.at }, sequence));
+      sendSequence({ context, event, enqueue }, { current, next });
       enqueue.emit({ type: 'clock.wake', id: 'phases:change', atMs: current.untilMs });
     }),
     /**
@@ -424,8 +412,8 @@ export const phasesSetup = setup({
       const held = { ...current, untilMs, call: call.id, ...holdFor(call) };
       enqueue.assign({ current: held, next: null });
       if (!isCovered) {
-        const sequence = buildExtendedSequence(intersection, held, current.untilMs);
-        enqueue.emit({ type: 'lamps.show', ...sequence });
+        const greens = { current: held, next: held };
+        sendSequence({ context, event, enqueue }, greens, { notAfterMs: current.untilMs });
       }
       const atMs = untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
@@ -460,14 +448,10 @@ export const phasesSetup = setup({
         enqueue.assign({ current: context.current && { ...context.current, ...adapted } });
         return;
       }
-      const { intersection } = state;
       const { current, next, beforeMs } = adapted;
       enqueue.assign({ current, next });
-      const sequence = next
-        ? buildSequence(intersection, { current, next })
-        : buildExtendedSequence(intersection, current, beforeMs);
-      const last = { green: next ?? current, at: event.at };
-      enqueue.emit(createShowRequest(context, last, { ...sequence, notAfterMs: beforeMs }));
+      const greens = { current, next: next ?? current };
+      sendSequence({ context, event, enqueue }, greens, { notAfterMs: beforeMs });
       const id = next ? 'phases:change' : 'phases:decide';
       const atMs = next ? current.untilMs : current.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id, atMs });
@@ -491,11 +475,8 @@ export const phasesSetup = setup({
         : delayForClearance(state, next, event);
       if (!adjusted) return;
       enqueue.assign({ next: adjusted });
-      const sequence = {
-        ...buildSequence(state.intersection, { current, next: adjusted }),
-        notAfterMs: isCoordinated ? event.at + COMMAND_LEAD_MS : next.fromMs,
-      };
-      enqueue.emit(createShowRequest(context, { green: adjusted, at: event.at }, sequence));
+      const notAfterMs = isCoordinated ? event.at + COMMAND_LEAD_MS : next.fromMs;
+      sendSequence({ context, event, enqueue }, { current, next: adjusted }, { notAfterMs });
     }),
     /**
      * Notifies subscribers that the stage that is already green serves a new call. A repeated call
@@ -533,8 +514,8 @@ export const phasesSetup = setup({
         adjusted.untilMs !== current.untilMs ||
         intersection.groups.some(({ id }) => endOf(adjusted, id) !== endOf(current, id));
       if (hasNewEnd) {
-        const sequence = buildExtendedSequence(intersection, adjusted, current.untilMs);
-        enqueue.emit(createShowRequest(context, { green: adjusted, at: event.at }, sequence));
+        const greens = { current: adjusted, next: adjusted };
+        sendSequence({ context, event, enqueue }, greens, { notAfterMs: current.untilMs });
       }
       const atMs = adjusted.untilMs - timing.sequenceLeadMs;
       enqueue.emit({ type: 'clock.wake', id: 'phases:decide', atMs });
@@ -551,11 +532,15 @@ export const phasesSetup = setup({
       if (!redirected) return;
       const { next, beforeMs } = redirected;
       enqueue.assign({ next });
-      enqueue.emit({
-        type: 'lamps.show',
-        ...buildSequence(state.intersection, { current: context.current, next }),
-        notAfterMs: beforeMs,
-      });
+      const greens = { current: context.current, next };
+      sendSequence({ context, event, enqueue }, greens, { notAfterMs: beforeMs });
+    }),
+    /** Sends the next part of a sequence that was cut at the lamp driver's horizon. */
+    renewSequence: enqueueActions(({ context, event, enqueue }) => {
+      const { current, cutMs } = context;
+      const next = context.next ?? current;
+      if (!next || cutMs === undefined) return;
+      sendSequence({ context, event, enqueue }, { current, next }, { notAfterMs: cutMs });
     }),
     scheduleAmberEnd: enqueueActions(({ context, enqueue }) => {
       const { intersection, current, next } = context;

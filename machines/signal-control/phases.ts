@@ -146,11 +146,18 @@ export const phasesMachine = phasesSetup.createMachine({
         actions: ['storeOrders', 'updateCalls'],
       },
     ],
-    'clock.due': {
-      description: 'Selects the preemption or priority call to serve.',
-      guard: 'isCallTimer',
-      actions: 'selectCalls',
-    },
+    'clock.due': [
+      {
+        description: 'Selects the preemption or priority call to serve.',
+        guard: 'isCallTimer',
+        actions: 'selectCalls',
+      },
+      {
+        description: "Renews a sequence that was cut at the lamp driver's horizon.",
+        guard: 'isRenewalTimer',
+        actions: 'renewSequence',
+      },
+    ],
     'phases.ask': {
       description: 'Status request: responds, and subscribes the operator.',
       actions: 'addSubscriber',
@@ -166,7 +173,10 @@ export const phasesMachine = phasesSetup.createMachine({
       description: 'No lamp driver is connected, so this node controls no lamps.',
       on: {
         'lamps.ready': [
-          { description: 'The node controls no intersection.', guard: 'hasNoIntersection' },
+          {
+            description: 'The node has no intersection that it can run.',
+            guard: 'hasNothingToRun',
+          },
           {
             description: 'Several nodes share the intersection.',
             guard: 'isShared',

@@ -24,14 +24,17 @@ export const computeLatestStarts = (
   const { groups } = timingTableOf(input.intersection);
   const nowMs = Math.max(at, last.fromMs);
 
-  const isLate = computeLatenessMs(input, last, { atMs: at, untilMs: nowMs }) > DECISION_MARGIN_MS;
+  const latenessMs = computeLatenessMs(input, last, { atMs: at, untilMs: nowMs });
+  const isLate = latenessMs > DECISION_MARGIN_MS;
   const turnMs = computeLongestTurnMs(input);
   const latest = new Map<string, number>();
   for (const [k, { group, atMs }] of findDeadlines(input, last.times, at).entries()) {
     if (input.expected && groups.get(group)?.group.skipWhenEmpty) continue;
     // If the limit can no longer be kept, for example after a preemption, the groups are served in
-    // the order of their deadlines.
-    const queuedMs = isLate ? nowMs + (k + 1) * turnMs : atMs;
+    // the order of their deadlines, or in another order that is less late.
+    const queuedMs = isLate
+      ? Math.max(nowMs + (k + 1) * turnMs, atMs + latenessMs + DECISION_MARGIN_MS)
+      : atMs;
     latest.set(group, Math.max(atMs + DECISION_MARGIN_MS, queuedMs));
   }
   return latest;

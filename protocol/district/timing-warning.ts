@@ -20,6 +20,7 @@ export type TimingWarningCode =
   | 'unusedMainStreet'
   | 'unstatedOpposing'
   | 'unstatedLeadingInterval'
+  | 'greenTooLong'
   | 'waitingLimit';
 
 /**

@@ -8,6 +8,7 @@ import type { Group, Intersection, NumberedIntersection } from './district.ts';
 import { hasCoordinatedGroups, type Plan } from './plan.ts';
 import { describeShortWindow, findShortWindows, resolvePlanStages } from './plan-windows.ts';
 import { findPlausibilityWarnings } from './plausibility-warnings.ts';
+import { findSequenceWarnings } from './sequence-limit.ts';
 import { intergreenS, statedIntergreenS } from './signal-rules.ts';
 import { formatSeconds, type TimingWarning } from './timing-warning.ts';
 import { findTurnWarnings, type StageOrder } from './turn-warnings.ts';
@@ -56,6 +57,7 @@ export const findTimingWarnings = (
         : findAmberWarnings(intersection, group, g),
     ),
     ...findPlausibilityWarnings(intersection),
+    ...findSequenceWarnings(intersection),
     ...findWaitWarnings(intersection),
     ...findMainStreetWarnings(intersection, plans),
     ...findFlashWarnings(intersection),

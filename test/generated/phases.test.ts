@@ -44,6 +44,20 @@ const starts = {
     },
   },
   'a node with a fallback cycle': { id: 'b', timing, intersection, fallbackCycle: true },
+  'a node with a long intergreen': {
+    id: 'b', timing,
+    intersection: {
+      id: 'x', position: [0, 0],
+      groups: [
+        { id: 'p', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+        { id: 'q', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+        { id: 'r', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+      ],
+      conflicts: [['p', 'q'], ['p', 'r'], ['q', 'r']], yields: [],
+      stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
+      node: 'b', control: 'fixed', intergreensS: { p: { q: 400 } },
+    },
+  },
   'a node with a shared intersection': {
     id: 'b', timing,
     intersection: {
@@ -401,6 +415,21 @@ given('a node with a fallback cycle', `
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
       awaitingLamps}}; conditions = {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}; subscribers = []; orders = []
+`);
+
+given('a node with a long intergreen', `
+  starts in dark
+    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
+      = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
+      expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
+      awaitingLamps}}; conditions = {control: fixed, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}; subscribers = []; orders = []
@@ -1071,6 +1100,19 @@ given('a node with a fallback cycle; lamps.ready; wait', `
   wait → startUp.clearing
 `);
 
+given('a node with a long intergreen; lamps.ready; wait', `
+  in startUp.clearing
+  lamps.shown → allRed
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 298600}], q: [{lamp: red, untilMs:
+      298600}], r: [{lamp: red, untilMs: 298600}]}, notAfterMs: 400800}
+    says clock.wake {id: phases:renew, atMs: 149600}
+    says clock.wake {id: phases:change, atMs: 400800}
+    next = {stage: {id: Q, green: [q]}, fromMs: 400800, times: {p: [], q: [{lamp: green, fromMs:
+      400800, untilMs: null, sinceMs: 400800, startRule: startUp}], r: []}, untilMs: 401800, hold:
+      {rule: waitingLimit, setsEnd: true}}; shown = {p: red, q: red}; startedMs = 400800; cutMs =
+      298600
+`);
+
 given('a node with a shared intersection; timekeeper.synced; lamps.ready', `
   in awaitingRightOfWay
   orders.changed, orders x flash → stays
@@ -1249,6 +1291,43 @@ given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, 
     says clock.wake {id: phases:decide, atMs: 19000}
     current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
       conditions.lampControl = running
+`);
+
+given('a node with a long intergreen; lamps.ready; wait; lamps.shown', `
+  in allRed
+  lamps.lost → dark
+    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost; cutMs =
+      null
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected;
+      cutMs = null
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released; cutMs
+      = null
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
+      amber; orders = [{intersection: x, order: flash}]; cutMs = null
+  wait → stays
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 447600}], q: [{lamp: red, untilMs:
+      400800}, {lamp: green, untilMs: 405800}, {lamp: amber, untilMs: 408800}, {lamp: red, untilMs:
+      447600}], r: [{lamp: red, untilMs: 447600}]}, notAfterMs: 298600}
+    cutMs = null
 `);
 
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
@@ -1605,6 +1684,17 @@ given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, 
   lamps.shown, lamps green red → stays
     current.fromMs = 600; current.times.p = [{lamp: green, fromMs: -20000, untilMs: null, sinceMs:
       600, startRule: handover}]; shown = {p: green, q: red}
+`);
+
+given('a node with a long intergreen; lamps.ready; wait; lamps.input; lamps.shown', `
+  in allRed
+  lamps.lost → dark
+    says clock.wake {id: phases:call, atMs: 600}
+    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
+      lost; cutMs = null
 `);
 
 given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
@@ -2593,6 +2683,192 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
       [], overdue: [], at: 20800}; conditions.detection = good
 `);
 
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input', `
+  in green.undecided
+  timekeeper.synced, offsetMs 7000 → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
+  arrivals.lost → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: lost, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    hasLostSensors = true; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says clock.wake {id: phases:start, atMs: 401400}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected;
+      conditions.call = preemption; conditions.isCallServed = true
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released;
+      conditions.call = preemption; conditions.isCallServed = true
+  replica.committed → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = preempted;
+      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
+  replica.restored → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = preempted;
+      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 400800}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = good
+  orders.changed → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: amber, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says lamps.show {notAfterMs: 640800, timelines: {}, flash: {lamps: amber, untilMs: 640800}}
+    says clock.wake {id: phases:flash, atMs: 430800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.call =
+      preemption; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      true, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    mode.report.mode = preempted; mode.report.reason = preemption; mode.ignoresSensors = true;
+      conditions.hasFixedOrder = true; conditions.call = preemption; conditions.isCallServed = true;
+      orders = [{intersection: x, order: fixed}]
+  wait → green.decided
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says lamps.show of 337 characters, digest f195a224b833062d
+    says clock.wake {id: phases:change, atMs: 401800}
+    next = 348 characters, digest 796d0b9d88091c8e; mode.report.mode = preempted; mode.report.reason
+      = preemption; conditions.call = preemption; conditions.isCallServed = true
+`);
+
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input, group p', `
+  in green.undecided
+  replica.committed → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.reason = preemption;
+      conditions.call = preemption
+  replica.restored → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.reason = preemption;
+      conditions.call = preemption
+  orders.changed → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    mode.report.reason = preemption; conditions.call = preemption
+  wait → green.decided
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says lamps.show of 337 characters, digest f195a224b833062d
+    says clock.wake {id: phases:change, atMs: 401800}
+    next = 348 characters, digest 796d0b9d88091c8e; mode.report.reason = preemption; conditions.call
+      = preemption
+`);
+
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; phases.ask', `
+  in green.undecided
+  lamps.lost → dark
+    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: lampDriverLost, stage: Q}}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: commandRejected, stage: Q}}
+    says clock.wake {id: phases:start, atMs: 401400}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: stopping, stage: Q}}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
+  replica.committed → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: taken, mode: free, reason: configured, plan: plan}}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: flash, reason: override, stage: Q}}
+    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    says lamps.show {notAfterMs: 640800, timelines: {}, flash: {lamps: amber, untilMs: 640800}}
+    says clock.wake {id: phases:flash, atMs: 430800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; orders = [{intersection:
+      x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: override, stage: Q}}
+    mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
+      orders = [{intersection: x, order: fixed}]
+`);
+
 given('a node; lamps.input, input call; lamps.ready; wait; lamps.shown; wait × 4', `
   in redClearance
   wait → green.undecided
@@ -2838,6 +3114,26 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
       adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
 `);
 
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input; wait', `
+  in green.decided
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 400800}; conditions.detection = good
+  wait → green.held
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 698800}], q: [{lamp: red, untilMs:
+      400800}, {lamp: green, untilMs: 406000}, {lamp: amber, untilMs: 409000}, {lamp: red, untilMs:
+      698800}], r: [{lamp: red, untilMs: 698800}]}, notAfterMs: 401800}
+    says clock.wake {id: phases:decide, atMs: 405000}
+    current.untilMs = 406000; current.hold.rule = preemptionHold; current.call = local:q;
+      current.reportedMs = 400800; next = null; preemption = {id: local:q, kind: local, group: q,
+      rank: 10, fromMs: 400800, untilMs: null, adjustedGreenStartMs: null}
+`);
+
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4', `
   in green.held
   replica.restored → stays
@@ -3023,30 +3319,36 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → redClearance; says clock.wake {id: phases:change, atMs: 19400}
 `);
 
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 4; lamps.input', `
+  in amber
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 401800}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = good
+  wait → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 699800}], q: [{lamp: red, untilMs:
+      400800}, {lamp: green, untilMs: 407200}, {lamp: amber, untilMs: 410200}, {lamp: red, untilMs:
+      699800}], r: [{lamp: red, untilMs: 699800}]}, notAfterMs: 402000}
+    says clock.wake {id: phases:change, atMs: 401800}
+    next.stage.id = Q; next.stage.green = [q]; next.fromMs = 402000; next.times.p = []; next.times.q
+      = [{lamp: green, fromMs: 400800, untilMs: null, sinceMs: 400800, startRule: startUp}];
+      next.untilMs = 407200; next.hold.rule = preemptionHold; next.call = local:q; preemption = {id:
+      local:q, kind: local, group: q, rank: 10, fromMs: 401800, untilMs: null, adjustedGreenStartMs:
+      null}; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
+      preemption; conditions.isCallServed = true
+`);
+
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; timekeeper.synced', `
   in green.held
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    hasLostSensors = true; conditions.detection = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 16600}
-    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
-      conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
-      conditions.lampControl = released
   replica.committed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
@@ -3061,35 +3363,6 @@ given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; tim
       false, keepsActuation: false}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 16000}; mode.sensorMode = adaptive; conditions.detection = good
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    says lamps.show {notAfterMs: 256000, timelines: {}, flash: {lamps: amber, untilMs: 256000}}
-    says clock.wake {id: phases:flash, atMs: 46000}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
-      false; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
-      fixed}]
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; lamps.input, group p', `
@@ -3181,13 +3454,91 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       fixedTime; next = null; calls = []
 `);
 
-given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; phases.ask', `
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input; wait × 2; lamps.input, active false', `
   in green.held
-  replica.committed → stays
+  wait → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    preemption = null; mode.report.mode = free; mode.report.reason = configured; conditions.call =
+      none; conditions.isCallServed = false
+`);
+
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input; wait × 2; phases.ask', `
+  in green.held
+  lamps.lost → dark
+    says clock.wake {id: phases:call, atMs: 400800}
+    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: taken, mode: preempted, reason: preemption, plan: plan}}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
+      moment: asked, mode: free, reason: lampDriverLost, stage: Q}}
+    calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost; conditions.call = none; conditions.isCallServed = false
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: commandRejected, stage: Q}}
+    says clock.wake {id: phases:start, atMs: 401400}
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
+      conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: stopping, stage: Q}}
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
+      conditions.lampControl = released
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: amber, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: flash, reason: override, stage: Q}}
+    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
+      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says lamps.show {notAfterMs: 640800, timelines: {}, flash: {lamps: amber, untilMs: 640800}}
+    says clock.wake {id: phases:flash, atMs: 430800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
+      false; orders = [{intersection: x, order: flash}]
+`);
+
+given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 5; lamps.input', `
+  in redClearance
+  arrivals.expected → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says clock.wake {id: phases:change, atMs: 410820}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 408820}; mode.report.mode = preempted; mode.report.reason = preemption;
+      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = good
+  wait → stays
+    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    says lamps.show of 337 characters, digest 6a599685301b80d5
+    says clock.wake {id: phases:change, atMs: 409820}
+    next.stage.id = Q; next.stage.green = [q]; next.fromMs = 409820; next.times.p = []; next.times.q
+      = [{lamp: green, fromMs: 400800, untilMs: 405820, sinceMs: 400800, startRule: startUp, end:
+      {reason: forceOff, rule: waitingLimit}}, {lamp: green, fromMs: 409820, untilMs: null, sinceMs:
+      409820, startRule: preemption}]; next.untilMs = 415020; next.hold.rule = preemptionHold;
+      next.call = local:q; preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs:
+      408820, untilMs: null, adjustedGreenStartMs: null}; mode.report.mode = preempted;
+      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5; stall 5000; wait', `

@@ -189,7 +189,9 @@ export const advance = (
 ): { green: StartedGreen; reviewMs: number; hold: GreenHold | undefined } => {
   let [green, reviewMs] = [from, atMs];
   let hold: GreenHold | undefined;
-  for (let k = 0; k < CHOICES_MAX && reviewMs <= untilOf(green); k += 1) {
+  // If every intergreen outlasts the following green, each change makes the next one due.
+  const isDue = () => reviewMs <= Math.min(untilOf(green), atMs + cycle.cycleMs);
+  for (let k = 0; k < CHOICES_MAX && isDue(); k += 1) {
     const choice = choose(state, cycle, green, reviewMs);
     const untilMs = untilOf(green);
     const next = applyChoice(state, green, choice, { cycle, atMs, reviewMs, untilMs });

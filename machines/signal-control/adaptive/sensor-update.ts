@@ -15,16 +15,11 @@ import {
   COMMAND_LEAD_MS,
   changeStage,
   type StartedGreen,
+  TIMER_SLACK_MS,
   withoutUncalled,
 } from '../stages/stage-change.ts';
-import { computeLatenessMs, findDeadlines, findMostUrgentChange } from '../stages/waiting-limit.ts';
+import { computeLatenessMs, findDeadlines, timeUrgentChange } from '../stages/waiting-limit.ts';
 import { addFreeWalks, listWalkCalls } from './free-walks.ts';
-
-/**
- * Margin added to the minimum green, so that a timer that fires this much too late does not cause a
- * minimum green violation.
- */
-export const TIMER_SLACK_MS = 20;
 
 /** The state of the controller at a sensor update. */
 export interface Update {
@@ -119,22 +114,18 @@ export const isExtendedForTransit = ({ current, atMs }: Update): boolean =>
 
 /**
  * Times the change to a stage. Returns null if the stage would start no later after the next sensor
- * update, because a minimum green or a pedestrian clearance is still running. The group `urgent`
- * may start before the rest of its stage, so its own start counts too.
+ * update, because a minimum green or a pedestrian clearance is still running.
  */
 export const timeChange = (
   { state: { intersection }, current, atMs, nextAtMs }: Update,
   stage: Stage | null,
   calls: readonly string[],
-  urgent?: string,
 ): DueChange | null => {
   if (!stage) return null;
   const changeAt = (ms: number) =>
     changeStage(intersection, current, stage, { atMs: ms, calls, marginMs: TIMER_SLACK_MS });
   const { next, beginMs } = changeAt(atMs);
-  const later = changeAt(nextAtMs).next;
-  const startOf = ({ times }: StartedGreen) => lastGreenOf(times, urgent ?? '')?.fromMs ?? 0;
-  if (later.fromMs <= next.fromMs && startOf(later) <= startOf(next)) return null;
+  if (changeAt(nextAtMs).next.fromMs <= next.fromMs) return null;
   return { next: { ...next, times: endWalksAtMinimum(intersection, next, beginMs) }, beginMs };
 };
 
@@ -158,6 +149,5 @@ export const latenessOf = ({ state, current, atMs, nextAtMs }: Update, change: D
 export const keepWaitingLimit = (update: Update, chosen: DueChange | null): DueChange | null => {
   const { state, current, atMs } = update;
   if (latenessOf(update, chosen) === 0) return chosen;
-  const urgent = findMostUrgentChange(state, current, atMs);
-  return urgent && timeChange(update, urgent.stage, urgent.calls, urgent.group);
+  return timeUrgentChange(state, current, { atMs, untilMs: atMs });
 };

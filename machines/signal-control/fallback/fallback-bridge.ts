@@ -21,7 +21,8 @@ import {
   mapGreenTimes,
   pruneGreenTimes,
 } from '../../intersection-model/green-times.ts';
-import { buildSequence, type Green } from '../../intersection-model/stage-sequence.ts';
+import { fitSequence } from '../../intersection-model/sequence-horizon.ts';
+import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { computeClearedMs } from '../../intersection-model/start-up.ts';
 import { type GroupTiming, timingTableOf } from '../../intersection-model/timing-table.ts';
 import { ALL_RED, transition } from '../../intersection-model/transition.ts';
@@ -78,7 +79,8 @@ export const planBridge = (
   }
   const hasStages = best.green !== green;
   if (!hasStages && !isFree) return undefined;
-  const sequence = hasStages && buildSequence(intersection, { current: green, next: best.green });
+  const greens = { current: green, next: best.green };
+  const sequence = hasStages && fitSequence(intersection, greens, green.untilMs);
   return {
     ...(sequence && { timelines: sequence.timelines }),
     ...(isFree && { originMs: best.originMs }),

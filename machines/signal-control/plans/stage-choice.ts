@@ -37,7 +37,7 @@ import {
   startStage,
   withoutUncalled,
 } from '../stages/stage-change.ts';
-import { computeLatenessMs, findMostUrgentChange } from '../stages/waiting-limit.ts';
+import { computeLatenessMs, timeUrgentChange } from '../stages/waiting-limit.ts';
 import { plannedProgramOf } from './filed-timing.ts';
 import { nextProgramGreen, startProgramAt } from './program-run.ts';
 import { adjustForPriority, halfSlackMs } from './transit-priority.ts';
@@ -45,13 +45,38 @@ import { adjustForPriority, halfSlackMs } from './transit-priority.ts';
 /** Default green time of a stage when there is no plan. */
 const DEFAULT_GREEN_MS = 20_000;
 
-/** Returns the first green after all-red, which starts at `fromMs` wherever the cycle then is. */
+/**
+ * Returns the first green after all-red, which starts at `fromMs` wherever the cycle then is, unless
+ * another stage keeps the waiting limit better.
+ */
 export const firstGreen = (state: ControllerState, fromMs: number): Green => {
   const call = activePreemption(state.calls, fromMs);
   if (call) return firstCallGreen(state, call, fromMs);
   const starting = { ...state, current: null };
-  const green = withPlannedHold(nextGreenInSequence(starting, fromMs));
-  return withRule(withPlannedWalks(starting, green, fromMs), 'startUp');
+  const planned = limitFirstGreen(starting, nextGreenInSequence(starting, fromMs), fromMs);
+  if (computeFirstLatenessMs(starting, planned, fromMs) === 0) return planned;
+  const { intersection } = state;
+  const called = intersection.stages.flatMap((stage) => withoutUncalled(state, stage) ?? []);
+  const shortest = [...new Set([...called, ...intersection.stages])].map((stage): Green => {
+    const green = startStage(intersection, stage, fromMs);
+    const times = endWalksAtMinimum(intersection, green, fromMs);
+    const untilMs = fromMs + STAGE_MS_MIN;
+    return withRule({ ...green, times, untilMs, ...timedBy('waitingLimit') }, 'startUp');
+  });
+  const greens = [planned, ...shortest];
+  const latenessesMs = greens.map((green) => computeFirstLatenessMs(starting, green, fromMs));
+  return greens[latenessesMs.indexOf(Math.min(...latenessesMs))] ?? planned;
+};
+
+const computeFirstLatenessMs = (state: ControllerState, green: Green, fromMs: number): number =>
+  computeLatenessMs(state, green, { atMs: fromMs, untilMs: green.untilMs });
+
+/** Shortens a green after all-red as far as the waiting limit requires, and schedules its walks. */
+const limitFirstGreen = (state: ControllerState, green: Green, fromMs: number): Green => {
+  const withWalks = (one: Green) => withPlannedWalks(state, one, fromMs);
+  const latenessMs = computeFirstLatenessMs(state, withWalks(green), fromMs);
+  const shortened = shorten(state.intersection, withPlannedHold(green), latenessMs);
+  return withRule(withWalks(shortened), 'startUp');
 };
 
 /**
@@ -67,9 +92,7 @@ export const firstGreenAfterFlash = (state: ControllerState, fromMs: number): Gr
     ...startStage(intersection, withoutUncalled(state, stage) ?? stage, fromMs),
     untilMs: fromMs + plannedMinGreenMs(intersection, stage),
   };
-  const latenessMs = computeLatenessMs(starting, green, { atMs: fromMs, untilMs: green.untilMs });
-  const shortened = shorten(intersection, withPlannedHold(green), latenessMs);
-  return withRule(withPlannedWalks(starting, shortened, fromMs), 'startUp');
+  return limitFirstGreen(starting, green, fromMs);
 };
 
 /** Starts a stage after all-red. Returns null if the program or plan does not contain it. */
@@ -152,16 +175,16 @@ const keepWaitingLimit = (state: ControllerState, planned: Green, at: number): G
   const latenessMs = latenessOf(whole);
   if (latenessMs === 0) return whole;
   const shortened = withWalks(shorten(intersection, planned, latenessMs));
-  const urgent = latenessOf(shortened) > 0 && findMostUrgentChange(state, current, at);
+  const urgent =
+    latenessOf(shortened) > 0 &&
+    timeUrgentChange(state, current, { atMs: at, untilMs: current.untilMs });
   if (!urgent) return shortened;
-  const { stage, calls } = urgent;
-  const { next } = changeStage(intersection, current, stage, { atMs: current.untilMs, calls });
+  const { next } = urgent;
   return {
     ...next,
-    times: endWalksAtMinimum(intersection, next, next.fromMs),
     untilMs: next.fromMs + STAGE_MS_MIN,
     ...timedBy('waitingLimit'),
-    ...positionAfter(intersection, current, stage),
+    ...positionAfter(intersection, current, next.stage),
   };
 };
 

@@ -8,15 +8,24 @@
  * and no yellow trap can arise. The result is checked like a timetable of the district file.
  */
 import { mod, roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
-import type { Intersection, Program, Timetable } from '../../../protocol/district/district.ts';
+import type {
+  Intersection,
+  Program,
+  Stage,
+  Timetable,
+} from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import { checkTimetable, computeGreenRuns } from '../../../protocol/district/timetable.ts';
+import { lampIn } from '../../intersection-model/green-times.ts';
+import { hasVehicleGreen } from '../../intersection-model/walks.ts';
 import { MIN_STEP_MS, ownProgramOf } from './own-program.ts';
 
 type Splits = IntersectionPlan['splits'];
 
 interface StretchInterval {
   readonly stage: string;
+  /** The signal groups that are green in the interval. */
+  readonly shown: Stage;
   readonly fromS: number;
   readonly lengthS: number;
 }
@@ -28,6 +37,7 @@ const listStretchIntervals = (intersection: Intersection): StretchInterval[] => 
   const intervals = (ownProgramOf(intersection)?.steps ?? [])
     .map(({ stage, fromMs, untilMs }) => ({
       stage: stage.id,
+      shown: stage,
       fromS: fromMs / 1000,
       lengthS: (untilMs - fromMs) / 1000,
       showsStage: intersection.stages.includes(stage),
@@ -38,9 +48,36 @@ const listStretchIntervals = (intersection: Intersection): StretchInterval[] => 
 };
 
 /**
+ * True if a walk in the interval leads a vehicle green, which starts before the pedestrian clearance
+ * has ended. Beside other vehicle greens, only a green of the interval's own stage counts.
+ */
+const isLeadingInterval = (
+  intersection: Intersection,
+  timetable: Timetable,
+  { stage, shown, fromS }: StretchInterval,
+): boolean => {
+  const { groups, stages } = intersection;
+  const own = stages.find(({ id }) => id === stage);
+  const isAlone = !hasVehicleGreen(intersection, shown);
+  const untilS = (atS: number) => mod(atS - fromS, timetable.cycleS);
+  const heldS = groups
+    .filter(({ id, kind }) => kind !== 'pedestrian' && !lampIn(shown, id))
+    .filter(({ id }) => isAlone || (own && lampIn(own, id)))
+    .flatMap((group) => computeGreenRuns(timetable, group).map((run) => untilS(run.fromS)));
+  return groups
+    .filter(({ id, kind }) => kind === 'pedestrian' && lampIn(shown, id))
+    .some((crossing) => {
+      const walks = computeGreenRuns(timetable, crossing).filter(({ isEndless }) => !isEndless);
+      const walkS = Math.min(...walks.map((walk) => untilS(walk.untilS)));
+      return walks.length > 0 && Math.min(...heldS) < roundToMs(walkS + crossing.amberS);
+    });
+};
+
+/**
  * Returns by how much each stage's split may be shorter than in the existing program. The stages of
  * one green share what it has above its minimum and `marginS`, so all cuts can be made together. A
- * stage without a stretch interval has no entry, and its split cannot change.
+ * stage has no entry, and keeps its split, if it has no stretch interval, or if that is a leading
+ * pedestrian interval, whose time is of no use to vehicles.
  */
 export const computeSplitCutsS = (
   intersection: Intersection,
@@ -48,7 +85,9 @@ export const computeSplitCutsS = (
 ): Map<string, number> => {
   const timetable = intersection.programs?.[0]?.timetable;
   if (!timetable) return new Map();
-  const intervals = listStretchIntervals(intersection);
+  const intervals = listStretchIntervals(intersection).filter(
+    (interval) => !isLeadingInterval(intersection, timetable, interval),
+  );
   const greens = intersection.groups.flatMap((group) =>
     computeGreenRuns(timetable, group)
       .filter(({ isEndless }) => !isEndless)

@@ -18,6 +18,11 @@ import type { ControllerState } from './splits.ts';
 export const COMMAND_LEAD_MS = 200;
 /** Shortest time that the controller stays in a stage, so that it can send the next one. */
 export const STAGE_MS_MIN = 1000;
+/**
+ * Margin added to the minimum green, so that a timer that fires this much too late does not cause a
+ * minimum green violation.
+ */
+export const TIMER_SLACK_MS = 20;
 /** The longest red-amber that a district file allows, which precedes the first green. */
 const RED_AMBER_MS_MAX = 10_000;
 

@@ -34,6 +34,8 @@ const scheduleReported = (driver: { greenUntilMs: number; isArmed: boolean }): M
   return { type: 'lamps.scheduleReported', schedule: { nowMs: 600, timelines: { p }, isArmed } };
 };
 const fixedTimeIntersection: Intersection = { ...soleIntersection, control: 'fixed' };
+/** The first green begins beyond the lamp driver's horizon, so its sequence is renewed. */
+const joinedLight: Intersection = { ...fixedTimeIntersection, intergreensS: { p: { q: 400 } } };
 const arrivalsExpected = (overrides: object): MachineEvent => ({
   type: 'arrivals.expected',
   sensing: 'vehicles',
@@ -90,6 +92,7 @@ export const phases: EventDomain = {
       intersection: soleIntersection,
       fallbackCycle: true,
     },
+    'a node with a long intergreen': { ...input, intersection: joinedLight },
     'a node with a shared intersection': { ...input, intersection: sharedIntersection },
     'a node without lamps': { ...input, intersection: null },
   },

@@ -423,3 +423,45 @@ describe('a coordinated intersection', () => {
     expect(greensOf(runner).at(-1)?.mode).toBe('actuated');
   });
 });
+
+describe('a stage whose walk leads its vehicles by 5 s', () => {
+  /** Returns the splits of that stage in every plan, if the walk and clearance last 30 s. */
+  const listSplitsS = (walkS: number) => {
+    const base = filed('x', 72);
+    const walk: Group = {
+      id: 'walk',
+      kind: 'pedestrian',
+      minGreenS: 7,
+      maxGreenS: 60,
+      amberS: 30 - walkS,
+      redClearanceS: 4,
+      leadingIntervalS: 5,
+    };
+    const greens = {
+      a: [{ fromS: 0, untilS: 31 }],
+      b: [{ fromS: 41, untilS: 67, permissive: true }],
+      walk: [{ fromS: 36, untilS: 36 + walkS }],
+    };
+    const intersection: Intersection = {
+      ...base,
+      groups: [...base.groups, walk],
+      conflicts: [...base.conflicts, ['a', 'walk'], ['b', 'walk']],
+      yields: [['b', 'walk']],
+      stages: [
+        { id: 'A', green: ['a'] },
+        { id: 'B', green: ['walk'], permissive: ['b'] },
+      ],
+      programs: base.programs.map((one) => ({ ...one, timetable: { cycleS: 72, greens } })),
+    };
+    const plans = runLeader(planningOf([intersection]), 42, () => [300, 800]);
+    return [...new Set(plans.map((plan) => timingsOf(plan)[0]?.splits[1]?.splitS))];
+  };
+
+  test('keeps its split if only the lead could be stretched', () => {
+    expect(listSplitsS(7)).toEqual([36]);
+  });
+
+  test('is retimed if walk and green overlap for long enough', () => {
+    expect(listSplitsS(12).length).toBeGreaterThan(1);
+  });
+});

@@ -63,7 +63,9 @@ export class RandomTraffic {
     const common = { kind: 'vehicle', lane, group: id } as const;
     const readings = queue.map(
       (vehicle, k): Reading => ({
-        ...common,
+        kind: 'vehicle',
+        lane,
+        group: id,
         vehicle,
         place: 'approach',
         distanceM: 1 + k * SPACING_M,

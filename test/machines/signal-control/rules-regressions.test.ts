@@ -6,10 +6,7 @@ import {
   lastGreenOf,
   postponeStarts,
 } from '../../../machines/intersection-model/green-times.ts';
-import {
-  buildExtendedSequence,
-  buildSequence,
-} from '../../../machines/intersection-model/stage-sequence.ts';
+import { buildSequence } from '../../../machines/intersection-model/stage-sequence.ts';
 import { transition } from '../../../machines/intersection-model/transition.ts';
 import { endWalksAtMinimum } from '../../../machines/intersection-model/walks.ts';
 import { ownProgramOf } from '../../../machines/signal-control/plans/own-program.ts';
@@ -73,7 +70,7 @@ describe('a lamp sequence', () => {
   });
 
   test('states the start of a green that a late driver may not have lit yet', () => {
-    const { timelines } = buildExtendedSequence(intersection, current, 20_000);
+    const { timelines } = buildSequence(intersection, { current, next: current });
     expect(timelines['a']?.[0]).toEqual({ lamp: 'red', untilMs: 10_000 });
   });
 });

@@ -75,7 +75,7 @@ export const phases = {
       'green decided entry: action refreshMode removed',
     ],
     'The test cases check only emitted events, and the affected state emits none.': [
-      'hasNoIntersection: is always false',
+      'hasNothingToRun: is always false',
     ],
     'No test case fires an unrelated timer at a time when it could be mistaken for the expected one.':
       [
