@@ -38,7 +38,14 @@ export const listTerminations = (context: Context, lamps: Lamps, at: number): Te
 export const listHolds = ({ current, next, lampControl }: Context): Hold[] => {
   if (lampControl !== 'running' || !current) return [];
   const groups = greenGroupsOf(current.stage);
-  if (next) return [{ rule: 'stageChange', groups }];
+  if (next) {
+    const continuing = groups.filter((id) => openGreenOf(next.times, id));
+    const holds = [
+      { rule: 'scheduledEnd', groups: groups.filter((id) => !continuing.includes(id)) },
+      { rule: 'stageChange', groups: continuing },
+    ];
+    return holds.filter((hold) => hold.groups.length > 0);
+  }
   return current.hold ? [{ rule: current.hold.rule, groups: current.hold.groups ?? groups }] : [];
 };
 

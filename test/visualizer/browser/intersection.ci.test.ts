@@ -26,18 +26,17 @@ test('the keyboard leads from the map to the view, whose address opens it again'
   await page.getByText('Time from 00:45 (s)').waitFor();
   expect(await page.locator('.timing-plot [data-row]').count()).toBe(5);
   expect(await page.locator('.timing-plot .likely').count()).toBeGreaterThan(0);
-  expect(await page.locator('.green-list').innerText()).toMatch(/force-off|gap-out/);
+  // The first green was timed before the district had a plan.
+  expect(await page.locator('.green-list').innerText()).toContain('20.0 s\tfixed time');
   expect(await page.locator('.present-green').innerText()).toMatch(/stays? green |are changing/);
   await page.locator('.green-label').first().click();
   const explanation = await page.locator('.timing-card .explanation').innerText();
   expect(explanation).toMatch(/turned green at .* because .*\. It ended at .* because /);
   expect(await page.locator('.green-list .explanation').innerText()).toBe(explanation);
-  await page.locator('.green-list [aria-expanded=false]').first().press('Enter');
-  await expect
-    .poll(() => page.locator('.green-list .explanation').innerText())
-    .not.toBe(explanation);
   expect(await page.locator('.missing-data').count()).toBe(0);
   expect(await findSeriousViolations(page, '.intersection-view')).toEqual([]);
+  await page.locator('.green-list [aria-expanded=true]').press('Enter');
+  await expect.poll(() => page.locator('.explanation').count()).toBe(0);
   expect(errors).toEqual([]);
   await page.close();
 });

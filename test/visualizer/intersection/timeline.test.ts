@@ -3,6 +3,7 @@
 import { readFile } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { GREEN_RULES } from '../../../machines/signal-control/adaptive/green-rules.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -16,6 +17,7 @@ import { SimulationRun } from '../../../visualizer/sources/simulation-run.ts';
 import {
   explainGreen,
   explainPresentGreen,
+  PHRASES,
 } from '../../../visualizer/views/intersection/explanations.ts';
 import { listMissingData } from '../../../visualizer/views/intersection/missing-data.ts';
 import { readForecasts } from '../../../visualizer/views/intersection/signal-state.ts';
@@ -163,6 +165,12 @@ test.each<[string, string, JournalLine[], string | undefined]>([
   lines.push(lamp(9_000, 'greenPermissive'), lamp(20_000, 'amber'), ...more);
   const { greens } = readTimeline(createHistory(lines.sort((a, b) => a.t - b.t)), 30_000);
   expect(greens).toEqual([{ group, fromMs: 5_000, toMs: 20_000, reason }]);
+});
+
+test('the view has words for every rule that can decide an adaptive green', () => {
+  const names = GREEN_RULES.map(({ name }) => name);
+  // The stage order only restricts the choice of a lower rule.
+  expect(names.filter((name) => !PHRASES[name])).toEqual(['stageOrder']);
 });
 
 test('a rule that the view does not know is quoted', () => {

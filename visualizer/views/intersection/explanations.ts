@@ -38,6 +38,7 @@ export const PHRASES: Readonly<Record<string, Phrases>> = {
     ended: 'its fixed time was over',
   },
   minimumGreen: { holds: 'until the minimum green and any pedestrian clearance are over' },
+  scheduledEnd: { holds: 'only until the change that has already been decided' },
   stageChange: {
     holds: 'while the signals change to the next stage',
     ended: 'it could not continue in the next stage',
@@ -139,10 +140,10 @@ export const explainPresentGreen = (
   const lit = intersection.groups.flatMap(({ id }) => (isGreen(lamps[id]) ? id : []));
   if (isShared(intersection))
     return lit.length > 0 ? `${formatSubject(lit)} for as long as the leader allows.` : undefined;
-  const [hold] = holds;
-  if (!hold) return undefined;
+  if (holds.length === 0) return undefined;
+  const hold = holds.find(({ groups }) => groups.some((id) => lit.includes(id)));
+  if (!hold) return 'The signals are changing to the next stage.';
   const groups = lit.filter((id) => hold.groups.includes(id));
-  if (groups.length === 0) return 'The signals are changing to the next stage.';
   const phrase = phraseOf(hold.rule, 'holds') ?? `because of the rule “${hold.rule}”`;
   return `${formatSubject(groups)} ${phrase}.`;
 };
