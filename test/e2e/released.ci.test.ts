@@ -74,6 +74,7 @@ describe('earlier releases', () => {
     ['9f78aa0', 'progression.t1.2', 'arterial-changed.json'],
     ['b24fcc5', 'progression', 'arterial.json'],
     ['9414486', 'progression', 'arterial.json'],
+    ['ca671f8', 'progression', 'arterial.json'],
   ])(
     'a district resumes from the stores of %s with its plan and its flash override',
     async (release, plan, district) => {

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import * as cluster from '../../cluster.ts';
 import * as library from '../../index.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
@@ -51,4 +52,9 @@ describe.each(RELEASES)('release $release', ({ release }) => {
     expect(names.length).toBeGreaterThan(20);
     expect(names.filter((name) => !(name in scripts))).toEqual([]);
   });
+});
+
+test('the exports of greenwave/cluster in ca671f8 still exist', () => {
+  const names = JSON.parse(readFileSync(releasedFile('ca671f8', 'cluster-exports.json'), 'utf8'));
+  expect(Object.keys(cluster)).toEqual(expect.arrayContaining(names));
 });

@@ -15,6 +15,7 @@ export const RELEASES = [
   { release: '9a29bca', entries: 37, plan: 'progression+1' },
   { release: 'b24fcc5', entries: 22, plan: 'progression' },
   { release: '9414486', entries: 12, plan: 'progression' },
+  { release: 'ca671f8', entries: 27, plan: 'progression' },
 ] as const;
 
 export const releasedFile = (release: string, name: string): string => join(FOLDER, release, name);
