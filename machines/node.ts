@@ -273,7 +273,7 @@ export const nodeMachine = setup({
           src: 'merge',
           systemId: 'merge',
           input: ({ context }) => ({
-            ...baseInput(context),
+            ...memberInput(context),
             district: context.district,
             ...(context.intersection &&
               !context.isObserver && { intersection: context.intersection.id }),

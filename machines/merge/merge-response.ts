@@ -59,31 +59,47 @@ const isUnlisted = (from: string, follows: string[], { merges, held }: Committed
     .filter((value) => stopsSignals(value) && follows.includes(value.id))
     .some(({ keptBy }) => !keptBy?.includes(from));
 
+/**
+ * Decides once for each pair of clusters which one yields. Returns undefined if that is decided,
+ * or need not be, and the node that asks may move.
+ */
+const decideDirection = (
+  { group, wanted, weight = 0, version, isLeaderless }: Request,
+  own: Source,
+  committed: CommittedMerges,
+): MergeResponse | undefined => {
+  if (isLeaderless || compareGenerations(wanted, group) !== 0 || !ranksAbove(wanted, group))
+    return undefined;
+  const { state } = own;
+  const decided = committed.merges.directions.find((one) => one.group === group);
+  if (decided?.yields) return {};
+  // No district yields to a waiting node, whose cluster may come from a bench.
+  if (decided || version?.lacksFiles) return undefined;
+  if (state.merges?.directions.some((one) => one.group === group)) return {};
+  const yields = mayYield(state) && (own.lacksFiles === true || weight > computeWeight(own));
+  const command = buildMergeRecord(state, { direction: { group, yields } });
+  return { command, ...(version && !yields && { reply: 'invite' }) };
+};
+
+/** The members of an application's cluster hand nothing over, so only the direction is decided. */
+export const decideMemberResponse: typeof decideResponse = (request, own, committed) =>
+  decideDirection(request, own, committed) ?? { reply: 'welcome' };
+
 /** @param own The state at the end of the leader's log. */
 export const decideResponse = (
   request: Request,
   own: Source,
   committed: CommittedMerges,
 ): MergeResponse => {
-  const { from: node, store = '', group, wanted, weight, version, isLeaderless } = request;
+  const { from: node, store = '', group, weight, version } = request;
   const { state } = own;
   // An observer hands nothing over, and must not influence the direction.
   if (weight === undefined || !version) return { reply: 'welcome' };
   const isStoreRetired = isRetired(state, { node, store });
   if (version.lacksFiles && !isStoreRetired && !findServed(state, node))
     return { reply: 'refuse', reason: NOT_HELD };
-  if (!isLeaderless && compareGenerations(wanted, group) === 0 && ranksAbove(wanted, group)) {
-    const decided = committed.merges.directions.find((one) => one.group === group);
-    if (decided?.yields) return {};
-    // No district yields to a waiting node, whose cluster may come from a bench.
-    if (!decided && !version.lacksFiles) {
-      const isPending = state.merges?.directions.some((one) => one.group === group);
-      if (isPending) return {};
-      const yields = mayYield(state) && (own.lacksFiles === true || weight > computeWeight(own));
-      const command = buildMergeRecord(state, { direction: { group, yields } });
-      return { command, ...(!yields && { reply: 'invite' }) };
-    }
-  }
+  const undecided = decideDirection(request, own, committed);
+  if (undecided) return undecided;
   // Taking in another cluster would put this node's file before that cluster.
   if (own.lacksFiles) return { reply: 'refuse', reason: LEADER_WAITS };
   if (!hasReceipt(committed.merges, group, version)) return { reply: 'invite' };

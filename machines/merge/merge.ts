@@ -75,7 +75,7 @@ import {
   versionOf,
 } from '../state-transfer/state-transfer.ts';
 import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
-import { type CommittedMerges, decideResponse } from './merge-response.ts';
+import { type CommittedMerges, decideMemberResponse, decideResponse } from './merge-response.ts';
 
 export interface MergeInput extends StatusInput {
   readonly id: string;
@@ -85,6 +85,7 @@ export interface MergeInput extends StatusInput {
   readonly store?: string;
   /** The id of the node's intersection. An observer has none, and hands nothing over. */
   readonly intersection?: string;
+  readonly isApplicationMember?: boolean;
   readonly stored?: StartupRecord & {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
@@ -331,12 +332,13 @@ export const mergeMachine = setup({
       assertEvent(event, 'merge.ask');
       const { district, address, store = '', committed } = context;
       const { merges, index, term } = committed;
+      const decide = context.isApplicationMember ? decideMemberResponse : decideResponse;
       const {
         command,
         reply,
         reason = '',
         retirement = [],
-      } = decideResponse(event, readSource(context), committed);
+      } = decide(event, readSource(context), committed);
       if (command) enqueue.emit({ type: 'replica.request', owner: 'merge', ticket: 1, command });
       if (!reply || !address) return;
       const version = event.version && findCoveringVersion(merges, event.group, event.version);

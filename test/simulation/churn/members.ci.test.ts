@@ -48,6 +48,29 @@ test('a member that starts again while it is cut off leads until the merge', asy
   await expectLeader(15_000);
 });
 
+test.each(['a', 'z'])('the larger cluster remains when it meets the lone member %s', async (id) => {
+  const { members, leader, expectLeader } = await startCluster(['m'], { hasData: true });
+  const { cluster } = leader;
+  for (const other of ['n', 'o']) members.start(other, { hasData: true });
+  const apart = members.start(id, { hasData: true, side: 1 });
+  await members.run(6_000);
+  apart.side = 0;
+  members.partition();
+  expect((await expectLeader(15_000)).cluster).toBe(cluster);
+});
+
+test('a member that was cut off while all others left waits until their ids have returned', async () => {
+  const { members, oracle, leader, followers, expectLeader, stop } = await startCluster(THREE);
+  const [cutOff, other] = followers as [Member, Member];
+  oracle.expectsProgress = false;
+  cutOff.side = 1;
+  members.partition();
+  for (const member of [other, leader]) await stop(member);
+  expect(await members.run(LONG_MS, () => cutOff.leader === cutOff.id)).toBe(false);
+  for (const { id } of [other, leader]) members.start(id, { side: 1 });
+  await expectLeader(30_000);
+});
+
 test.each([
   { voters: 'return under other ids', hasData: false, suffix: '2' },
   { voters: 'had data, and return without it', hasData: true, suffix: '' },
