@@ -19,8 +19,7 @@ export const findWaitWarnings = (intersection: Intersection): TimingWarning[] =>
     const message = `no stage serves ${id}, so its calls wait for ever; add it to a stage, or remove it`;
     return served.has(id) ? [] : [{ code: 'waitingLimit', path: ['groups', g], message }];
   });
-  const rivals = findMutualConflicts(intersection, served);
-  const waitS = computeMinWaitS(intersection, rivals);
+  const { rivals, waitS } = findSlowestRivals(intersection, served);
   if (waitS > maxWaitS) {
     warnings.push({
       code: 'waitingLimit',
@@ -89,6 +88,18 @@ const computeTimetableWaitS = (timetable: Timetable, group: Group): number => {
   if (!first) return Number.POSITIVE_INFINITY;
   const nextCycleS = first.fromS + timetable.cycleS;
   return Math.max(...runs.map(({ untilS }, k) => (runs[k + 1]?.fromS ?? nextCycleS) - untilS));
+};
+
+/** Each pair is tried too, because one long intergreen does not bind a larger set of groups. */
+const findSlowestRivals = (intersection: Intersection, served: ReadonlySet<string>) => {
+  const table = conflictsOf(intersection);
+  const groups = intersection.groups.filter(({ id }) => served.has(id));
+  const pairs = groups.flatMap((a, k) =>
+    groups.slice(k + 1).flatMap((b) => (table.forbids(a.id, b.id) ? [[a, b]] : [])),
+  );
+  return [findMutualConflicts(intersection, served), ...pairs]
+    .map((rivals) => ({ rivals, waitS: computeMinWaitS(intersection, rivals) }))
+    .reduce((slowest, one) => (one.waitS > slowest.waitS ? one : slowest));
 };
 
 /**

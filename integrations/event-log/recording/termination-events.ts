@@ -28,6 +28,8 @@ export const createTerminationEvents = ({
   let previous: Lamps = {};
   let ended: { readonly id: string; readonly at: number; readonly parameter: number }[] = [];
   const reported = new Map<string, Reason>();
+  /** True once the node has named a rule. It then does so for every green that it ends itself. */
+  let namesRules = false;
 
   /** Logs the ended greens that have a reason, or else `fallback`. */
   const collect = (fallback?: Reason): CabinetEvent[] => {
@@ -52,12 +54,14 @@ export const createTerminationEvents = ({
           return collect(isForced ? 'forceOff' : undefined);
         }
         case 'phases.terminated':
-          for (const { group, reason } of fact.terminations) {
+          for (const { group, reason, rule } of fact.terminations) {
+            namesRules ||= rule !== undefined;
             const isKnown = isGreen(previous[group]) || ended.some(({ id }) => id === group);
             if (isKnown) reported.set(group, reason);
           }
           return collect();
         case 'phases.changed':
+          if (namesRules) ended = [];
           return collect(fact.endedBy ?? 'forceOff');
         // If the lamp driver disconnects or rejects a command, the node did not end the green, so
         // no termination reason is logged.

@@ -116,7 +116,7 @@ export const GREEN_RULES: readonly Rule[] = [
   },
   {
     name: 'minimumGreen',
-    text: 'Holds the green while a minimum green or a pedestrian clearance would delay the next stage',
+    text: 'Postpones a change that a minimum green or a pedestrian clearance would delay anyway',
     isNodeOnly: true,
     decide: (update, _, askBelow) => {
       if (!canEndSoon(update)) return hold('minimumGreen');
@@ -126,7 +126,7 @@ export const GREEN_RULES: readonly Rule[] = [
   },
   {
     name: 'freeWalk',
-    text: 'Adds a walk that no traffic of the stage crosses, if that serves everybody who waits',
+    text: 'Starts a walk beside the running stage, if nothing crosses it and nobody else waits',
     isNodeOnly: true,
     decide: (update, _, askBelow) => {
       const stage = findRestingWalks(update.view);
@@ -137,7 +137,7 @@ export const GREEN_RULES: readonly Rule[] = [
   },
   {
     name: 'longWait',
-    text: 'Changes to a stage for a group whose first vehicle has waited 120 s, or a pedestrian 90 s',
+    text: 'Serves a group whose first vehicle has waited 120 s, or a crossing or recall after 90 s',
     isNodeOnly: false,
     decide: ({ view: { stage, expected }, update }, _, askBelow) => {
       if (expected.overdue.length === 0) return askBelow();

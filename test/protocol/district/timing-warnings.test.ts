@@ -97,6 +97,24 @@ test.each<[string, Intersection]>([
   expect(warningsOf(intersection)).toEqual([expected]);
 });
 
+test('warns of one long intergreen that the other groups of a cycle would hide', () => {
+  const ids = ['main', 'left', 'side'];
+  const intersection = stated({
+    conflicts: [
+      ['main', 'side'],
+      ['left', 'side'],
+      ['main', 'left'],
+      ['walk', 'side'],
+    ],
+    yields: [],
+    opposing: [],
+    stages: [...ids, 'walk'].map((id) => ({ id, green: [id] })),
+    intergreensS: { main: { left: 100 } },
+    maxWaitS: 90,
+  });
+  expect(warningsOf(intersection)).toContain('waitingLimit maxWaitS');
+});
+
 test('a file of an earlier release is warned of its traps, late walks and unenforced rules', () => {
   const late = program({ walk: [{ fromS: 5, untilS: 10 }] });
   expect(warningsOf(junction({ ...late, stages: [A, mainOnly, B] }))).toEqual([

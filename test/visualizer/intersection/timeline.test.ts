@@ -140,6 +140,9 @@ const activity = (t: number, more: object): JournalLine => {
   return { t, node, kind: 'activity', intersection: id, ...more };
 };
 const reported = (t: number) => activity(t, { terminations: [{ group, reason: 'maxOut' }] });
+const named = activity(2_000, {
+  terminations: [{ group: 'other', reason: 'maxOut', rule: 'plan' }],
+});
 const killed: JournalLine = { t: 15_000, node, kind: 'process', standing: 'ended' };
 const flash = fact(15_000, {
   type: 'replica.committed',
@@ -155,6 +158,7 @@ test.each<[string, string, JournalLine[], string | undefined]>([
   ['manual control', 'actuated', [stage(24_000, 'manual')], 'override'],
   ['a flash override', 'actuated', [flash], 'override'],
   ['a node that has died', 'actuated', [killed, stage(24_000, 'actuated')], 'fault'],
+  ['no report of a node that names rules', 'fixed', [named, stage(24_000, 'fixed')], 'fault'],
   ['a restart', 'actuated', [{ ...killed, t: 21_000 }, stage(24_000, 'actuated')], undefined],
   ['no further stage', 'actuated', [], undefined],
   ['a controller’s report', 'monitoring', [reported(20_001)], 'maxOut'],

@@ -22,7 +22,11 @@ export const TERMINATIONS = {
   fixedTime: ['T', 'fixed time', 'The green had a fixed duration'],
   preemption: ['P', 'preemption', 'A preemption began or ended'],
   override: ['O', 'override', 'An operator override began or ended'],
-  fault: ['X', 'fault', 'The node was not running, or the signals went into flash'],
+  fault: [
+    'X',
+    'fault',
+    'The lamp driver ended it without the node, or the signals went into flash',
+  ],
 } as const;
 export type Termination = keyof typeof TERMINATIONS;
 
@@ -60,6 +64,9 @@ export class TerminationTracker {
   /** The reasons that a controller reported before the end of the green, by signal group. */
   readonly #announced = new Map<string, Report>();
 
+  /** True once a node has named a rule. It then does so for every green that it ends itself. */
+  #namesRules = false;
+
   constructor(intersection: Intersection) {
     this.#intersection = intersection;
   }
@@ -82,6 +89,7 @@ export class TerminationTracker {
   onLine(line: JournalLine, atMs: number, district: DistrictView): void {
     if (line.kind === 'activity') {
       for (const report of line.terminations ?? []) {
+        this.#namesRules ||= report.rule !== undefined;
         const last = this.greens.findLast(({ group }) => group === report.group);
         if (last && atMs - last.toMs <= OWN_REPORT_MS_MAX) applyReport(last, report);
         else this.#announced.set(report.group, report);
@@ -102,7 +110,7 @@ export class TerminationTracker {
 
     if (event.greenS > 0 && formerMode !== undefined) {
       const reason = event.endedBy ?? classifyModes([formerMode, event.mode]);
-      for (const green of this.#pending) green.reason ??= reason;
+      for (const green of this.#pending) green.reason ??= this.#namesRules ? 'fault' : reason;
     }
     this.#pending = [];
   }

@@ -97,6 +97,19 @@ test('each green is logged once with its own reason, reported before or after it
   expect(eventsOf(steps)).toEqual(['20 5:1', '20 4:2', '24 131:254']);
 });
 
+test('a green that the lamp driver ends without the node has no termination event', () => {
+  const terminations = [{ group: 'NS', reason: 'gapOut' as const, rule: 'gap' }];
+  const steps: Step[] = [
+    [1, green('NS')],
+    [19, { type: 'phases.terminated', intersection: 'x1', terminations }],
+    [20, red],
+    [24, green('EW')],
+    [54, red],
+    [58, changed({ mode: 'actuated' })],
+  ];
+  expect(eventsOf(steps)).toEqual(['20 4:1', '58 131:254']);
+});
+
 test('in a journal of an earlier release, the next stage gives the reason of a green', () => {
   const steps: Step[] = [
     [0, changed({ mode: 'actuated' })],
