@@ -86,6 +86,12 @@ const listVisits = (last: Visit): Visit[] => {
   return visits.reverse();
 };
 
+/** A clock cannot stop between two timers that are due together, so no event or end comes there. */
+const isBetweenTiedTimers = ({ runState, timer, previous }: Visit): boolean => {
+  const next = timer && nextTimer(runState);
+  return next?.atMs === runState.nowMs && previous?.runState.timers.includes(next) === true;
+};
+
 class Traversal {
   readonly #machine: AnyStateMachine;
   readonly #options: Options;
@@ -102,10 +108,14 @@ class Traversal {
     const { stopWhen, toState, limit = STEPS_MAX } = this.#options;
     const visits = [this.#start()];
     const ends: Visit[] = [];
+    const listNext = (visit: Visit) => {
+      if (isBetweenTiedTimers(visit)) return [NEXT_TIMER];
+      return isNew(visit) ? this.#listEvents(visit.runState) : [];
+    };
     for (const visit of visits) {
       const { runState, step } = visit;
       const isEnd = hasEnded(runState) || stopWhen?.(step.state) || toState?.(step.state);
-      const events = isEnd || !isNew(visit) ? [] : this.#listEvents(runState);
+      const events = isEnd ? [] : listNext(visit);
       if (events.length === 0) ends.push(visit);
       visits.push(...events.map((event) => this.#follow(visit, event)));
       if (visits.length - 1 > limit)
@@ -132,10 +142,11 @@ class Traversal {
   /** A path ends with the event that restarts a timer, because the model has seen that state. */
   #firePendingTimers(last: Visit): Visit {
     const { stopWhen, limit = STEPS_MAX } = this.#options;
-    const isWaiting = ({ runState, step }: Visit) =>
-      !hasEnded(runState) &&
-      !stopWhen?.(step.state) &&
-      runState.timers.some((timer) => last.runState.timers.includes(timer));
+    const isWaiting = (visit: Visit) =>
+      !hasEnded(visit.runState) &&
+      !stopWhen?.(visit.step.state) &&
+      (isBetweenTiedTimers(visit) ||
+        visit.runState.timers.some((timer) => last.runState.timers.includes(timer)));
     let end = last;
     for (let count = 0; count < limit && isWaiting(end); count += 1)
       end = this.#follow(end, NEXT_TIMER);

@@ -131,16 +131,8 @@ const assertState = async ({ state }: AnyStep, { states = {} }: AnyParams): Prom
 /** Receives a line for each step before it runs. */
 type Trace = (line: string) => void;
 
-const runSteps = async (steps: readonly AnyStep[], params: AnyParams, trace: Trace) => {
-  for (const step of steps) {
-    trace(`${formatEvent(step)} → ${formatState(step)}`);
-    await execute(step, params);
-    await assertState(step, params);
-  }
-};
-
-const runTimedSteps = async (steps: readonly TimedStep[], params: AnyParams, trace: Trace) => {
-  const { timerMarginMs = 0 } = params;
+const runSteps = async (steps: readonly TimedStep[], params: AnyParams, trace: Trace) => {
+  const { timerMarginMs = Number.POSITIVE_INFINITY } = params;
   const isClockDriven = (step: AnyStep) =>
     step.delayMs !== undefined && !findExecutor(step, params);
   for (const [k, { step, waitMs }] of steps.entries()) {
@@ -177,14 +169,19 @@ export const createTestPath = (
     test: async (params: AnyParams): Promise<void> => {
       const { timerMarginMs: marginMs } = params;
       if (marginMs !== undefined && !(Number.isFinite(marginMs) && marginMs > 0))
-        throw new Error(`timerMarginMs must be a positive number, such as 1, not ${marginMs}`);
+        throw new Error(
+          `timerMarginMs must be a positive number, such as 1, not ${formatOutcomeValue(toPlainValue(marginMs))}`,
+        );
       let trace = '';
       const addLine = (line: string) => {
         trace += `\n  ${line}`;
       };
       try {
-        if (marginMs === undefined) await runSteps(steps, params, addLine);
-        else await runTimedSteps(schedule(marginMs), params, addLine);
+        const timed =
+          marginMs === undefined
+            ? steps.map((step) => ({ step, waitMs: step.delayMs ?? 0 }))
+            : schedule(marginMs);
+        await runSteps(timed, params, addLine);
       } catch (error) {
         // The original error is kept, because test runners show its expected and actual values.
         if (error instanceof Error)

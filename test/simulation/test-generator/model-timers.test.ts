@@ -174,3 +174,22 @@ test('no state is asserted between two timers that are due together', async () =
 test.each([0, -1, Number.NaN])('a margin of %d is refused', async (timerMarginMs) => {
   await expect(pokeTwice?.test({ timerMarginMs })).rejects.toThrow('must be a positive number');
 });
+
+test.each([{}, { timerMarginMs: 1 }])(
+  'timers that are due together pass with %o',
+  async (options) => {
+    const machine = createMachine({
+      type: 'parallel',
+      states: {
+        led: { initial: 'a', states: { a: { after: { 500: 'b' } }, b: { after: { 500: 'a' } } } },
+        screen: {
+          initial: 'on',
+          states: { on: { after: { 1000: 'off' } }, off: { on: { poke: 'on' } } },
+        },
+      },
+    });
+    const paths = createTestModel(machine).getShortestPaths();
+    expect(paths.some(({ description }) => description.includes('after 0 ms'))).toBe(true);
+    for (const path of paths) await run(path, machine, options);
+  },
+);
