@@ -21,6 +21,7 @@ export type TimingWarningCode =
   | 'unstatedOpposing'
   | 'unstatedLeadingInterval'
   | 'greenTooLong'
+  | 'intergreenTooLong'
   | 'waitingLimit';
 
 /**

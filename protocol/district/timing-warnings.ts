@@ -8,7 +8,7 @@ import type { Group, Intersection, NumberedIntersection } from './district.ts';
 import { hasCoordinatedGroups, type Plan } from './plan.ts';
 import { describeShortWindow, findShortWindows, resolvePlanStages } from './plan-windows.ts';
 import { findPlausibilityWarnings } from './plausibility-warnings.ts';
-import { findSequenceWarnings } from './sequence-limit.ts';
+import { findFallbackWarnings, findSequenceWarnings } from './sequence-limit.ts';
 import { intergreenS, statedIntergreenS } from './signal-rules.ts';
 import { formatSeconds, type TimingWarning } from './timing-warning.ts';
 import { findTurnWarnings, type StageOrder } from './turn-warnings.ts';
@@ -58,6 +58,7 @@ export const findTimingWarnings = (
     ),
     ...findPlausibilityWarnings(intersection),
     ...findSequenceWarnings(intersection),
+    ...findFallbackWarnings(intersection),
     ...findWaitWarnings(intersection),
     ...findMainStreetWarnings(intersection, plans),
     ...findFlashWarnings(intersection),

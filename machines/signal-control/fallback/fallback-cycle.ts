@@ -17,6 +17,7 @@ import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { findFallbackWarnings } from '../../../protocol/district/sequence-limit.ts';
 import {
   type GreenTimes,
   mapGreenTimes,
@@ -54,7 +55,10 @@ export interface Recording {
 
 const cache = new WeakMap<Intersection, { key: string; recording: Recording | null }>();
 
-/** Returns a cycle that starts at cluster time 0, or null if no timing serves every signal group. */
+/**
+ * Returns a cycle that starts at cluster time 0. Returns null if no timing serves every signal group,
+ * or an intergreen is too long for a lamp sequence.
+ */
 export const fallbackCycleOf = (
   intersection: Intersection,
   plan: Plan | null,
@@ -71,6 +75,7 @@ export const recordingOf = (intersection: Intersection, plan: Plan | null): Reco
 };
 
 const computeCycle = (described: Intersection, plan: Plan | null): Recording | null => {
+  if (findFallbackWarnings(described).length > 0) return null;
   const groups = described.groups.map(({ onCall: _, ...group }) => group);
   const intersection = { ...described, groups };
   const staged = intersection.stages.flatMap(greenGroupsOf);

@@ -2,7 +2,10 @@
 import { describe, expect, test } from 'vitest';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { findSequenceWarnings } from '../../../protocol/district/sequence-limit.ts';
+import {
+  findFallbackWarnings,
+  findSequenceWarnings,
+} from '../../../protocol/district/sequence-limit.ts';
 import { listGreens } from '../../../simulation/timing-check/rules-oracle.ts';
 import { TestBench } from '../../../simulation/timing-check/test-bench.ts';
 import { runJoinedLight } from './cycling-run.ts';
@@ -45,6 +48,21 @@ describe("the lamp driver's horizon", () => {
     expect(((a?.untilMs ?? 0) - (a?.fromMs ?? 0)) / 1000).toBeCloseTo(greenS, 0);
     expect(((b?.fromMs ?? 0) - (a?.untilMs ?? 0)) / 1000).toBeCloseTo(intergreenS, 0);
     expect(findSequenceWarnings(intersection)).toEqual([]);
+  });
+
+  test.each([
+    [282, 'armed', []],
+    [290, undefined, ['intergreenTooLong']],
+  ])('does not make an intergreen of %d s look like a failed node', (seconds, fallback, codes) => {
+    const intersection = twoStages(5, { intergreensS: { A: { B: seconds } } });
+    const cabinet = new TestBench(intersection);
+    cabinet.startNode({ hasFallback: true });
+    cabinet.connect();
+    cabinet.advance(1_000_000);
+    expect([...cabinet.refusals, ...cabinet.faults]).toEqual([]);
+    expect(listGreens(cabinet.changes, 'B').length).toBeGreaterThanOrEqual(2);
+    expect(cabinet.driver.status()).toEqual({ mode: 'steady', fallback });
+    expect(findFallbackWarnings(intersection).map(({ code }) => code)).toEqual(codes);
   });
 
   test('a green that no sequence can hold causes a warning, and the node sends nothing', () => {
