@@ -11,6 +11,7 @@ import { isGreen, type Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Reading, SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
+import type { Hold } from '../protocol/green-reasons.ts';
 import {
   createChangeFilter,
   LISTED_DETECTORS_MAX,
@@ -32,7 +33,11 @@ const FORECAST_INTERSECTIONS_MAX = 12;
 type DetectorReading = ListedDetector & { readonly isOccupied: boolean };
 
 /** Starts writing `activity` lines. Does nothing on a node without an intersection. */
-export const attachActivityJournal = (wiring: NodeWiring, options: ResolvedNodeOptions): void => {
+export const attachActivityJournal = (
+  wiring: NodeWiring,
+  options: ResolvedNodeOptions,
+  listLeaseHolds: () => Hold[],
+): void => {
   const { id: node, clock, wall } = options;
   const intersection = intersectionOf(options.district, node);
   if (!intersection) return;
@@ -52,7 +57,7 @@ export const attachActivityJournal = (wiring: NodeWiring, options: ResolvedNodeO
         detectors: detection.listDetectors(),
         occupied: detection.occupied,
         calls: detection.listCalls(phases, clock.now()),
-        holds: phases ? listHolds(phases) : [],
+        holds: [...(phases ? listHolds(phases) : []), ...listLeaseHolds()],
       }),
       ...(isForecastStale && { forecast: computeNodeForecast(wiring.stateOf, clock.now()) ?? [] }),
     };
@@ -90,7 +95,7 @@ class Detection {
     this.#crossings = crossings;
   }
 
-  /** Returns true if the event may have changed a detector or a call. */
+  /** Returns true if the event may have changed a detector, a call or a hold. */
   onEvent(event: BusEvent): boolean {
     switch (event.type) {
       case 'sensors.read':
@@ -111,7 +116,7 @@ class Detection {
         this.#lamps = event.lamps;
         return true;
       case 'replica.committed':
-        return /^(preempt|priority)\./.test(event.command.kind);
+        return /^(preempt|priority|order)\./.test(event.command.kind);
       default:
         return false;
     }

@@ -21,6 +21,7 @@ import { createLifecycle, reportFailures, watchForRestart } from './node-lifecyc
 import type { GreenwaveNode, NodeOptions, Reading } from './node-types.ts';
 import { NodeWiring, type ResolvedNodeOptions } from './node-wiring.ts';
 import { createJournal } from './observability/journal.ts';
+import { attachLeaseReasons } from './observability/lease-reasons.ts';
 import { RequestClient } from './request-client.ts';
 import { createStatusClient } from './status-client.ts';
 import { createStatusResponder } from './status-responder.ts';
@@ -119,7 +120,8 @@ const attachJournal = (wiring: NodeWiring, options: ResolvedNodeOptions, trace: 
     write: wiring.writeJournal,
   });
   wiring.watch(journal.event);
-  if (options.hasContents) attachActivityJournal(wiring, options);
+  const listLeaseHolds = attachLeaseReasons(wiring, options);
+  if (options.hasContents) attachActivityJournal(wiring, options, listLeaseHolds);
   journal.follow('node', wiring.supervisor);
   for (const name of Object.keys(concerns)) {
     const actor = wiring.supervisor.system.get(name);

@@ -118,7 +118,7 @@ export const computePreemptionReleases = (
   });
 };
 
-const matchesInterval = ({ group, term, fromMs }: Release, interval: Interval): boolean =>
+export const matchesInterval = ({ group, term, fromMs }: Release, interval: Interval): boolean =>
   group === interval.group && term === interval.term && fromMs === interval.fromMs;
 
 /**

@@ -1,7 +1,7 @@
 /** Reads from the context of the `phases` machine why its greens go on and why they ended. */
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
 import type { Hold, Termination } from '../../protocol/green-reasons.ts';
 import { forceOff } from '../intersection-model/green-reasons.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
@@ -17,8 +17,9 @@ const EARLY_END_MS_MAX = 500;
  */
 export const listTerminations = (context: Context, lamps: Lamps, at: number): Termination[] => {
   const { intersection, shown, current, next, lampControl, orders } = context;
+  if (!intersection || isShared(intersection)) return [];
   const times = lampControl === 'running' ? (next ?? current)?.times : undefined;
-  return (intersection?.groups ?? []).flatMap(({ id: group, kind }) => {
+  return intersection.groups.flatMap(({ id: group, kind }) => {
     if (!isGreen(shown?.[group]) || isGreen(lamps[group])) return [];
     const green = times?.[group]?.findLast(({ fromMs }) => fromMs < at);
     const isDue = (green?.untilMs ?? Number.POSITIVE_INFINITY) <= at + EARLY_END_MS_MAX;

@@ -4,7 +4,6 @@
  */
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { isShared } from '../../../protocol/district/queries.ts';
 import { formatClock } from './labels.ts';
 import type { SignalState } from './signal-state.ts';
 import { type Green, TERMINATIONS } from './terminations.ts';
@@ -110,6 +109,13 @@ export const PHRASES: Readonly<Record<string, Phrases>> = {
     began: 'serving its stage next caused the least delay',
     ended: 'a change caused less delay than a longer green',
   },
+  schedule: {
+    holds: 'until the end that the leader schedules',
+    began: 'its turn in the leader’s schedule had come',
+    ended: 'its time in the leader’s schedule was over',
+  },
+  leaseExpiry: { ended: 'no leader extended its right-of-way lease in time' },
+  clockError: { ended: 'its node’s clock was no longer synchronised closely enough' },
   flash: { ended: 'an operator ordered the signals to flash or be dark' },
   modeChange: { ended: 'the sensors no longer timed it' },
 };
@@ -138,12 +144,12 @@ export const explainPresentGreen = (
   { lamps, holds = [] }: Pick<SignalState, 'lamps' | 'holds'>,
 ): string | undefined => {
   const lit = intersection.groups.flatMap(({ id }) => (isGreen(lamps[id]) ? id : []));
-  if (isShared(intersection))
-    return lit.length > 0 ? `${formatSubject(lit)} for as long as the leader allows.` : undefined;
   if (holds.length === 0) return undefined;
   const hold = holds.find(({ groups }) => groups.some((id) => lit.includes(id)));
   if (!hold) return 'The signals are changing to the next stage.';
-  const groups = lit.filter((id) => hold.groups.includes(id));
+  // Each node of a shared intersection reports its own signal groups.
+  const held = holds.flatMap(({ rule, groups }) => (rule === hold.rule ? groups : []));
+  const groups = lit.filter((id) => held.includes(id));
   const phrase = phraseOf(hold.rule, 'holds') ?? `because of the rule “${hold.rule}”`;
   return `${formatSubject(groups)} ${phrase}.`;
 };
