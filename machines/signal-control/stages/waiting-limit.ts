@@ -293,6 +293,32 @@ export const computeLatenessMs = (
 };
 
 /**
+ * Yields the beginnings of all recoveries, the preferred ones first. An earlier check assumed that
+ * the groups without a call would call at once. That put them earlier in the order of the deadlines
+ * than they are now, and the recovery that it found may be the only one that is on time.
+ */
+function* listBeginnings(state: ControllerState, start: Recovery): Generator<Recovery> {
+  const listChanges = (waiting: readonly Deadline[]) =>
+    [...serveByDeadline(state, { ...start, waiting })].slice(1);
+  yield* listChanges(start.waiting);
+  yield start;
+  if (!isGuaranteed(state)) return;
+  const earliest = listDeadlines(
+    state,
+    ({ id }) => lastGreenOf(start.green.times, id)?.untilMs ?? state.startedMs,
+  );
+  const earliestMs = new Map(earliest.map(({ group, atMs }) => [group, atMs]));
+  let tried = start.waiting;
+  for (const pivot of start.waiting.toReversed()) {
+    const rankOf = ({ group, atMs }: Deadline) =>
+      Math.min(atMs, Math.max(pivot.atMs - 1, earliestMs.get(group) ?? atMs));
+    const waiting = start.waiting.toSorted((a, b) => rankOf(a) - rankOf(b));
+    if (waiting.some((deadline, k) => deadline !== tried[k])) yield* listChanges(waiting);
+    tried = waiting;
+  }
+}
+
+/**
  * Times the first change of a recovery from `green`, which ends at `untilMs`, and names the signal
  * group with the earliest deadline. The order of the deadlines is preferred, because it skips the
  * stages that can wait. A group without a call is left out, unless a later wait depends on its turn.
@@ -304,8 +330,7 @@ export const timeUrgentChange = (
 ): (StageChange & { readonly group: string }) | null => {
   const { intersection } = state;
   const start = beginRecovery(state, green, period);
-  const [, ...byDeadline] = serveByDeadline(state, start);
-  const best = findBestRecovery(state, [...byDeadline, start]);
+  const best = findBestRecovery(state, listBeginnings(state, start));
   const calls = findDeadlines(state, green.times, period.atMs).map(({ group }) => group);
   const [[group], atMs] = [calls, period.untilMs];
   if (!best?.first || group === undefined) return null;

@@ -12,7 +12,7 @@ import { runJoinedLight } from './cycling-run.ts';
 import { fromStages, vehicles } from './dual-ring.ts';
 import { plan } from './two-stage-intersection.ts';
 
-test.each([6, 17, 28, 59])(
+test.each([6, 17, 28, 59, 264])(
   'the generated light of seed %d cycles within its waiting limit',
   (seed) => {
     expect(runJoinedLight(seed).failures).toEqual([]);
