@@ -25,6 +25,7 @@ import {
 } from './district-view.ts';
 import { addSilence, LATE_REPORT_MS, updateEpisodes } from './episodes.ts';
 import { parseFaultNote } from './fault-notes.ts';
+import { isLateObservation } from './faults.ts';
 import { addNote, createNote } from './notes.ts';
 import { markSilentNodes, stampLine } from './silence.ts';
 import { applyTraffic } from './traffic-view.ts';
@@ -96,7 +97,7 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
       applyLog(district, line);
       return;
     case 'seen':
-      applyObservation(district, line);
+      if (!isLateObservation(line, district)) applyObservation(district, line);
       return;
     case 'mode':
       updateNode(district, line, () => ({ control: line }));
@@ -123,7 +124,9 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
 
 /** A node that writes a journal line must be running, so it is given this status. */
 const markRunning = ({ standing }: NodeView): Partial<NodeView> =>
-  standing === 'down' ? { standing: 'up', hasStopped: false } : { standing: 'up' };
+  standing === 'down'
+    ? { standing: 'up', hasStopped: false, stoppedIncarnation: undefined }
+    : { standing: 'up' };
 
 /** Any line that a node writes ends its suspension or silence, even one that shows no start. */
 const markResponsive = (district: DistrictView, line: JournalLine): void =>
@@ -152,6 +155,7 @@ const applyState = (district: DistrictView, line: LineOf<'state'>): void => {
     updateNode(district, line, (current) => ({
       ...resetNodeView(current, 'down'),
       pid: current.pid,
+      stoppedIncarnation: current.incarnation ?? current.stoppedIncarnation,
       hasStopped: topLevelStateOf(current.machines['node']) !== 'failSafe',
     }));
     return;
@@ -467,6 +471,9 @@ const resetNodeView = (previous: NodeView, status: 'up' | 'down'): NodeView => (
   lastLineMs: undefined,
   isRetired: previous.isRetired,
   hasStopped: status === 'down' && previous.hasStopped,
-  ...(status === 'down' && { group: previous.group }),
+  ...(status === 'down' && {
+    group: previous.group,
+    stoppedIncarnation: previous.stoppedIncarnation,
+  }),
   ...(status === 'down' && previous.log && { log: previous.log }),
 });

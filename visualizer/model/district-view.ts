@@ -140,6 +140,8 @@ export interface NodeView {
   readonly lastLineMs?: number | undefined;
   /** True if the node has shut down gracefully, and has not started since. */
   readonly hasStopped?: boolean | undefined;
+  /** The incarnation that has itself reported its stop, while the node is down. */
+  readonly stoppedIncarnation?: number | undefined;
   /** True if the node has been removed from the district, and not admitted again. */
   readonly isRetired?: boolean | undefined;
 }

@@ -11,7 +11,7 @@ import { LEAVING } from '../../protocol/cluster/roster.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from './district-view.ts';
-import { type Fault, findFault, isOutage } from './faults.ts';
+import { type Fault, findFault, isExpectedLoss, isOutage } from './faults.ts';
 import { formatIds, formatList } from './wording.ts';
 
 /** The owners of the requests that come from outside a node's machines. */
@@ -146,7 +146,9 @@ const isSameEpisode = (known: Episode, found: Episode): boolean => {
   const afterMs = second.fromMs - first.fromMs;
   const isRetirement = known.kind === 'retirement' || found.kind === 'retirement';
   if (isRetirement && known.index === found.index) return afterMs < EPISODE_MS;
-  const hasLeft = known.faults?.some(({ kind }) => kind !== 'retired');
+  // A departure has each stage once, so a repeated stage begins another departure.
+  const earlierStages = found.faults?.[0]?.kind === 'lost' ? ['retired', 'stopping'] : ['retired'];
+  const hasLeft = known.faults?.some(({ kind }) => !earlierStages.includes(kind));
   if (found.leaver && found.leaver === known.leaver && !hasLeft) return afterMs < EPISODE_MS;
   if (isCommand(known) !== isCommand(found)) return false;
   // A command is retried while it is refused, and may be committed long after it was appended.
@@ -163,7 +165,8 @@ const findEpisode = (before: DistrictView, line: JournalLine): Episode | undefin
     const isExit = isOutage(fault) && line.kind !== 'error';
     const missedMs = isExit ? before.nodes.get(fault.node)?.missedMs : undefined;
     const isLate = missedMs !== undefined && line.t - missedMs < LATE_REPORT_MS;
-    return createFaultEpisode(fault, isLate ? Math.min(missedMs, line.t) : line.t, line.t);
+    const episode = createFaultEpisode(fault, isLate ? Math.min(missedMs, line.t) : line.t, line.t);
+    return isExpectedLoss(fault, before) ? { ...episode, leaver: line.node } : episode;
   }
   if (line.kind === 'said' && line.type === 'election.handover') {
     const title = `leadership transfer from ${line.node}`;

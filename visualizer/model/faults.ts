@@ -22,6 +22,21 @@ export type Fault =
 export const isOutage = (fault: Fault): fault is Fault & { readonly node: string } =>
   'node' in fault && fault.kind !== 'stopping' && fault.kind !== 'restarted';
 
+/** True if an observer reports an incarnation as running after it has itself reported its stop. */
+export const isLateObservation = (
+  { node, standing, incarnation }: JournalLine & { readonly kind: 'seen' },
+  { nodes }: DistrictView,
+): boolean => {
+  const stopped = nodes.get(node)?.stoppedIncarnation;
+  return standing === 'there' && stopped !== undefined && (incarnation ?? stopped) === stopped;
+};
+
+/** True if the fault is only the end of a departure that the node has announced. */
+export const isExpectedLoss = (fault: Fault, { nodes }: DistrictView): boolean => {
+  const node = fault.kind === 'lost' ? nodes.get(fault.node) : undefined;
+  return Boolean(node?.hasStopped || node?.isRetired);
+};
+
 /** Returns the fault that `line` records. `before` is the district before that line. */
 export const findFault = (line: JournalLine, before: DistrictView): Fault | undefined => {
   const fault = parseFault(line, before);
@@ -41,6 +56,7 @@ const parseFault = (line: JournalLine, before: DistrictView): Fault | undefined 
       if (line.standing === 'stopped') return { kind: 'suspended', node };
       return line.standing === 'started' ? { kind: 'restarted', node } : undefined;
     case 'seen':
+      if (isLateObservation(line, before)) return undefined;
       return { kind: line.standing === 'gone' ? 'lost' : 'restarted', node };
     case 'state':
       return line.machine === 'node' ? { kind: 'restarted', node } : undefined;

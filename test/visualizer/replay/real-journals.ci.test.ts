@@ -1,7 +1,8 @@
 /**
  * Replays journals that the web UI saved of real nodes on a busy host. In `watch` and `up`, the
- * leader is killed and returns, the next leader is frozen, and the last one gets a Ctrl-C. The other
- * two are excerpts from a release whose `watch` reported a killed node twice.
+ * leader is killed and returns, the next leader is frozen, and the last one gets a Ctrl-C. In
+ * `watch-follower`, the observer reports a follower's last heartbeats after its Ctrl-C has stopped
+ * it. The other two are excerpts from a release whose `watch` reported a killed node twice.
  */
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
@@ -18,11 +19,12 @@ const read = (name: string) => {
   const replays = listReplays(opening, lines).filter(
     ({ episode }) => episode.fromMs >= (COMPLETE_FROM_MS[name] ?? 0),
   );
-  return { lines, replays };
+  return { opening, lines, replays };
 };
 
 test.each([
   ['watch', ['loss of n1', 'restart of n1 and silence of n2', 'retirement of n3']],
+  ['watch-follower', ['retirement of n2', 'restart of n2']],
   ['watch-kill', ['loss of n1']],
   ['watch-retirement', ['retirement of n1']],
 ])('%s: each incident has one replay, in which the oracle finds nothing untrue', (name, titles) => {
@@ -55,4 +57,23 @@ test('a leader’s Ctrl-C is told as a retirement and a transfer, without an ope
     /n1 is retired, so it tells n2 .* n2 is the leader of term 4.* because n1 is retired.* n1 begins to shut down/,
   );
   expect(story).not.toMatch(/operator|refuses a command|still down/);
+});
+
+test('a follower’s Ctrl-C has no return and no fault, although it is observed late', () => {
+  const [replay] = read('watch-follower').replays;
+  const story = replay?.steps.map(({ text }) => text).join(' ');
+  expect(story).toContain('n2 begins to shut down');
+  expect(story).not.toMatch(/runs again|stops reporting/);
+});
+
+test('a follower’s Ctrl-C is one replay even if its feed closes late and without its last lines', () => {
+  const { lines, opening } = read('watch-follower');
+  const stopMs = lines.find((line) => line.kind === 'state' && line.value === 'leaving')?.t ?? 0;
+  const changed = lines.flatMap((line) => {
+    if (line.node !== 'n2' || line.t <= stopMs) return line;
+    return line.kind === 'seen' && line.standing === 'gone' ? { ...line, t: line.t + 1000 } : [];
+  });
+  const replays = listReplays(opening, changed);
+  expect(replays.map(({ episode }) => episode.title)).toEqual(['retirement of n2']);
+  expect(replays[0]?.chapters.map(({ title }) => title)).not.toContain('Fault');
 });

@@ -2,6 +2,7 @@
  * Divides the steps of a replay into chapters. The two sides of a cut act in turns, so a chapter
  * does not follow every step: it ends only when the story advances, or begins anew.
  */
+import { isExpectedLoss } from '../faults.ts';
 import type { Step } from './step.ts';
 
 export interface Chapter {
@@ -47,12 +48,12 @@ const TITLES_BY_KIND: Partial<Record<Step['kind'], Title>> = {
 /** The kinds of step with which the story begins anew. */
 const TURNS: readonly Step['kind'][] = ['fault', 'resumption', 'yield', 'transfer', 'candidacy'];
 
-const titleOf = ({ kind, events = [] }: Step): Title | undefined => {
+const titleOf = ({ kind, events = [], district }: Step): Title | undefined => {
   if (kind === 'commit' && events.some(({ reason }) => reason)) return 'New voters';
-  const fault = events.find((event) => event.fault)?.fault?.kind;
-  if (fault === 'stopping') return 'Shutdown';
-  if (fault === 'restarted' || fault === 'reconnected') return 'Repair';
-  return fault ? 'Fault' : TITLES_BY_KIND[kind];
+  const fault = events.find((event) => event.fault)?.fault;
+  if (!fault) return TITLES_BY_KIND[kind];
+  if (fault.kind === 'stopping' || isExpectedLoss(fault, district)) return 'Shutdown';
+  return fault.kind === 'restarted' || fault.kind === 'reconnected' ? 'Repair' : 'Fault';
 };
 
 const rankOf = (title: string | undefined): number =>
