@@ -31,9 +31,7 @@ export const TopBar = ({ model, onNavigate, opener }: Props) => (
       Greenwave
     </h1>
     <Summary model={model} />
-    <span class="room read-only-note" title={model.source.readOnly}>
-      {model.source.readOnly !== undefined && `Read-only: ${model.source.readOnly}.`}
-    </span>
+    <ReadOnlyNote model={model} />
     <SourceMenu model={model} onNavigate={onNavigate} opener={opener} />
     <button
       type="button"
@@ -56,6 +54,17 @@ export const TopBar = ({ model, onNavigate, opener }: Props) => (
     </details>
   </header>
 );
+
+/** A server says why it takes no actions only once it is connected. */
+const ReadOnlyNote = ({ model }: { model: ViewModel }) => {
+  const { state } = model.connection.value;
+  const reason = state === 'connecting' || state === 'lost' ? undefined : model.source.readOnly;
+  return (
+    <span class="room read-only-note" title={reason}>
+      {reason !== undefined && `Read-only: ${reason}.`}
+    </span>
+  );
+};
 
 /**
  * Maximum number of overridden intersections that are listed by name. Above this, only the count is
