@@ -1,5 +1,6 @@
 /** The text of a log entry in the Cluster view. Unlike the history, it compares admissions. */
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { LEAVING } from '../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { LogEntry } from './district-view.ts';
 import { formatList } from './wording.ts';
@@ -14,6 +15,7 @@ const DIFFERENCES = [
 /** Formats an entry of `log`. A node's further admission says how it differs from the last one. */
 export const formatEntry = ({ index, command }: LogEntry, log: readonly LogEntry[]): string => {
   if (command.kind !== 'district.admit' || command.change) return formatLogCommand(command);
+  if (command.features?.includes(LEAVING)) return `${command.node} asks to be retired`;
   const earlier = log.findLast(
     (one) =>
       one.index < index &&

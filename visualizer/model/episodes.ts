@@ -119,7 +119,7 @@ export const isElection = (
 ): boolean => leader === reporter || term > (findElectedTerm(district, leader) ?? term);
 
 /** True if the node has asked to be retired. It repeats that request until it stops. */
-const isLeaving = ({ log }: DistrictView, node: string): boolean => {
+export const isLeaving = ({ log }: DistrictView, node: string): boolean => {
   const admissions = log.flatMap(({ command }) =>
     command.kind === 'district.admit' && command.node === node ? command : [],
   );

@@ -16,6 +16,7 @@ test('a further admission says how it differs from the node’s last one', () =>
     ...[admit('n1'), admit('n2'), admit('n1'), admit('n1', { store: 't', features: ['roster'] })],
     { kind: 'district.dismiss', node: 'n1' },
     admit('n1'),
+    admit('n1', { features: ['leaving'] }),
   ];
   const log = commands.map((command, k) => ({ index: k + 1, term: 1, command, atMs: 0 }));
   expect(log.map((entry) => formatEntry(entry, log))).toEqual([
@@ -25,5 +26,6 @@ test('a further admission says how it differs from the node’s last one', () =>
     'admits n1 again, with another store and other features',
     'removes n1',
     'admits n1',
+    'n1 asks to be retired',
   ]);
 });

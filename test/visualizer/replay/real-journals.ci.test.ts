@@ -51,8 +51,10 @@ test('after a kill, the last transitions name the suspicion and the vote that wa
 });
 
 test('a leader’s Ctrl-C is told as a retirement and a transfer, without an operator or a failure', () => {
-  const steps = read('watch-retirement').replays.flatMap((replay) => replay.steps);
+  const [{ steps = [], chapters = [] } = {}] = read('watch-retirement').replays;
   const story = steps.map(({ text }) => text).join(' ');
+  expect(steps[0]?.text).toContain('n1 has been told to stop, so it asks to be retired.');
+  expect(chapters.map(({ title }) => title).join()).toMatch(/^Before,Retirement,Election,/);
   expect(story).toMatch(
     /n1 is retired, so it tells n2 .* n2 is the leader of term 4.* because n1 is retired.* n1 begins to shut down/,
   );

@@ -2,6 +2,7 @@
  * Divides the steps of a replay into chapters. The two sides of a cut act in turns, so a chapter
  * does not follow every step: it ends only when the story advances, or begins anew.
  */
+import type { Episode } from '../episodes.ts';
 import { isExpectedLoss } from '../faults.ts';
 import type { Step } from './step.ts';
 
@@ -59,7 +60,7 @@ const titleOf = ({ kind, events = [], district }: Step): Title | undefined => {
 const rankOf = (title: string | undefined): number =>
   (TITLES as readonly (string | undefined)[]).indexOf(title);
 
-export const listChapters = (steps: readonly Step[]): Chapter[] => {
+export const listChapters = (steps: readonly Step[], { kind }: Episode): Chapter[] => {
   const chapters: Chapter[] = [];
   for (const [start, step] of steps.entries()) {
     const [title, current] = [titleOf(step), chapters.at(-1)?.title];
@@ -67,7 +68,12 @@ export const listChapters = (steps: readonly Step[]): Chapter[] => {
     if (TURNS.includes(step.kind) || rankOf(title) > rankOf(current))
       chapters.push({ title, start });
   }
-  return chapters;
+  // A retirement begins with the replication of its own entry.
+  return chapters.map((chapter, k) =>
+    kind === 'retirement' && k === 1 && chapter.title === 'Replication'
+      ? { ...chapter, title: 'Retirement' }
+      : chapter,
+  );
 };
 
 /** Returns the position of the chapter that has the step. */

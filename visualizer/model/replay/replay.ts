@@ -9,7 +9,7 @@
  */
 import { applyNextLine } from '../apply-line.ts';
 import { copyView, type DistrictView } from '../district-view.ts';
-import { type Episode, findEpisodeEnd, formatTitle } from '../episodes.ts';
+import { type Episode, findEpisodeEnd, formatTitle, isLeaving } from '../episodes.ts';
 import type { History } from '../history.ts';
 import { markSilent } from '../silence.ts';
 import { sortCausally, type Transition } from './causal-order.ts';
@@ -176,13 +176,15 @@ export const readReplay = (history: History, episode: Episode): Replay => {
   ];
   const signals = listSignalRecords(span);
   const street = [...describeSignals(signals, span), ...describeRemainingFaults(closing)];
+  const { kind, leaver = '' } = episode;
+  const isRequested = kind === 'retirement' && drawings.some((one) => isLeaving(one, leaver));
   const steps = omitRepeatedRules([
-    describeOpening(span),
+    describeOpening(span, isRequested ? leaver : undefined),
     ...story,
     ...(runs.length > told.length ? [summarise('omission', 'Later', omission)] : []),
     ...describeUncommitted(span, history.at(history.lastMs)),
     summarise('signals', 'On the street', street),
   ]);
   const isComplete = history.lastMs >= endMs + MARGIN_MS;
-  return { episode, untilMs, isComplete, steps, chapters: listChapters(steps), signals };
+  return { episode, untilMs, isComplete, steps, chapters: listChapters(steps, episode), signals };
 };

@@ -49,11 +49,13 @@ export const describeLeaders = (district: DistrictView): string[] => {
   ].flat();
 };
 
-export const describeOpening = ({ opening: district, fromMs }: Span): Step => {
+/** `leaver` is the node whose own request begins the episode. */
+export const describeOpening = ({ opening: district, fromMs }: Span, leaver?: string): Step => {
   const { lossRatio } = district.network;
   const sentences = [
     ...describeLeaders(district),
     lossRatio > 0 && `The network loses ${Math.round(lossRatio * 100)}\u00a0% of the datagrams.`,
+    leaver && `${leaver} has been told to stop, so it asks to be retired.`,
   ];
   const heartbeat = { to: 'all', type: 'detector.beat', outcome: 'underWay' } as const;
   const arrows = listClusterViews(district).flatMap((view) => {
