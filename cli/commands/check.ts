@@ -127,8 +127,9 @@ const checkModels = async (selected: readonly Model[], options: Options): Promis
   const failed = [...results.filter((result) => !isVerified(result)), ...unfinished];
   const states = results.reduce((sum, result) => sum + result.states, 0);
   const summary = { models: selected.length, states, failed: failed.map(({ name }) => name) };
+  const capped = results.flatMap(({ name, verdict }) => (verdict === 'capped' ? name : []));
   if (options.json) print(JSON.stringify({ kind: 'summary', ...summary }));
-  else print(formatCheckSummary(summary));
+  else print(formatCheckSummary(summary, capped));
   for (const { name } of unfinished)
     process.stderr.write(`${name} did not finish: its process failed\n`);
   return failed.length === 0;

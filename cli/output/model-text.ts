@@ -1,6 +1,7 @@
 /** Formats the models, the progress and the results of `greenwave check`. */
 
 import pc from 'picocolors';
+import { raftNameOf } from '../../protocol/cluster/raft-names.ts';
 import {
   isVerified,
   type ModelResult,
@@ -15,7 +16,9 @@ export const formatModelTitle = ({
   bounds,
   limits,
 }: Pick<ModelResult, 'name' | 'title' | 'bounds' | 'limits'>): string => {
-  const most = Object.entries(bounds).map(([name, most]) => `${most} ${name}`);
+  const most = Object.entries(bounds).map(
+    ([name, most]) => `${most} ${name === 'letters' ? 'messages in flight' : name}`,
+  );
   return [
     `${pc.bold(name)}: ${title}`,
     `  bounds: ${most.join(', ')}`,
@@ -36,6 +39,24 @@ export const formatSearchProgress = ({
     : `${name}: ${count(states)} states, depth ${depth}, ` +
       `${count(statesPerCpuSecond)} states per CPU-second`;
 
+const ELECTION_MESSAGES = ['poll', 'lean', 'claim', 'vote', 'handover'];
+
+/** The notation of a counterexample, each with the pattern by which a diagram shows it. */
+const LEGEND: readonly (readonly [RegExp, string])[] = [
+  ...ELECTION_MESSAGES.map(
+    (name) =>
+      [new RegExp(`[─═]${name} t\\d`), `${name}: ${raftNameOf(`election.${name}`)}`] as const,
+  ),
+  [/ t\d/, 't2: term 2'],
+  [/log \d+@/, 'log 2@1: the sender’s last entry has index 2 and term 1'],
+  [/ T /, 'T: a timer fires'],
+  [/timeout place/, 'timeout place: the election timeout'],
+  [/ W /, 'W: a write reaches the disk'],
+];
+
+const formatLegend = (diagram: string): string[] =>
+  LEGEND.flatMap(([pattern, text]) => (pattern.test(diagram) ? pc.dim(`  ${text}`) : []));
+
 export const formatModelResult = (result: ModelResult): string => {
   const { verdict, states, transitions, depth, cpuSeconds, statesPerCpuSecond } = result;
   const figures =
@@ -53,19 +74,23 @@ export const formatModelResult = (result: ModelResult): string => {
   }
   // If the model checker found a counterexample, show it instead of the results of the reachability
   // checks.
-  const rest = result.diagram === undefined ? sometimes : ['', result.diagram];
+  const { diagram } = result;
+  const rest = diagram === undefined ? sometimes : ['', ...formatLegend(diagram), '', diagram];
   return [colour(`  ${verdict}: ${figures}`), ...rest].join('\n');
 };
 
-export const formatCheckSummary = ({
-  models: count,
-  states,
-  failed,
-}: {
-  models: number;
-  states: number;
-  failed: string[];
-}) =>
-  failed.length === 0
-    ? pc.green(`${count} models verified, ${states.toLocaleString('en')} states explored`)
-    : pc.red(`${failed.length} of ${count} models failed: ${failed.join(', ')}`);
+/** `capped` has those of the `failed` models whose search has only reached the limit on states. */
+export const formatCheckSummary = (
+  { models, states, failed }: { models: number; states: number; failed: string[] },
+  capped: readonly string[],
+): string => {
+  if (failed.length === 0)
+    return pc.green(`${models} models verified, ${count(states)} states explored`);
+  const list = (names: readonly string[], outcome: string) =>
+    names.length > 0 ? [`${names.length} of ${models} models ${outcome}: ${names.join(', ')}`] : [];
+  const broken = failed.filter((name) => !capped.includes(name));
+  return [
+    ...list(capped, 'not verified (state limit reached, no violation found)').map(pc.yellow),
+    ...list(broken, 'failed').map(pc.red),
+  ].join('\n');
+};

@@ -4,7 +4,11 @@
 
 import { expect, test } from 'vitest';
 import { checkCommand } from '../../../cli/commands/check.ts';
-import { formatModelResult, formatModelTitle } from '../../../cli/output/model-text.ts';
+import {
+  formatCheckSummary,
+  formatModelResult,
+  formatModelTitle,
+} from '../../../cli/output/model-text.ts';
 import { processClock } from '../../../runtime/process-clock.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';
 import { electionModel } from '../../../simulation/model-checker/models/election.ts';
@@ -74,6 +78,15 @@ test('a counterexample is printed as a diagram', () => {
   expect(isVerified(checked)).toBe(false);
   expect(formatModelResult(checked)).toContain('violation: an event was emitted');
   expect(formatModelResult(checked)).toContain('a timeout place');
+  expect(formatModelResult(checked)).toContain('T: a timer fires');
+});
+
+test('the summary tells a model that reached the state limit from one that failed', () => {
+  const summary = formatCheckSummary({ models: 3, states: 9, failed: ['a', 'b'] }, ['a']);
+  expect(summary).toContain(
+    '1 of 3 models not verified (state limit reached, no violation found): a',
+  );
+  expect(summary).toContain('1 of 3 models failed: b');
 });
 
 test('an unknown model is rejected with a list of the available models', async () => {
