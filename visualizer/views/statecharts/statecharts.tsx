@@ -73,6 +73,8 @@ export const StatechartsPane = ({ model }: PaneProps) => {
   // Only an observer measures `phi`, and only while it receives the node's heartbeats.
   const isRemote = phi !== undefined && Object.keys(machines).length === 0;
   const step = findLastStep(chart, node, playback);
+  // In a replay, a bold arrow would be read as part of the current step.
+  const taken = step && (hasSpotlight || !model.replay.step) ? step.taken : [];
   const coverage = showsCoverage.value ? computeChartCoverage(chart, machineCoverage) : undefined;
   const title = `${chart.name} of ${node}`;
   const occupancy = findOccupancy(playback.district, chart.name);
@@ -134,7 +136,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
               state={formatStateValue(value) || 'not running'}
               layout={layout}
               active={listActiveStates(value)}
-              taken={step?.taken ?? []}
+              taken={taken}
               hasSpotlight={hasSpotlight}
               coverage={coverage}
               selectedNode={node}
