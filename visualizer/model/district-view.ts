@@ -26,6 +26,7 @@ import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Episode } from './episodes.ts';
 import { faultFreeNetwork, type NetworkView } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
+import { compareIds } from './wording.ts';
 
 /** Maximum numbers of log entries and notable events that are retained for display. */
 export const LOG_MAX = 200;
@@ -375,6 +376,10 @@ export const listActiveOrders = ({ orders, t }: Pick<DistrictView, 'orders' | 't
   orders.filter(
     ({ untilMs, forMs }) => untilMs === undefined || forMs !== undefined || untilMs > t,
   );
+
+/** An observer learns of the nodes in any order. */
+export const listNodesById = ({ nodes }: DistrictView): NodeView[] =>
+  [...nodes.values()].sort((a, b) => compareIds(a.node, b.node));
 
 /** Counts the nodes that belong to the district, and those of them that are known to run. */
 export const countNodes = ({ nodes }: DistrictView): { upCount: number; count: number } => {

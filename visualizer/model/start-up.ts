@@ -31,10 +31,12 @@ export const describeStartUp = (district: DistrictView): string | undefined => {
   const waiting = nodes.filter(isBeforeFirstGreen);
   if (waiting.length === 0 || district.episodes.some(({ faults }) => faults)) return undefined;
   const leader = leaderOf(district)?.node;
+  const withoutLeader =
+    district.log.length > 0
+      ? 'The nodes have lost their leader and will elect one again.'
+      : 'The nodes, one computer at each intersection, are finding each other and will elect a leader.';
   const cluster =
-    leader === undefined
-      ? 'The nodes, one computer at each intersection, are finding each other and will elect a leader.'
-      : `The nodes have elected ${leader} as their leader.`;
+    leader === undefined ? withoutLeader : `The nodes have elected ${leader} as their leader.`;
   const signals =
     waiting.length === nodes.length
       ? 'The signals'

@@ -11,5 +11,8 @@ test('the start-up is explained until the first greens, and not again after a re
   const describeAt = (ms: number) => describeStartUp(viewAt(journal, ms));
   expect(describeAt(700)).toMatch(/finding each other and will elect.* start-up sequence/);
   expect(describeAt(2500)).toMatch(/have elected n1 .* start-up sequence/);
+  const leaderless = viewAt(journal, 2500);
+  leaderless.nodes.delete('n1');
+  expect(describeStartUp(leaderless)).toMatch(/have lost their leader.* start-up sequence/);
   expect([describeAt(13_000), describeAt(15_100)]).toEqual([undefined, undefined]);
 });

@@ -6,7 +6,13 @@ import { useRef } from 'preact/hooks';
 import { roleSymbolOf } from '../../elements/badge.ts';
 import { useSize } from '../../elements/use-size.ts';
 import { indexClusterViews, listClusters, logOf } from '../../model/clusters.ts';
-import { type DistrictView, isVoter, leaderOf, type NodeView } from '../../model/district-view.ts';
+import {
+  type DistrictView,
+  isVoter,
+  leaderOf,
+  listNodesById,
+  type NodeView,
+} from '../../model/district-view.ts';
 import { formatEntry } from '../../model/entry-text.ts';
 import { countMissingEntries, describeCell, type LogCell } from '../../model/log-cells.ts';
 import type { Replay } from '../../model/replay/replay.ts';
@@ -49,7 +55,7 @@ const describeStatus = (district: DistrictView, node: NodeView): string => {
 };
 
 const listRows = (district: DistrictView, indices: readonly number[]): Row[] => {
-  const nodes = [...district.nodes.values()];
+  const nodes = listNodesById(district);
   const clusters = listClusters(district);
   const clusterOf = indexClusterViews(district);
   const rows = new Map<string, Row>();

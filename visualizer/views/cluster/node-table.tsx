@@ -10,6 +10,7 @@ import {
   describeControl,
   isRunning,
   leaderOf,
+  listNodesById,
   type NodeView,
   roleOf,
 } from '../../model/district-view.ts';
@@ -87,7 +88,7 @@ export const NodeTable = ({ model, playback }: Props) => {
           </tr>
         </thead>
         <tbody>
-          {[...nodes.values()].map((node) => (
+          {listNodesById(district).map((node) => (
             <Row
               key={node.node}
               model={model}
@@ -143,7 +144,9 @@ interface RowProps {
 const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi }: RowProps) => {
   const isSelected = model.selection.value.node === node.node;
   const role = node.standing === 'stalled' ? 'suspended' : roleOf(node);
-  const roleName = role === 'candidate' && isPreCandidate(node) ? 'pre-candidate' : nameRole(role);
+  const isLearner = !isVoter && district.voters.length > 0;
+  const roleName =
+    role === 'candidate' && isPreCandidate(node) ? 'pre-candidate' : nameRole(role, { isLearner });
   const isUp = isRunning(node);
   const control = isUp ? describeControl(node) : undefined;
   const select = () => {

@@ -38,7 +38,7 @@ export const Lifeline = ({ node, scene }: Props) => {
           x={x}
           y={yOf(change) + 3}
         >
-          {change.isRunning ? '● starts' : '✕ stops'}
+          {change.isRunning ? '● starts' : '✕ down'}
         </text>
       ))}
       {scene.marks
