@@ -27,6 +27,8 @@ export const formatEntry = ({ index, command }: LogEntry, log: readonly LogEntry
   const differences = DIFFERENCES.flatMap(([field, text]) =>
     canonicalJson(former[field] ?? null) === canonicalJson(command[field] ?? null) ? [] : text,
   );
+  // A running node sends this by itself, even after it has asked to be retired.
+  if (differences.join() === 'other features') return `updates the registration of ${command.node}`;
   return differences.length > 0
     ? `admits ${command.node} again, with ${formatList(differences)}`
     : `repeats the admission of ${command.node} in entry ${earlier.index}, unchanged`;

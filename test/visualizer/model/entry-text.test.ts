@@ -17,6 +17,7 @@ test('a further admission says how it differs from the node’s last one', () =>
     { kind: 'district.dismiss', node: 'n1' },
     admit('n1'),
     admit('n1', { features: ['leaving'] }),
+    admit('n1'),
   ];
   const log = commands.map((command, k) => ({ index: k + 1, term: 1, command, atMs: 0 }));
   expect(log.map((entry) => formatEntry(entry, log))).toEqual([
@@ -27,5 +28,6 @@ test('a further admission says how it differs from the node’s last one', () =>
     'removes n1',
     'admits n1',
     'n1 asks to be retired',
+    'updates the registration of n1',
   ]);
 });
