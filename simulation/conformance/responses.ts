@@ -1,8 +1,9 @@
 /**
  * Compares the responses of the node under test with those of the reference node, allowing the
  * variations that the protocol permits. An acknowledgement may carry a lower index than the
- * reference node's, but must cover all entries of the message that it acknowledges. A node that has
- * just requested missing entries does not have to request them again.
+ * reference node's, but must cover all entries of the message that it acknowledges. The index in the
+ * response to a probe may be lower too, or absent. A node that has just requested missing
+ * entries does not have to request them again.
  */
 
 import type { Message, MessageType, Only, Send } from '../../protocol/cluster/event.ts';
@@ -75,6 +76,8 @@ export const hasAllResponses = (exchange: Exchange): boolean =>
 const matches = ({ to, message }: Send, actual: ReceivedMessage, request: Message): boolean => {
   if (to !== actual.peer.id || message.type !== actual.message.type) return false;
   const fields = stripHeader(actual.message);
+  if (fields.type === 'detector.alive' && message.type === 'detector.alive')
+    return fields.for === message.for && (fields.index ?? 0) <= (message.index ?? 0);
   const isSame = canonicalJson(fields) === canonicalJson(message);
   if (message.type !== 'replica.ack' && message.type !== 'replica.nack') return isSame;
   const { index } = fields as Only<Message, 'replica.ack' | 'replica.nack'>;
