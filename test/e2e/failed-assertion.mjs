@@ -1,8 +1,13 @@
-/** Preload module for `node --import` that corrupts the commit index of the replica, as a bug would. */
-import { Actor } from 'xstate';
+/**
+ * Preload module for `node --import` that corrupts the commit index of the replica, as a bug would.
+ * The commands are bundled with their own XState, so it edits their code as Node reads it.
+ */
+import fs from 'node:fs';
 
-const { start } = Actor.prototype;
-Actor.prototype.start = function () {
-  if (this.logic.id === 'replica') this.getSnapshot().context.commit = 99;
-  return start.call(this);
+const { readFileSync } = fs;
+fs.readFileSync = (...args) => {
+  const content = readFileSync(...args);
+  return typeof content === 'string'
+    ? content.replace('const { commit, log } = next;', 'const { log } = next, commit = 99;')
+    : content;
 };
