@@ -34,7 +34,7 @@ test.for([
     const code = await command.ended(120_000);
     const unit = readFileSync(join(ROOT, 'systemd/greenwave-node@.service'), 'utf8');
     expect(unit).toMatch(RegExp(`^RestartPreventExitStatus=.*\\b${code}\\b`, 'm'));
-    expect(command.stderr).toMatch(/classic-level\) cannot be loaded .* Install Greenwave again/);
+    expect(command.stderr).toMatch(/classic-level\) cannot be loaded .* install Greenwave again/);
     expect(command.stdout + command.stderr).not.toMatch(/^\s+at |corrupt|damaged|unreadable/m);
     expect(readStore()).toEqual(before);
   },
