@@ -187,6 +187,7 @@ test('at 1366 × 768 the principal charts fit, and one chart follows every node 
   await page.getByRole('tab', { name: 'Messages' }).click();
   await page.keyboard.press('l');
   await page.locator('.message-label', { hasText: 'election.poll (PreVote)' }).first().waitFor();
+  await page.getByRole('button', { name: 'More filters' }).click();
   const report = page.getByRole('button', { name: /^arrivals\.forecast/ });
   expect(await report.getAttribute('aria-pressed')).toBe('false');
   expect(errors).toEqual([]);
