@@ -59,7 +59,13 @@ export const TimingDiagram = (props: Props) => {
         role="img"
         aria-label={`Timing diagram of ${groups.length} signal groups over the last ${pastMs / 1000} seconds`}
       >
-        <rect class="future" x={x(0)} y={TOP_PX} width={right - x(0)} height={bottom - TOP_PX} />
+        <rect
+          class="future"
+          x={x(0)}
+          y={TOP_PX}
+          width={Math.max(0, right - x(0))}
+          height={bottom - TOP_PX}
+        />
         {seconds.ticks(Math.max(2, (right - left) / 70)).map((tick) => (
           <g key={tick} transform={`translate(${seconds(tick)})`}>
             <line class="grid" y1={TOP_PX} y2={bottom + 4} />
@@ -165,7 +171,13 @@ const LampBar = ({ lamp, isInferred = false, from, to }: LampBarProps) => {
       {title}
     </line>
   ) : (
-    <rect class={style} x={from} y={(BAR_PX - height) / 2} width={to - from} height={height}>
+    <rect
+      class={style}
+      x={from}
+      y={(BAR_PX - height) / 2}
+      width={Math.max(0, to - from)}
+      height={height}
+    >
       {title}
     </rect>
   );
@@ -190,7 +202,7 @@ const GreenLabel = ({ green, x, isSelected, onSelect }: LabelProps) => {
       <rect
         class={isSelected ? 'selected' : undefined}
         x={x(fromMs ?? 0)}
-        width={to - x(fromMs ?? 0)}
+        width={Math.max(0, to - x(fromMs ?? 0))}
         height={BAR_PX}
       />
       {fromMs !== undefined && to - from >= LABELLED_BAR_PX_MIN && (
