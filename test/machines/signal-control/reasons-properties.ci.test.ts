@@ -56,7 +56,6 @@ test.each([
   ['coordinated', [4, 6]],
 ] as const)(
   'under %s control, each logged reason agrees with the detectors, recalls, maxima and plan',
-  { timeout: SEEDS * 20_000 },
   (control, expected) => {
     const codes = new Set<number>();
     const failures = seeds.flatMap((seed) => {
@@ -71,7 +70,6 @@ test.each([
 
 test.each<Control>(['fixed', 'coordinated', 'actuated', 'adaptive'])(
   'under %s control with calls and overrides, every green says why it began and ended',
-  { timeout: SEEDS * 60_000 },
   (control) => {
     const rules = new Set<string | undefined>();
     const failures = seeds.slice(0, Math.ceil(SEEDS / 3)).flatMap((seed) => {
