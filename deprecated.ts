@@ -1,6 +1,6 @@
 /** The names that release 0.1 exported for what has since been renamed. They remain supported. */
 import type { SensorListener } from './actors/sensors.ts';
-import type { SocketAddress } from './cabinet/local-socket.ts';
+import type { SocketAddress } from './cabinet/host/local-socket.ts';
 import { concerns as machines } from './machines/node.ts';
 import {
   createSafetyChecker,
@@ -11,7 +11,7 @@ import {
 } from './protocol/cabinet/lamp-safety-checker.ts';
 import type { SensorFrame } from './protocol/cabinet/sensor-readings.ts';
 import type { ExitReason } from './runtime/host/run-node.ts';
-import type { LampDriverAddress } from './runtime/lamp-driver-client.ts';
+import type { LampDriverAddress } from './runtime/lamp-driver/lamp-driver-client.ts';
 import { createDistrict, type DistrictOptions } from './simulation/district/generated-district.ts';
 import type { SimulatedNode } from './simulation/district/simulated-node.ts';
 import {

@@ -35,20 +35,20 @@ export { openLevelStore } from './runtime/store/store-opening.ts';
 
 // The lamp driver and custom lamp hardware.
 
-export { CabinetError, cabinetSocket, sensorSocket } from './cabinet/address.ts';
-export type { Bulb, Bulbs, ExtraBulb, Switch } from './cabinet/bulbs.ts';
-export { allBulbsOfHead, bulbsOfHead, switchesFor } from './cabinet/bulbs.ts';
-export { fileHardware } from './cabinet/file-hardware.ts';
-export type { Hardware } from './cabinet/hardware.ts';
-export { memoryHardware } from './cabinet/hardware.ts';
-export { checkHardware } from './cabinet/lamp-test.ts';
-export type { SocketAddress } from './cabinet/local-socket.ts';
+export type { Bulb, Bulbs, ExtraBulb, Switch } from './cabinet/hardware/bulbs.ts';
+export { allBulbsOfHead, bulbsOfHead, switchesFor } from './cabinet/hardware/bulbs.ts';
+export { fileHardware } from './cabinet/hardware/file-hardware.ts';
+export type { Hardware } from './cabinet/hardware/hardware.ts';
+export { memoryHardware } from './cabinet/hardware/hardware.ts';
+export { checkHardware } from './cabinet/hardware/lamp-test.ts';
+export { CabinetError, cabinetSocket, sensorSocket } from './cabinet/host/address.ts';
+export type { SocketAddress } from './cabinet/host/local-socket.ts';
 export type { Report } from './cabinet/server.ts';
 export { printLine } from './runtime/io/live-output.ts';
-export type { LampDriverAddress } from './runtime/lamp-driver-client.ts';
-export { lampsAt } from './runtime/lamp-driver-client.ts';
-export type { LampsOptions, RunningLamps, Shown } from './runtime/run-lamp-driver.ts';
-export { runLamps } from './runtime/run-lamp-driver.ts';
+export type { LampDriverAddress } from './runtime/lamp-driver/lamp-driver-client.ts';
+export { lampsAt } from './runtime/lamp-driver/lamp-driver-client.ts';
+export type { LampsOptions, RunningLamps, Shown } from './runtime/lamp-driver/run-lamp-driver.ts';
+export { runLamps } from './runtime/lamp-driver/run-lamp-driver.ts';
 
 // Simulation.
 

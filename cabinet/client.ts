@@ -23,10 +23,10 @@ import {
   type Timelines,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { ClockComparison, type ClockOffset } from './clock-comparison.ts';
+import { readSocketLines } from './host/lines.ts';
+import type { SocketAddress } from './host/local-socket.ts';
+import { connectLocal } from './host/local-socket.ts';
 import { KeySender } from './key-transfer.ts';
-import { readSocketLines } from './lines.ts';
-import type { SocketAddress } from './local-socket.ts';
-import { connectLocal } from './local-socket.ts';
 
 const MIN_RETRY_DELAY_MS = 50;
 const MAX_RETRY_DELAY_MS = 1_000;

@@ -10,8 +10,8 @@ import type {
   LampsSequence,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import { formatClearChallenge, type LampsClear } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { commanderOf } from './command-fence.ts';
 import type { Driver } from './driver.ts';
+import { commanderOf } from './rules/command-fence.ts';
 
 export interface ConnectedClient {
   readonly socket: Socket;

@@ -6,13 +6,13 @@
  */
 import type { FallbackCycle, Timeline, Timelines } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
-import { validateRules, validateSteps } from './check-sequence.ts';
-import { isSteadyGreen } from './conflict-table.ts';
-import { clearanceEndMs, type ShownGroup } from './head-state.ts';
 import { SignalHeads } from './heads.ts';
-import { MIN_RED_BEFORE_RESUME_MS } from './protected-green.ts';
-import { TOLERANCE_MS, targetStateAt } from './timeline.ts';
-import { durationsOf } from './timing-rules.ts';
+import { validateRules, validateSteps } from './rules/check-sequence.ts';
+import { isSteadyGreen } from './rules/conflict-table.ts';
+import { clearanceEndMs, type ShownGroup } from './rules/head-state.ts';
+import { MIN_RED_BEFORE_RESUME_MS } from './rules/protected-green.ts';
+import { TOLERANCE_MS, targetStateAt } from './rules/timeline.ts';
+import { durationsOf } from './rules/timing-rules.ts';
 
 export type Cycle = Required<FallbackCycle>;
 

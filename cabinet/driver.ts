@@ -39,17 +39,26 @@ import type { LastSequence } from '../protocol/cluster/incarnation.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import { MAX_HORIZON_MS, validateSchedules } from './check-sequence.ts';
-import { CommandFence, commanderOf } from './command-fence.ts';
-import { isGreen } from './conflict-table.ts';
-import { type DriverClock, DriverTimer, readClock } from './driver-timer.ts';
 import { FallbackPlayer } from './fallback-player.ts';
-import type { FlashPattern, OverrideDisplay } from './flash-patterns.ts';
 import { SignalHeads, type TargetLookup } from './heads.ts';
+import { type DriverClock, DriverTimer, readClock } from './host/driver-timer.ts';
 import { LampHistory } from './lamp-history.ts';
 import { type Latch, type MaybePromise, whenResolved } from './latch.ts';
-import { hasOnlyRedLeft, isTimelineFinished, nextChangeMs, targetStateAt } from './timeline.ts';
-import { computeChangeoverRedMs, computeStartUpRedMs, createTimingRules } from './timing-rules.ts';
+import { MAX_HORIZON_MS, validateSchedules } from './rules/check-sequence.ts';
+import { CommandFence, commanderOf } from './rules/command-fence.ts';
+import { isGreen } from './rules/conflict-table.ts';
+import type { FlashPattern, OverrideDisplay } from './rules/flash-patterns.ts';
+import {
+  hasOnlyRedLeft,
+  isTimelineFinished,
+  nextChangeMs,
+  targetStateAt,
+} from './rules/timeline.ts';
+import {
+  computeChangeoverRedMs,
+  computeStartUpRedMs,
+  createTimingRules,
+} from './rules/timing-rules.ts';
 
 /**
  * A timer that is late by more than this indicates that the host was suspended or the process was

@@ -19,7 +19,6 @@ import type {
 } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import { validateSchedules } from './check-sequence.ts';
 import {
   buildCycleTimelines,
   type Cycle,
@@ -29,7 +28,8 @@ import {
   validateCycle,
 } from './cycle-timelines.ts';
 import type { SignalHeads } from './heads.ts';
-import { hasOnlyRedLeft } from './timeline.ts';
+import { validateSchedules } from './rules/check-sequence.ts';
+import { hasOnlyRedLeft } from './rules/timeline.ts';
 
 /** How long the lamps stay red for the first sequence of a node that starts from all-red. */
 const TAKEOVER_RED_MS = 5_000;

@@ -11,8 +11,8 @@
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
-import { buildFlashPatterns, type FlashPattern } from './flash-patterns.ts';
-import { createRedState, type HeadState } from './head-state.ts';
+import { buildFlashPatterns, type FlashPattern } from './rules/flash-patterns.ts';
+import { createRedState, type HeadState } from './rules/head-state.ts';
 
 interface Head {
   readonly group: Group;

@@ -8,6 +8,7 @@ import type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group, Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
+import { Flasher } from './flasher.ts';
 import {
   type ConflictTable,
   claimOf,
@@ -15,29 +16,28 @@ import {
   findFirstConflict,
   isGreen,
   isSteadyGreen,
-} from './conflict-table.ts';
-import { Flasher } from './flasher.ts';
-import { scheduleGreenEnds } from './green-cut.ts';
+} from './rules/conflict-table.ts';
+import { scheduleGreenEnds } from './rules/green-cut.ts';
 import {
   avoidYellowTraps,
   computeEarliestGreenEndMs,
   computeLeasedGreenEndMs,
-} from './green-end.ts';
-import { computeEarliestStartMs, type StartContext } from './green-start.ts';
+} from './rules/green-end.ts';
+import { computeEarliestStartMs, type StartContext } from './rules/green-start.ts';
 import {
   addGreenEnd,
   clearanceEndMs,
   createRedState,
   type HeadState,
   withSwitchTime,
-} from './head-state.ts';
-import type { GroupSchedule } from './lamp-intervals.ts';
+} from './rules/head-state.ts';
+import type { GroupSchedule } from './rules/lamp-intervals.ts';
 import {
   computeClearanceMs,
   computePlannedState,
   hasConflictingStart,
   MIN_RED_BEFORE_RESUME_MS,
-} from './protected-green.ts';
+} from './rules/protected-green.ts';
 import {
   computeEffectiveStartMs,
   computeRemainingGreenMs,
@@ -46,8 +46,13 @@ import {
   type StartTiming,
   type TargetState,
   TOLERANCE_MS,
-} from './timeline.ts';
-import { amberMsOf, createTimingRules, durationsOf, type TimingRules } from './timing-rules.ts';
+} from './rules/timeline.ts';
+import {
+  amberMsOf,
+  createTimingRules,
+  durationsOf,
+  type TimingRules,
+} from './rules/timing-rules.ts';
 
 /** Returns the lamp state that the accepted commands currently specify for a signal group. */
 export type TargetLookup = (group: string) => TargetState;

@@ -7,7 +7,7 @@
 
 import type { LampsInput } from '../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../protocol/district/district.ts';
-import type { DriverClock } from './driver-timer.ts';
+import type { DriverClock } from './host/driver-timer.ts';
 
 type InputChange = Omit<LampsInput, 'forMs'>;
 

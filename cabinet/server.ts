@@ -26,7 +26,6 @@ import {
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
-import { CabinetError } from './address.ts';
 import { buildRefusal } from './blocked-driver.ts';
 import {
   authoriseClear,
@@ -36,17 +35,18 @@ import {
 } from './connected-client.ts';
 import { type DescriptionSource, loadDescription } from './description-loader.ts';
 import { createDriver, type Driver } from './driver.ts';
-import type { DriverClock } from './driver-timer.ts';
-import { type AnyHardware, describeMissingBulbs } from './hardware.ts';
-import { type HardwareLock, lockHardware } from './hardware-lock.ts';
+import { type AnyHardware, describeMissingBulbs } from './hardware/hardware.ts';
+import { type HardwareLock, lockHardware } from './hardware/hardware-lock.ts';
+import { LampOutput } from './hardware/lamp-output.ts';
+import { CabinetError } from './host/address.ts';
+import type { DriverClock } from './host/driver-timer.ts';
+import { readSocketLines } from './host/lines.ts';
+import { issueSecret, type SocketAddress, type SocketSecret } from './host/local-socket.ts';
+import { MonitoredSocket, waitForPreviousDriver } from './host/monitored-socket.ts';
+import { readProcessMetrics, type TimerLag } from './host/process-metrics.ts';
 import { CabinetInputs } from './inputs.ts';
 import { type DriverKeys, splitRecords } from './key-transfer.ts';
-import { LampOutput } from './lamp-output.ts';
 import { type Latch, type MaybePromise, type StartUpRead, whenResolved } from './latch.ts';
-import { readSocketLines } from './lines.ts';
-import { issueSecret, type SocketAddress, type SocketSecret } from './local-socket.ts';
-import { MonitoredSocket, waitForPreviousDriver } from './monitored-socket.ts';
-import { readProcessMetrics, type TimerLag } from './process-metrics.ts';
 
 /** Maximum number of concurrent connections. */
 const CLIENTS_MAX = 256;

@@ -10,8 +10,8 @@ import {
   parseLineFromDriver,
   serialiseLampLine,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
-import { readSocketLines } from './lines.ts';
-import { connectLocal } from './local-socket.ts';
+import { readSocketLines } from './host/lines.ts';
+import { connectLocal } from './host/local-socket.ts';
 
 /** A driver that leaves this much unread is disconnected. */
 const UNREAD_BYTES_MAX = 16_384;

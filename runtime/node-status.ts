@@ -6,7 +6,7 @@
 
 import type { GreenwaveNode } from '../actors/node.ts';
 import { readQuorumStatus } from '../actors/roster-view.ts';
-import { readProcessMetrics, TimerLag } from '../cabinet/process-metrics.ts';
+import { readProcessMetrics, TimerLag } from '../cabinet/host/process-metrics.ts';
 import { boundAt, type Estimate } from '../machines/consensus/clock-estimate.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../machines/consensus/timekeeper.ts';

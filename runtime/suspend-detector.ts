@@ -9,9 +9,9 @@
  * is reported only if the intervals of two checks do not overlap.
  */
 import { uptime } from 'node:os';
-import type { DriverClock } from '../cabinet/driver-timer.ts';
-import { hostClock } from '../cabinet/host-clock.ts';
-import type { TimerLag } from '../cabinet/process-metrics.ts';
+import type { DriverClock } from '../cabinet/host/driver-timer.ts';
+import { hostClock } from '../cabinet/host/host-clock.ts';
+import type { TimerLag } from '../cabinet/host/process-metrics.ts';
 
 /**
  * The threshold for reporting a clock jump. Smaller jumps accumulate until their sum exceeds it.

@@ -6,17 +6,17 @@ import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
-import { replacePrivateFilesSync } from '../cabinet/durable-file.ts';
-import { toEndpoint } from '../cabinet/local-socket.ts';
+import { replacePrivateFilesSync } from '../cabinet/host/durable-file.ts';
+import { toEndpoint } from '../cabinet/host/local-socket.ts';
 import { stopChild } from '../cli/up/child-process.ts';
-import { findSumo } from '../integrations/sumo/executables.ts';
+import { findSumo } from '../integrations/sumo/io/executables.ts';
 import { WarningCollector } from '../integrations/sumo/warnings.ts';
 import {
   killShellCommand,
   quoteForShell,
   startShellCommand,
 } from '../runtime/io/child-processes.ts';
-import { createHardware } from '../runtime/lamp-hardware.ts';
+import { createHardware } from '../runtime/lamp-driver/lamp-hardware.ts';
 import { Multicast } from '../transport/sockets/multicast.ts';
 import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
 import { ROOT } from './source-text.ts';

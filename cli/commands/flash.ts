@@ -1,5 +1,5 @@
 /** `greenwave flash`: lets a technician at the cabinet switch the signals to flash, without a node. */
-import { cabinetSocket } from '../../cabinet/address.ts';
+import { cabinetSocket } from '../../cabinet/host/address.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { type CabinetFlashResult, flashAtCabinet } from '../../runtime/operator/cabinet-flash.ts';

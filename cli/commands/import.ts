@@ -14,7 +14,7 @@ import {
   importSynchro,
   isUtdfFile,
   notUtdfError,
-} from '../../integrations/synchro/import-synchro.ts';
+} from '../../integrations/synchro/import/import-synchro.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import {
   DRIVING_SIDES,

@@ -1,6 +1,6 @@
 /** `greenwave inputs`: connects detectors, push buttons and preemption contacts to a node. */
 import { Option } from 'commander';
-import { sensorSocket } from '../../cabinet/address.ts';
+import { sensorSocket } from '../../cabinet/host/address.ts';
 import { runInputs } from '../../integrations/inputs/run-inputs.ts';
 import { readWiring } from '../../integrations/inputs/wiring/read-wiring.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';

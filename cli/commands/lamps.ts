@@ -7,18 +7,12 @@
 
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { computeMaxShutdownMs } from '../../cabinet/timing-rules.ts';
+import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
 import {
   eventLogFolder,
   recordLamps,
 } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
-import {
-  type DriverFiles,
-  type DriverStartUp,
-  prepareDriver,
-  rememberStart,
-} from '../../runtime/driver-start-up.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import {
@@ -29,10 +23,20 @@ import {
   printError,
 } from '../../runtime/io/live-output.ts';
 import { onLampStopSignal } from '../../runtime/io/process-io.ts';
-import { untilStopped } from '../../runtime/lamp-driver-lifetime.ts';
-import { assertCanDrivePins, createHardware, type LampsKind } from '../../runtime/lamp-hardware.ts';
-import { raisePriority } from '../../runtime/process-priority.ts';
-import { type RunningLamps, runLamps } from '../../runtime/run-lamp-driver.ts';
+import {
+  type DriverFiles,
+  type DriverStartUp,
+  prepareDriver,
+  rememberStart,
+} from '../../runtime/lamp-driver/driver-start-up.ts';
+import { untilStopped } from '../../runtime/lamp-driver/lamp-driver-lifetime.ts';
+import {
+  assertCanDrivePins,
+  createHardware,
+  type LampsKind,
+} from '../../runtime/lamp-driver/lamp-hardware.ts';
+import { raisePriority } from '../../runtime/lamp-driver/process-priority.ts';
+import { type RunningLamps, runLamps } from '../../runtime/lamp-driver/run-lamp-driver.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {

@@ -30,11 +30,14 @@ import {
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { waitForRelease } from '../../runtime/io/supervision.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { lampsAt } from '../../runtime/lamp-driver-client.ts';
-import { findOrStartLampDriver } from '../../runtime/lamp-driver-process.ts';
+import { lampsAt } from '../../runtime/lamp-driver/lamp-driver-client.ts';
+import { findOrStartLampDriver } from '../../runtime/lamp-driver/lamp-driver-process.ts';
+import {
+  isStoredByNode,
+  seedSimulatedDriver,
+} from '../../runtime/lamp-driver/stored-description.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
-import { isStoredByNode, seedSimulatedDriver } from '../../runtime/stored-description.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   contentsOption,

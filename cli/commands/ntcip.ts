@@ -196,7 +196,7 @@ interface Site {
 const readIntersection = async (file: string, options: Options): Promise<Site> => {
   const { district, fileProblem } = await readStartUpDistrict(file, async (read) => {
     if (!options.steer) return false;
-    const { isStoredByNode } = await import('../../runtime/stored-description.ts');
+    const { isStoredByNode } = await import('../../runtime/lamp-driver/stored-description.ts');
     const [id = ''] = nodesOf(selectSite(file, read, options).intersection);
     return isStoredByNode({ district: read, id, data: options.data });
   });

@@ -4,7 +4,7 @@
  * discover it.
  */
 
-import { restoreOwnership } from '../../cabinet/file-owner.ts';
+import { restoreOwnership } from '../../cabinet/host/file-owner.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';

@@ -1,15 +1,15 @@
 /** The part of `greenwave retime` that starts from a Synchro file. */
 import { statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { findSumo } from '../../integrations/sumo/executables.ts';
-import { formatMinute } from '../../integrations/synchro/peak-hour.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { formatMinute } from '../../integrations/synchro/counts/peak-hour.ts';
 import {
   readSynchroInput,
   type SynchroInputOptions,
   withStudyErrors,
 } from '../../integrations/synchro/synchro-input.ts';
-import { SynchroError } from '../../integrations/synchro/tables.ts';
-import { encodeLike } from '../../integrations/synchro/utdf-text.ts';
+import { SynchroError } from '../../integrations/synchro/utdf/tables.ts';
+import { encodeLike } from '../../integrations/synchro/utdf/utdf-text.ts';
 import { writeVolumes } from '../../integrations/synchro/volume-writer.ts';
 import {
   relativeSchemaPath,

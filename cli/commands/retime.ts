@@ -7,11 +7,11 @@ import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { findSumo } from '../../integrations/sumo/executables.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
-import { isUtdfFile } from '../../integrations/synchro/import-synchro.ts';
-import { isVolumeFile } from '../../integrations/synchro/volume-file.ts';
+import { isVolumeFile } from '../../integrations/synchro/counts/volume-file.ts';
+import { isUtdfFile } from '../../integrations/synchro/import/import-synchro.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import {

@@ -1,7 +1,7 @@
 /** `greenwave scenario UTDF.csv`: builds a SUMO scenario from the signals of a Synchro file. */
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { assertNoStreetMap } from '../../integrations/sumo/scenario.ts';
-import { describePeakHour } from '../../integrations/synchro/peak-hour.ts';
+import { describePeakHour } from '../../integrations/synchro/counts/peak-hour.ts';
 import {
   readSynchroInput,
   type SynchroInputOptions,

@@ -19,8 +19,8 @@ import {
 } from '../../integrations/ntcip/virtual-controller/run-controller.ts';
 import { readUtdfIntersection } from '../../integrations/ntcip/virtual-controller/utdf-database.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { SynchroError } from '../../integrations/synchro/tables.ts';
-import { readUtdfText } from '../../integrations/synchro/utdf-text.ts';
+import { SynchroError } from '../../integrations/synchro/utdf/tables.ts';
+import { readUtdfText } from '../../integrations/synchro/utdf/utdf-text.ts';
 import { readInputFile } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { withImportErrors } from '../../runtime/import/import-result.ts';

@@ -1,5 +1,5 @@
 /** Formats the vehicle account of a SUMO run, and its delay by class, intersection and approach. */
-import { withStreet } from '../../integrations/sumo/approach-names.ts';
+import { withStreet } from '../../integrations/sumo/network/approach-names.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 
 /** Maximum number of intersections in the text. The JSON output has all of them. */

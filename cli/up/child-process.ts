@@ -5,7 +5,7 @@
 import type { ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { cabinetSocket } from '../../cabinet/address.ts';
+import { cabinetSocket } from '../../cabinet/host/address.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';

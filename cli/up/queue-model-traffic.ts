@@ -5,7 +5,7 @@
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { SensorSockets } from '../../runtime/sensor-socket.ts';
+import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { DistrictTraffic, stampTrafficLine } from '../../simulation/traffic/district-traffic.ts';

@@ -16,10 +16,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { findSumo } from '../../integrations/sumo/executables.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { Results } from '../../integrations/sumo/results.ts';
+import { Results } from '../../integrations/sumo/results/results.ts';
 import {
   type RunningScenario,
   type ScenarioStep,
@@ -32,7 +32,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { formatDistrict } from '../../runtime/files/district-text.ts';
-import { SensorSockets } from '../../runtime/sensor-socket.ts';
+import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
 import {
   stampTrafficLine,
   VEHICLES_PER_INTERVAL_STEP,

@@ -3,9 +3,9 @@
  * has a timeout, so a hung process cannot block the other queries.
  */
 import { existsSync } from 'node:fs';
-import { cabinetSocket, statusSocket } from '../../cabinet/address.ts';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { cabinetSocket, statusSocket } from '../../cabinet/host/address.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import {
   type LampsStatus,
   type LineFromDriver,

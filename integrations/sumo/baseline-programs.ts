@@ -4,19 +4,20 @@
  * get the same amber and red clearance times as the other control modes in a comparison. They are
  * written to an additional file, because SUMO runs the program that it loads last.
  */
-import { withCrossingMinimums } from './crossing-minimums.ts';
-import { flattenRings, unrollRings } from './nema.ts';
-import { listRuns, measureRunS } from './phase-runs.ts';
-import { formatProgramFile } from './program-file.ts';
+
+import type { SumoNetwork } from './network/sumo-network.ts';
+import { withCrossingMinimums } from './programs/crossing-minimums.ts';
+import { flattenRings, unrollRings } from './programs/nema.ts';
+import { listRuns, measureRunS } from './programs/phase-runs.ts';
+import { formatProgramFile } from './programs/program-file.ts';
 import {
   ACTUATED_TYPES,
   isYellow,
   orderPhases,
   type SumoPhase,
   type SumoProgram,
-} from './signal-programs.ts';
-import type { SumoNetwork } from './sumo-network.ts';
-import { withoutUncalledCrossings } from './uncalled-crossings.ts';
+} from './programs/signal-programs.ts';
+import { withoutUncalledCrossings } from './programs/uncalled-crossings.ts';
 
 export const BASELINE_CONTROLS = ['sumo-fixed', 'sumo-actuated', 'filed'] as const;
 export type BaselineControl = (typeof BASELINE_CONTROLS)[number];

@@ -2,7 +2,7 @@
  * Collects what a scenario's files say about its vehicles and SUMO's trip output omits: the class
  * of each vehicle type, and the number of people on board.
  */
-import type { Element } from './element.ts';
+import type { Element } from './io/element.ts';
 
 /** SUMO's built-in vehicle types, other than those for passenger cars. */
 const BUILT_IN_CLASSES = [

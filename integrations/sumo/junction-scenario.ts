@@ -6,7 +6,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '../../simulation/district/random.ts';
-import { findSumo } from './executables.ts';
+import { findSumo } from './io/executables.ts';
 
 const LEG_M = 300;
 const MPS_PER_MPH = 0.44704;

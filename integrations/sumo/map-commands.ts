@@ -2,7 +2,7 @@
 import { TextFileError } from '../../runtime/files/text-stream.ts';
 import { isStreetMap, plainStemOf, quotePath } from '../../runtime/import/map-format.ts';
 import { decideSide } from './driving-side.ts';
-import { SumoError } from './error.ts';
+import { SumoError } from './io/error.ts';
 import { listNetconvertOptions, scanStreetMap } from './street-map-file.ts';
 
 /** Throws a `SumoError` with the commands that make a scenario, if the file is a map. */

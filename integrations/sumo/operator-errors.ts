@@ -1,8 +1,8 @@
 /** Converts errors from SUMO and its input files to `OperatorError`. */
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatReadError } from '../../runtime/files/system-errors.ts';
-import { SumoError, UnreadableFileError } from './error.ts';
-import { NetworkError } from './sumo-network.ts';
+import { SumoError, UnreadableFileError } from './io/error.ts';
+import { NetworkError } from './network/sumo-network.ts';
 
 /**
  * Runs `action` and rethrows SUMO and input file errors as `OperatorError`, which prints without a

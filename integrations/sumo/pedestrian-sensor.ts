@@ -8,7 +8,7 @@
 import type { PedestrianReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { WaitingPedestrian } from '../../simulation/traffic/pedestrian-waits.ts';
-import type { SumoNetwork } from './sumo-network.ts';
+import type { SumoNetwork } from './network/sumo-network.ts';
 import type { Command } from './traci/commands.ts';
 import { createSubscription, type Observations } from './traci/observations.ts';
 import { edge, person } from './traci/variables.ts';

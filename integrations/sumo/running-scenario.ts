@@ -21,8 +21,8 @@ import type {
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { WaitingPedestrian } from '../../simulation/traffic/pedestrian-waits.ts';
 import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
-import { SumoError } from './error.ts';
-import { explainNewerNetwork, explainUnknownOption } from './executables.ts';
+import { SumoError } from './io/error.ts';
+import { explainNewerNetwork, explainUnknownOption } from './io/executables.ts';
 import { createPedestrianSensor, type PedestrianSensor } from './pedestrian-sensor.ts';
 import type { SumoScenario } from './scenario.ts';
 import { createSensors, type Sensors } from './sensors.ts';

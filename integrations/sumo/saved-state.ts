@@ -3,8 +3,8 @@
  * time, unless the configuration has one, and the position of each signal program in its cycle.
  */
 import { mod } from '../../protocol/arithmetic.ts';
-import { type Element, readNumberAttribute, readTextAttribute } from './element.ts';
-import { orderPhases, type SumoProgram } from './signal-programs.ts';
+import { type Element, readNumberAttribute, readTextAttribute } from './io/element.ts';
+import { orderPhases, type SumoProgram } from './programs/signal-programs.ts';
 
 interface ProgramState {
   readonly light: string;

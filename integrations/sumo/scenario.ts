@@ -2,19 +2,20 @@
  * Reads the parts of a SUMO scenario that are needed before SUMO starts, and checks its file
  * references, because a scenario is untrusted (see `file-scope.ts`).
  */
-import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './config.ts';
-import { DEVICE_MARKERS, isDeviceParameter } from './device-parameters.ts';
-import { readTextAttribute } from './element.ts';
-import { SumoError, UnreadableFileError } from './error.ts';
-import type { Environment } from './executables.ts';
-import { FileScope } from './file-scope.ts';
-import { mayContainAny, streamNetworkText as plainText, readConfigText } from './files.ts';
+
 import { FLEET_MARKERS, Fleet } from './fleet.ts';
+import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './io/config.ts';
+import { DEVICE_MARKERS, isDeviceParameter } from './io/device-parameters.ts';
+import { readTextAttribute } from './io/element.ts';
+import { SumoError, UnreadableFileError } from './io/error.ts';
+import type { Environment } from './io/executables.ts';
+import { FileScope } from './io/file-scope.ts';
+import { mayContainAny, streamNetworkText as plainText, readConfigText } from './io/files.ts';
+import { createXmlReader, type XmlHandler } from './io/xml.ts';
 import { rejectStreetMap } from './map-commands.ts';
+import { createNetworkReader, NetworkError, type SumoNetwork } from './network/sumo-network.ts';
+import { mergePrograms, programElements, type SumoProgram } from './programs/signal-programs.ts';
 import { readStateElement, resumePrograms, type SavedState } from './saved-state.ts';
-import { mergePrograms, programElements, type SumoProgram } from './signal-programs.ts';
-import { createNetworkReader, NetworkError, type SumoNetwork } from './sumo-network.ts';
-import { createXmlReader, type XmlHandler } from './xml.ts';
 
 export interface SumoScenario extends SumoConfig {
   /** Absolute path of the configuration file. */

@@ -13,7 +13,6 @@ import {
   type Sensing,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { type ApproachLane, findApproachLanes } from './approach.ts';
 import {
   computeAreaSites,
   computeLoopSites,
@@ -21,8 +20,9 @@ import {
   type LoopSite,
   partsOf,
 } from './detectors.ts';
+import { type ApproachLane, findApproachLanes } from './network/approach.ts';
+import type { SumoNetwork } from './network/sumo-network.ts';
 import type { MatchedLight } from './signal-heads.ts';
-import type { SumoNetwork } from './sumo-network.ts';
 import type { Command } from './traci/commands.ts';
 import { createSubscription, type Observations } from './traci/observations.ts';
 import { inductionLoop, laneArea, type ValuesOf, vehicle } from './traci/variables.ts';

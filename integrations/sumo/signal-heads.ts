@@ -9,8 +9,8 @@
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
-import { SumoError } from './error.ts';
-import type { SumoNetwork } from './sumo-network.ts';
+import { SumoError } from './io/error.ts';
+import type { SumoNetwork } from './network/sumo-network.ts';
 import type { ControlledLink } from './traci/value-types.ts';
 
 /** The signal head for one link index of a traffic light. */

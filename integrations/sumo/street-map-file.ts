@@ -1,9 +1,9 @@
 /** Reads what the conversion of an OpenStreetMap file by `netconvert` depends on. */
 import type { DrivingSide } from '../../protocol/district/district.ts';
 import { countSideTag, type SideTags } from './driving-side.ts';
-import { SumoError } from './error.ts';
-import { streamNetworkText } from './files.ts';
-import { createXmlReader } from './xml.ts';
+import { SumoError } from './io/error.ts';
+import { streamNetworkText } from './io/files.ts';
+import { createXmlReader } from './io/xml.ts';
 
 export const listNetconvertOptions = (side: DrivingSide): string[] => [
   // OpenStreetMap places signals at the stop line of each street, not on the junction node.

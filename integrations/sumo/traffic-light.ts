@@ -2,9 +2,9 @@
  * Controls one traffic light in SUMO. It applies the lamp states from a lamp driver and reports a
  * fault if SUMO shows a different state.
  *
- * It works with lamp states rather than the individual bulbs of `cabinet/hardware.ts`, because SUMO
- * has its own states for permissive green and flashing, and samples them once per step. A bulb that
- * flashes between steps would appear to be always on or always off.
+ * It works with lamp states rather than the individual bulbs of `cabinet/hardware/hardware.ts`,
+ * because SUMO has its own states for permissive green and flashing, and samples them once per
+ * step. A bulb that flashes between steps would appear to be always on or always off.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { type MatchedLight, toStateString } from './signal-heads.ts';

@@ -1,9 +1,9 @@
 /** Finds the part of a Synchro network on which a study of some signals depends. */
-import { findUpstreamApproach, NEIGHBOUR_DISTANCE_MAX_M } from './links.ts';
-import { ALL_HEADINGS } from './movements.ts';
-import type { SignalNodes } from './signal-selection.ts';
-import { type Approach, readUnits } from './streets.ts';
-import type { Tables } from './tables.ts';
+import { findUpstreamApproach, NEIGHBOUR_DISTANCE_MAX_M } from './import/links.ts';
+import { ALL_HEADINGS } from './utdf/movements.ts';
+import type { SignalNodes } from './utdf/signal-selection.ts';
+import { type Approach, readUnits } from './utdf/streets.ts';
+import type { Tables } from './utdf/tables.ts';
 
 /**
  * Returns the ids and nodes of the chosen signals and their neighbours, and the nodes between them.

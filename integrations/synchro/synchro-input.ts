@@ -3,32 +3,32 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { withImportErrors } from '../../runtime/import/import-result.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
 import {
+  applyPeakHour,
+  type CountChoice,
+  type PeakHour,
+  type UnmatchedCount,
+} from './counts/peak-hour.ts';
+import { isVolumeFile, parseVolumeFile, type VolumeFile } from './counts/volume-file.ts';
+import { findNeighbourhood } from './neighbourhood.ts';
+import {
   type Controller,
   explainPlaceholder,
   listControllerIds,
   readControllerNodes,
   readControllers,
-} from './controllers.ts';
+} from './utdf/controllers.ts';
 import {
   createRefusal,
   describeOtherDefects,
   findDefects,
   formatNodes,
   omitNodes,
-} from './defects.ts';
-import { findNeighbourhood } from './neighbourhood.ts';
-import {
-  applyPeakHour,
-  type CountChoice,
-  type PeakHour,
-  type UnmatchedCount,
-} from './peak-hour.ts';
-import { formatList, type SignalNodes, selectControllers } from './signal-selection.ts';
-import { readTables, SynchroError, type Tables } from './tables.ts';
-import { findUnreadColumns, UNREAD_COLUMNS } from './unread-columns.ts';
-import { findUnusedTraffic } from './unused-traffic.ts';
-import { readUtdfText } from './utdf-text.ts';
-import { isVolumeFile, parseVolumeFile, type VolumeFile } from './volume-file.ts';
+} from './utdf/defects.ts';
+import { formatList, type SignalNodes, selectControllers } from './utdf/signal-selection.ts';
+import { readTables, SynchroError, type Tables } from './utdf/tables.ts';
+import { findUnreadColumns, UNREAD_COLUMNS } from './utdf/unread-columns.ts';
+import { findUnusedTraffic } from './utdf/unused-traffic.ts';
+import { readUtdfText } from './utdf/utdf-text.ts';
 
 export interface SynchroInputOptions extends CountChoice {
   readonly street?: readonly string[] | undefined;

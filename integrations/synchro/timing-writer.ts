@@ -4,10 +4,10 @@
  */
 import { roundToMs } from '../../protocol/arithmetic.ts';
 import { createCellEditor } from './cell-editor.ts';
-import type { Controller } from './controllers.ts';
-import { wrapToCycle } from './cycle-time.ts';
-import { changeOf, type Phase } from './phases.ts';
-import { type Row, SynchroError, type Tables } from './tables.ts';
+import type { Controller } from './utdf/controllers.ts';
+import { wrapToCycle } from './utdf/cycle-time.ts';
+import { changeOf, type Phase } from './utdf/phases.ts';
+import { type Row, SynchroError, type Tables } from './utdf/tables.ts';
 
 /**
  * `tables` must be those of `text`. Throws `SynchroError` if a cell also belongs to another timing

@@ -1,8 +1,8 @@
 /** Writes the volumes with which a study was made into the text of a UTDF file. */
 import { normaliseName } from '../../protocol/csv-line.ts';
 import { createCellEditor } from './cell-editor.ts';
-import { MOVEMENT_COLUMN } from './movements.ts';
-import { readTables, type Tables } from './tables.ts';
+import { MOVEMENT_COLUMN } from './utdf/movements.ts';
+import { readTables, type Tables } from './utdf/tables.ts';
 
 /** The records of [Lanes] that newer counts replace. */
 const RECORDS = ['Volume', 'PHF', 'Growth'];

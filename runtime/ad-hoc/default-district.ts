@@ -2,7 +2,7 @@
  * Selects the district of a command that was given no file: the bundled district, unless only ad hoc
  * nodes are running.
  */
-import { cabinetSocket, isListening } from '../../cabinet/address.ts';
+import { cabinetSocket, isListening } from '../../cabinet/host/address.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict, shippedDistrict } from '../files/district-file.ts';

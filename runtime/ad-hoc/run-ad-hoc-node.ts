@@ -9,15 +9,15 @@
 import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { realClock } from '../../actors/bus/clock.ts';
-import { cabinetSocket, isListening } from '../../cabinet/address.ts';
+import { cabinetSocket, isListening } from '../../cabinet/host/address.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
 import { type ExitReason, type RunNodeOptions, runNode } from '../host/run-node.ts';
 import { type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
+import { runLamps } from '../lamp-driver/run-lamp-driver.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { probeDistrict } from '../operator/district-probe.ts';
-import { runLamps } from '../run-lamp-driver.ts';
 import { checkStoreLocation } from '../store/store-location.ts';
 import { type ClusterView, readClusterView } from './cluster-view.ts';
 import { type Departure, depart } from './departure.ts';

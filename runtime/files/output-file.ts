@@ -17,7 +17,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
-import { changeOwner } from '../../cabinet/file-owner.ts';
+import { changeOwner } from '../../cabinet/host/file-owner.ts';
 import { OperatorError } from './operator-error.ts';
 import { formatWriteError } from './system-errors.ts';
 

@@ -13,7 +13,7 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname } from 'node:path';
-import { changeOwner, findOtherOwner } from '../../cabinet/file-owner.ts';
+import { changeOwner, findOtherOwner } from '../../cabinet/host/file-owner.ts';
 
 const CAUSES: Readonly<Record<string, string>> = {
   EACCES: 'permission denied',

@@ -2,15 +2,15 @@
 import { realClock } from '../../actors/bus/clock.ts';
 import type { NodeOptions } from '../../actors/node.ts';
 import type { OpenSensors } from '../../actors/sensors.ts';
-import { cabinetSocket, sensorSocket } from '../../cabinet/address.ts';
+import { cabinetSocket, sensorSocket } from '../../cabinet/host/address.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { hasWiringTable, withExpectedSensors } from '../expected-sensors.ts';
 import { isSupervised } from '../io/supervision.ts';
-import { lampsAt } from '../lamp-driver-client.ts';
+import { lampsAt } from '../lamp-driver/lamp-driver-client.ts';
 import { canRunCutOff, withLateAddress } from '../late-address.ts';
-import { sensorsAt } from '../sensor-socket.ts';
+import { sensorsAt } from '../sockets/sensor-socket.ts';
 import type { Host, IncarnationIo } from './node-host.ts';
 import type { RunNodeOptions } from './run-node.ts';
 

@@ -6,14 +6,14 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
 import { InspectorFeed } from '../../actors/observability/inspector-feed.ts';
 import { LiveFeed } from '../../actors/observability/live-feed.ts';
-import { statusSocket } from '../../cabinet/address.ts';
-import { serveForecast } from '../forecast-socket.ts';
+import { statusSocket } from '../../cabinet/host/address.ts';
 import { InspectorStream } from '../inspector-client.ts';
 import { feedSocket } from '../live-feed/feed-address.ts';
 import { serveFeed } from '../live-feed/feed-server.ts';
 import { MissingNodes } from '../missing-nodes.ts';
 import { NodeStatusCollector } from '../node-status.ts';
-import { serveStatus } from '../status-socket.ts';
+import { serveForecast } from '../sockets/forecast-socket.ts';
+import { serveStatus } from '../sockets/status-socket.ts';
 import type { Host } from './node-host.ts';
 import type { RunNodeOptions } from './run-node.ts';
 

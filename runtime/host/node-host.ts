@@ -7,7 +7,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { NodeFactory, RestartOptions } from '../../actors/incarnations.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
 import type { Store } from '../../actors/storage.ts';
-import type { TimerLag } from '../../cabinet/process-metrics.ts';
+import type { TimerLag } from '../../cabinet/host/process-metrics.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Transport } from '../../transport/transport.ts';

@@ -17,7 +17,7 @@ import type { Transport } from '../../transport/transport.ts';
 import { watchDistrictFile } from '../district-watch.ts';
 import { isSupervised } from '../io/supervision.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
-import { serveStartup } from '../startup-socket.ts';
+import { serveStartup } from '../sockets/startup-socket.ts';
 import { checkStoreLocation } from '../store/store-location.ts';
 import { CabinetIo } from './cabinet-io.ts';
 import { createCabinetMonitoring } from './cabinet-monitoring.ts';

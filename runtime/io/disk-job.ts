@@ -4,8 +4,8 @@
  */
 import { appendFile, open, readdir, readFile, rename, rm, stat, truncate } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
-import { createDirectory, writeOrRemove } from '../../cabinet/durable-file.ts';
 import { writeLatch } from '../../cabinet/file-latch.ts';
+import { createDirectory, writeOrRemove } from '../../cabinet/host/durable-file.ts';
 
 export type DiskJob =
   /** Reads a text file, such as a latch. There is no result if the file does not exist. */

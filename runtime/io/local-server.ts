@@ -1,7 +1,7 @@
 /** Listens at a node's socket in the user's private directory, without ever failing the node. */
 import type { Server } from 'node:net';
-import { createSocketDirectory, isListening } from '../../cabinet/address.ts';
-import { MonitoredSocket } from '../../cabinet/monitored-socket.ts';
+import { createSocketDirectory, isListening } from '../../cabinet/host/address.ts';
+import { MonitoredSocket } from '../../cabinet/host/monitored-socket.ts';
 
 /** Interval at which the node checks that its socket file still exists. */
 const POLL_INTERVAL_MS = 60_000;

@@ -8,7 +8,7 @@
 
 import { closeSync, fstatSync, openSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
-import { createPrivateFileSync, replacePrivateFilesSync } from '../../cabinet/durable-file.ts';
+import { createPrivateFileSync, replacePrivateFilesSync } from '../../cabinet/host/durable-file.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
 import type { SchemaCheck } from '../../protocol/schema-check.ts';

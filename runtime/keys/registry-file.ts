@@ -8,8 +8,8 @@
  */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { createPrivateFileSync, replaceFile } from '../../cabinet/durable-file.ts';
-import { findOtherOwner } from '../../cabinet/file-owner.ts';
+import { createPrivateFileSync, replaceFile } from '../../cabinet/host/durable-file.ts';
+import { findOtherOwner } from '../../cabinet/host/file-owner.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { OperatorError, UnavailableError } from '../files/operator-error.ts';
 import { stateFolder } from '../files/state-folder.ts';

@@ -1,8 +1,8 @@
 /** The sockets of live feeds. Their names have a mark, so that they can be listed. */
 import { readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { statusSocket } from '../../cabinet/address.ts';
-import { hasSocketFiles, listSecretPipes } from '../../cabinet/local-socket.ts';
+import { statusSocket } from '../../cabinet/host/address.ts';
+import { hasSocketFiles, listSecretPipes } from '../../cabinet/host/local-socket.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 

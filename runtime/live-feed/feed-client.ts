@@ -1,9 +1,9 @@
 /** Follows the live feeds of the nodes on this host, as they start and stop. */
 import type { Socket } from 'node:net';
 import type { FeedRecord } from '../../actors/observability/live-feed.ts';
-import { createSocketDirectory } from '../../cabinet/address.ts';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { createSocketDirectory } from '../../cabinet/host/address.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import type { FeedGreeting } from './feed-server.ts';
 
 /** Short enough to attach to a new node before its first election. */

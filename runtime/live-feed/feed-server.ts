@@ -8,8 +8,8 @@
  */
 import { createServer, type Socket } from 'node:net';
 import type { LiveFeed } from '../../actors/observability/live-feed.ts';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { issueSecret, type SocketSecret } from '../../cabinet/local-socket.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { issueSecret, type SocketSecret } from '../../cabinet/host/local-socket.ts';
 import { listenLocally } from '../io/local-server.ts';
 
 /** Each client costs the node one serialisation of the feed. */

@@ -1,7 +1,7 @@
 /** Asks the lamp driver on this host to end its greens and latch to flashing. Needs no node. */
 
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import {
   parseLineFromDriver,
   serialiseLampLine,

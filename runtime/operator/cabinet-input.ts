@@ -3,9 +3,9 @@
  * push button. This requires only the lamp driver, not a running district.
  */
 
-import { cabinetSocket } from '../../cabinet/address.ts';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { cabinetSocket } from '../../cabinet/host/address.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import {
   type LampsInput,

@@ -4,24 +4,24 @@
  * that the driver has stored allow it.
  */
 
-import { cabinetSocket, isListening } from '../../cabinet/address.ts';
 import { OPERATOR_KEY_NEEDED } from '../../cabinet/connected-client.ts';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { cabinetSocket, isListening } from '../../cabinet/host/address.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import {
   formatClearChallenge,
   parseLineFromDriver,
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { locateDriverKeys } from '../driver-keys.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { clearPermissionAt } from '../keys/clear-permission.ts';
 import { findHolderProblem, findHostProblem, readHostRecords } from '../keys/host-records.ts';
 import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
+import { locateDriverKeys } from '../lamp-driver/driver-keys.ts';
 
 /** Timeout for the lamp driver's response. */
 const RESPONSE_TIMEOUT_MS = 5_000;

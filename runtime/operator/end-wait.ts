@@ -1,7 +1,7 @@
 /** Reads the start-up status of the node at this cabinet, and ends its wait (`../startup-socket.ts`). */
-import { isListening, startupSocket } from '../../cabinet/address.ts';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { isListening, startupSocket } from '../../cabinet/host/address.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -13,7 +13,7 @@ import {
   parseStartupLine,
   type StartupLine,
   serialiseStartupLine,
-} from '../startup-socket.ts';
+} from '../sockets/startup-socket.ts';
 import { assertMayClear } from './clear-latch.ts';
 
 const STATUS_TIMEOUT_MS = 5_000;

@@ -14,7 +14,7 @@
  */
 import { statfs } from 'node:fs/promises';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/storage.ts';
-import { createDirectory } from '../../cabinet/durable-file.ts';
+import { createDirectory } from '../../cabinet/host/durable-file.ts';
 import { hasLog, type StoredLoss } from '../../machines/description/startup-status.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { OperatorError } from '../files/operator-error.ts';

@@ -10,9 +10,9 @@ import {
   type BaselineTiming,
   formatBaselinePrograms,
 } from '../../integrations/sumo/baseline-programs.ts';
-import { SumoError } from '../../integrations/sumo/error.ts';
-import { findSumo } from '../../integrations/sumo/executables.ts';
-import { Results } from '../../integrations/sumo/results.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { Results } from '../../integrations/sumo/results/results.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 
 export interface BaselineOptions extends BaselineTiming {

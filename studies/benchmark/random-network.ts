@@ -1,8 +1,8 @@
 /** Generates random street networks with SUMO's `netgenerate`. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { SumoError } from '../../integrations/sumo/error.ts';
-import { findSumo } from '../../integrations/sumo/executables.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
 import type { Random } from '../../simulation/district/random.ts';
 
 /**

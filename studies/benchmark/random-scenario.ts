@@ -6,7 +6,7 @@
  */
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { SumoError } from '../../integrations/sumo/error.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
 import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { createRandom, type Random } from '../../simulation/district/random.ts';
 import { runBaselinePrograms } from './baseline-run.ts';

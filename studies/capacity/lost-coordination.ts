@@ -1,6 +1,6 @@
 /** Finds the neighbours that were coordinated with a signal, and are not after its retiming. */
-import type { Controller } from '../../integrations/synchro/controllers.ts';
-import type { Streets } from '../../integrations/synchro/streets.ts';
+import type { Controller } from '../../integrations/synchro/utdf/controllers.ts';
+import type { Streets } from '../../integrations/synchro/utdf/streets.ts';
 import { findCommonCycleS } from '../../machines/coordination/own-cycle.ts';
 import { mod } from '../../protocol/arithmetic.ts';
 import { runsFree, type SignalLink } from './analysis/network.ts';

@@ -1,5 +1,5 @@
 /** Finds the directions of the street whose progression the user favours. */
-import { normaliseStreet } from '../../integrations/synchro/signal-selection.ts';
+import { normaliseStreet } from '../../integrations/synchro/utdf/signal-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { Arterial, Route } from './analysis/arterials.ts';
 

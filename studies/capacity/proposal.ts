@@ -4,7 +4,7 @@
  * costs. A second search follows if that result loses progression, or if the user named a street.
  * Systems that share a protected band are joined for that second search.
  */
-import type { Controller } from '../../integrations/synchro/controllers.ts';
+import type { Controller } from '../../integrations/synchro/utdf/controllers.ts';
 import type { CycleRange } from '../retime/timing.ts';
 import type { ServedTiming, Timing } from './analysis/capacity-profiles.ts';
 import { runsFree, type Signal } from './analysis/network.ts';

@@ -2,14 +2,15 @@
  * Retimes the chosen signals of a Synchro file without a simulation. The new timing is written into
  * the text of the file and parsed again, and every check and figure comes from that copy.
  */
-import type { Warn } from '../../integrations/synchro/cells.ts';
-import { type Controller, readControllers } from '../../integrations/synchro/controllers.ts';
-import { importTables, isUsable } from '../../integrations/synchro/import-utdf.ts';
-import { checkStreets } from '../../integrations/synchro/street-checks.ts';
-import { readStreets } from '../../integrations/synchro/streets.ts';
+
+import { importTables, isUsable } from '../../integrations/synchro/import/import-utdf.ts';
 import { rereadTables, type SynchroInput } from '../../integrations/synchro/synchro-input.ts';
-import { SynchroError, type Tables } from '../../integrations/synchro/tables.ts';
 import { writeTimings } from '../../integrations/synchro/timing-writer.ts';
+import type { Warn } from '../../integrations/synchro/utdf/cells.ts';
+import { type Controller, readControllers } from '../../integrations/synchro/utdf/controllers.ts';
+import { checkStreets } from '../../integrations/synchro/utdf/street-checks.ts';
+import { readStreets } from '../../integrations/synchro/utdf/streets.ts';
+import { SynchroError, type Tables } from '../../integrations/synchro/utdf/tables.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import {
   type ImportWarning,

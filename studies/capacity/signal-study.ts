@@ -1,15 +1,16 @@
 /** Prepares one signal for retiming: how it runs today, its limits, and whether it may change. */
-import { integers, readCells, type Warn } from '../../integrations/synchro/cells.ts';
-import type { Controller } from '../../integrations/synchro/controllers.ts';
-import { sumSplits } from '../../integrations/synchro/cycle-time.ts';
-import { enforceMinimumSplits } from '../../integrations/synchro/minimum-splits.ts';
+
+import { enforceMinimumSplits } from '../../integrations/synchro/import/minimum-splits.ts';
+import { buildSignalGroups } from '../../integrations/synchro/import/signal-groups.ts';
+import { buildTimeline, findRuns } from '../../integrations/synchro/import/timeline.ts';
+import { integers, readCells, type Warn } from '../../integrations/synchro/utdf/cells.ts';
+import type { Controller } from '../../integrations/synchro/utdf/controllers.ts';
+import { sumSplits } from '../../integrations/synchro/utdf/cycle-time.ts';
 import {
   type OffsetReference,
   readOffsetReference,
-} from '../../integrations/synchro/offset-reference.ts';
-import { buildSignalGroups } from '../../integrations/synchro/signal-groups.ts';
-import type { Tables } from '../../integrations/synchro/tables.ts';
-import { buildTimeline, findRuns } from '../../integrations/synchro/timeline.ts';
+} from '../../integrations/synchro/utdf/offset-reference.ts';
+import type { Tables } from '../../integrations/synchro/utdf/tables.ts';
 import type { CycleRange } from '../retime/timing.ts';
 import {
   createServiceModel,

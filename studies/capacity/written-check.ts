@@ -1,7 +1,7 @@
 /** The last check before anything is written. It judges the new file as it was parsed again. */
-import type { Controller } from '../../integrations/synchro/controllers.ts';
-import { sumSplits } from '../../integrations/synchro/cycle-time.ts';
-import { groupByBarrier, type Phase } from '../../integrations/synchro/phases.ts';
+import type { Controller } from '../../integrations/synchro/utdf/controllers.ts';
+import { sumSplits } from '../../integrations/synchro/utdf/cycle-time.ts';
+import { groupByBarrier, type Phase } from '../../integrations/synchro/utdf/phases.ts';
 import { roundToMs } from '../../protocol/arithmetic.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { listUnmetLimits } from './search/requirements.ts';

@@ -1,5 +1,5 @@
 /** Converts the columns of a Synchro approach into single lanes, from the right as SUMO counts. */
-import type { LaneColumn } from '../../integrations/synchro/lanes.ts';
+import type { LaneColumn } from '../../integrations/synchro/utdf/lanes.ts';
 
 export interface ApproachLane {
   /** The length of a turn bay. Infinite for a lane of full length. */

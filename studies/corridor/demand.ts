@@ -4,8 +4,8 @@
  * Neighbouring counts rarely balance. As in Synchro, the difference enters or leaves between the
  * signals.
  */
-import type { Warn } from '../../integrations/synchro/cells.ts';
-import { SynchroError } from '../../integrations/synchro/tables.ts';
+import type { Warn } from '../../integrations/synchro/utdf/cells.ts';
+import { SynchroError } from '../../integrations/synchro/utdf/tables.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import type { Layout, Road, RoadTurn } from './layout.ts';
 

@@ -4,8 +4,9 @@
  * turns. Each lane without a `G` therefore gets a detector link: a U-turn that is closed to all
  * vehicles, and so can have `G` without changing any right of way.
  */
-import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
-import type { SumoConnection, SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+
+import type { SumoConnection, SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
 import type { Layout } from './layout.ts';
 import type { EdgesOf } from './road-edges.ts';
 

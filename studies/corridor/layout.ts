@@ -3,17 +3,22 @@
  * one signal to the next, across bends and unsignalised nodes, whose side streets are omitted. Every
  * other leg of a signal ends at the boundary of the scenario.
  */
-import type { Warn } from '../../integrations/synchro/cells.ts';
-import type { Controller } from '../../integrations/synchro/controllers.ts';
+
+import { findUpstreamApproach } from '../../integrations/synchro/import/links.ts';
+import type { Warn } from '../../integrations/synchro/utdf/cells.ts';
+import type { Controller } from '../../integrations/synchro/utdf/controllers.ts';
 import {
   type LaneColumn,
   readLaneColumns,
   readThroughLanes,
-} from '../../integrations/synchro/lanes.ts';
-import { findUpstreamApproach } from '../../integrations/synchro/links.ts';
-import { ALL_HEADINGS } from '../../integrations/synchro/movements.ts';
-import { type Approach, readStreets, type Streets } from '../../integrations/synchro/streets.ts';
-import { SynchroError, type Tables } from '../../integrations/synchro/tables.ts';
+} from '../../integrations/synchro/utdf/lanes.ts';
+import { ALL_HEADINGS } from '../../integrations/synchro/utdf/movements.ts';
+import {
+  type Approach,
+  readStreets,
+  type Streets,
+} from '../../integrations/synchro/utdf/streets.ts';
+import { SynchroError, type Tables } from '../../integrations/synchro/utdf/tables.ts';
 import { type ApproachLane, listApproachLanes } from './approach-lanes.ts';
 
 /** One direction of the street between two neighbouring Synchro nodes. */

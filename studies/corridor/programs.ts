@@ -3,15 +3,15 @@
  * `greenwave import` and `greenwave export`, and adds right turns on red.
  */
 import { exportPrograms } from '../../integrations/sumo/export/export-programs.ts';
-import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
-import type { SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
-import { readActuation } from '../../integrations/synchro/actuation.ts';
-import type { Warn } from '../../integrations/synchro/cells.ts';
-import { readControllers } from '../../integrations/synchro/controllers.ts';
-import { importTables } from '../../integrations/synchro/import-utdf.ts';
-import type { LaneColumn } from '../../integrations/synchro/lanes.ts';
-import { defaultExitOf, type Movement } from '../../integrations/synchro/movements.ts';
-import type { Tables } from '../../integrations/synchro/tables.ts';
+import type { SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
+import { importTables } from '../../integrations/synchro/import/import-utdf.ts';
+import { readActuation } from '../../integrations/synchro/utdf/actuation.ts';
+import type { Warn } from '../../integrations/synchro/utdf/cells.ts';
+import { readControllers } from '../../integrations/synchro/utdf/controllers.ts';
+import type { LaneColumn } from '../../integrations/synchro/utdf/lanes.ts';
+import { defaultExitOf, type Movement } from '../../integrations/synchro/utdf/movements.ts';
+import type { Tables } from '../../integrations/synchro/utdf/tables.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Layout } from './layout.ts';
 

@@ -1,12 +1,12 @@
 /** Builds a SUMO scenario from a Synchro file: the network, one hour of demand and the programs. */
 import { join } from 'node:path';
-import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
-import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
-import { readSumoNetwork, type SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
-import type { Warn } from '../../integrations/synchro/cells.ts';
-import { readControllers } from '../../integrations/synchro/controllers.ts';
-import { isUsable } from '../../integrations/synchro/import-utdf.ts';
-import { SynchroError, type Tables } from '../../integrations/synchro/tables.ts';
+import { readSumoNetwork, type SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../integrations/sumo/programs/program-file.ts';
+import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
+import { isUsable } from '../../integrations/synchro/import/import-utdf.ts';
+import type { Warn } from '../../integrations/synchro/utdf/cells.ts';
+import { readControllers } from '../../integrations/synchro/utdf/controllers.ts';
+import { SynchroError, type Tables } from '../../integrations/synchro/utdf/tables.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
 import { buildRoutes, type Route } from './demand.ts';

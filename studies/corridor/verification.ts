@@ -4,12 +4,12 @@
  */
 import { readFileSync } from 'node:fs';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
+import { formatProgramFile } from '../../integrations/sumo/programs/program-file.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
 import type { EndToEnd } from '../../integrations/sumo/summary/output-figures.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
-import { readControllers } from '../../integrations/synchro/controllers.ts';
-import type { Tables } from '../../integrations/synchro/tables.ts';
+import { readControllers } from '../../integrations/synchro/utdf/controllers.ts';
+import type { Tables } from '../../integrations/synchro/utdf/tables.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
 import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';
 import { inTemporaryFolder, runPlain, runWithTrips } from '../retime/plain-run.ts';

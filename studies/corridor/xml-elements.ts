@@ -1,5 +1,5 @@
 /** Formats the flat XML files that SUMO and netconvert read. */
-import { escapeXml } from '../../integrations/sumo/program-file.ts';
+import { escapeXml } from '../../integrations/sumo/programs/program-file.ts';
 
 type Attributes = Readonly<Record<string, string | number | undefined>>;
 

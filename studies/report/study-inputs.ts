@@ -4,7 +4,7 @@ import {
   type ProgramRecordingOptions,
   recordPrograms,
 } from '../../integrations/sumo/drive/program-recording.ts';
-import { readInstalledVersion } from '../../integrations/sumo/executables.ts';
+import { readInstalledVersion } from '../../integrations/sumo/io/executables.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { buildTimeSpace, type TimeSpaceView } from '../diagrams/diagrams.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';

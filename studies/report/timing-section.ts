@@ -1,6 +1,7 @@
 /** Renders the cycle, offset, splits and volume-to-capacity ratios of a retiming. */
-import { withStreet } from '../../integrations/sumo/approach-names.ts';
+
 import { linksOf } from '../../integrations/sumo/import/phase-classes.ts';
+import { withStreet } from '../../integrations/sumo/network/approach-names.ts';
 import {
   buildTimingSheet,
   nameGroup,

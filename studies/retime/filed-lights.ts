@@ -3,9 +3,6 @@
  * the import derives from them, and the limits within which each may be retimed.
  */
 
-import { type ApproachZone, findApproachZones } from '../../integrations/sumo/approach-zones.ts';
-import { withCrossingMinimums } from '../../integrations/sumo/crossing-minimums.ts';
-import { readDualRing } from '../../integrations/sumo/dual-ring.ts';
 import {
   type ConvertedLight,
   convertLight,
@@ -17,9 +14,15 @@ import { extractLights, type Light, turnOf } from '../../integrations/sumo/impor
 import { isGreen } from '../../integrations/sumo/import/phase-classes.ts';
 import { type CheckedPhase, selectSafePhases } from '../../integrations/sumo/import/phases.ts';
 import { createRoadSearch } from '../../integrations/sumo/import/road-search.ts';
-import { flattenRings } from '../../integrations/sumo/nema.ts';
-import { orderPhases, type SumoProgram } from '../../integrations/sumo/signal-programs.ts';
-import type { SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+import {
+  type ApproachZone,
+  findApproachZones,
+} from '../../integrations/sumo/network/approach-zones.ts';
+import type { SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import { withCrossingMinimums } from '../../integrations/sumo/programs/crossing-minimums.ts';
+import { readDualRing } from '../../integrations/sumo/programs/dual-ring.ts';
+import { flattenRings } from '../../integrations/sumo/programs/nema.ts';
+import { orderPhases, type SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
 import type { Program } from '../../protocol/district/district.ts';
 import { findPhaseLimits } from './phase-limits.ts';
 import { describeBrokenRule, namePhase } from './refusal-text.ts';

@@ -1,9 +1,9 @@
 /** Reads SUMO's route output (`--vehroute-output`): where each vehicle drove, and when. */
-import { splitList } from '../../integrations/sumo/element.ts';
-import { SumoError } from '../../integrations/sumo/error.ts';
-import { streamNetworkText } from '../../integrations/sumo/files.ts';
-import { parseSumoTime } from '../../integrations/sumo/time.ts';
-import { createXmlReader } from '../../integrations/sumo/xml.ts';
+import { splitList } from '../../integrations/sumo/io/element.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
+import { streamNetworkText } from '../../integrations/sumo/io/files.ts';
+import { parseSumoTime } from '../../integrations/sumo/io/time.ts';
+import { createXmlReader } from '../../integrations/sumo/io/xml.ts';
 import type { Period } from '../comparison/short-period.ts';
 
 export interface MeasuredTrip {

@@ -5,8 +5,8 @@
  */
 
 import { isGreen } from '../../integrations/sumo/import/phase-classes.ts';
-import { listRuns } from '../../integrations/sumo/phase-runs.ts';
-import type { SumoPhase } from '../../integrations/sumo/signal-programs.ts';
+import { listRuns } from '../../integrations/sumo/programs/phase-runs.ts';
+import type { SumoPhase } from '../../integrations/sumo/programs/signal-programs.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Exit, Queue } from './queue-network.ts';
 

@@ -5,8 +5,8 @@
 
 import { classifyPhases, linksOf, WALK_S } from '../../integrations/sumo/import/phase-classes.ts';
 import { BUFFER_S, WALK_MPS } from '../../integrations/sumo/import/signal-times.ts';
-import { listRuns } from '../../integrations/sumo/phase-runs.ts';
-import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import { listRuns } from '../../integrations/sumo/programs/phase-runs.ts';
+import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import type { PhaseLimits } from './timing.ts';

@@ -6,10 +6,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SumoError } from '../../integrations/sumo/error.ts';
-import { findSumo } from '../../integrations/sumo/executables.ts';
-import { findOutput } from '../../integrations/sumo/output-files.ts';
-import { Results } from '../../integrations/sumo/results.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { findOutput } from '../../integrations/sumo/io/output-files.ts';
+import { Results } from '../../integrations/sumo/results/results.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import {

@@ -6,7 +6,7 @@ import type {
   SumoConnection,
   SumoLane,
   SumoNetwork,
-} from '../../integrations/sumo/sumo-network.ts';
+} from '../../integrations/sumo/network/sumo-network.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
 

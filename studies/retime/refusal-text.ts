@@ -1,7 +1,7 @@
 /** Says where a program breaks a timing rule, and what to do about it. */
 import type { ConvertedLight } from '../../integrations/sumo/import/convert-light.ts';
 import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
-import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
 
 /** Phases count from 0 as in SUMO, and as in the warnings of the import. */

@@ -1,6 +1,7 @@
 /** Formats a timing as programs for SUMO. A light whose timing is unchanged gets none. */
-import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
-import type { SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+
+import type { SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../integrations/sumo/programs/program-file.ts';
 import type { FiledLight } from './filed-lights.ts';
 import { isSameTiming, type LightTiming, type Timing } from './timing.ts';
 

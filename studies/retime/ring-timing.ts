@@ -6,7 +6,9 @@
  * search chooses, every phase therefore has its minimum, and the rings add up at each barrier.
  */
 
-import { withCrossingMinimums } from '../../integrations/sumo/crossing-minimums.ts';
+import { isGreen, linksOf, MIN_GREEN_S } from '../../integrations/sumo/import/phase-classes.ts';
+import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { withCrossingMinimums } from '../../integrations/sumo/programs/crossing-minimums.ts';
 import {
   type BarrierGroup,
   changeOf,
@@ -15,11 +17,9 @@ import {
   findReferenceS,
   listRingIntervals,
   sumRing,
-} from '../../integrations/sumo/dual-ring.ts';
-import { isGreen, linksOf, MIN_GREEN_S } from '../../integrations/sumo/import/phase-classes.ts';
-import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
-import { findShortestGreenS } from '../../integrations/sumo/phase-runs.ts';
-import type { SumoPhase, SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+} from '../../integrations/sumo/programs/dual-ring.ts';
+import { findShortestGreenS } from '../../integrations/sumo/programs/phase-runs.ts';
+import type { SumoPhase, SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { computeWalkS } from './phase-limits.ts';

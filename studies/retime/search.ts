@@ -4,7 +4,7 @@
  * Candidates are compared on the same seed, and on further seeds if the result is close.
  */
 
-import { SumoError } from '../../integrations/sumo/error.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';

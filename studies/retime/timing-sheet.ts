@@ -4,13 +4,13 @@
  * A dual-ring controller is programmed by phase.
  */
 
-import { joinStreets, withStreet } from '../../integrations/sumo/approach-names.ts';
 import { isGreen, linksOf } from '../../integrations/sumo/import/phase-classes.ts';
 import { linkMinimumOf } from '../../integrations/sumo/import/phase-minimums.ts';
 import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
 import { WALK_MPS } from '../../integrations/sumo/import/signal-times.ts';
-import { measureRunS } from '../../integrations/sumo/phase-runs.ts';
-import type { SumoPhase } from '../../integrations/sumo/signal-programs.ts';
+import { joinStreets, withStreet } from '../../integrations/sumo/network/approach-names.ts';
+import { measureRunS } from '../../integrations/sumo/programs/phase-runs.ts';
+import type { SumoPhase } from '../../integrations/sumo/programs/signal-programs.ts';
 import { roundToMs } from '../../protocol/arithmetic.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';

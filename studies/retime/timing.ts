@@ -3,7 +3,7 @@
  * operation here changes only adjustable phases, and never takes one below its minimum.
  */
 import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
-import type { SumoProgram } from '../../integrations/sumo/signal-programs.ts';
+import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 
 export interface LightTiming {

@@ -7,8 +7,8 @@ import {
   isFlashing,
   perceiveLamp,
   switchesFor,
-} from '../../cabinet/bulbs.ts';
-import { claimOf } from '../../cabinet/conflict-table.ts';
+} from '../../cabinet/hardware/bulbs.ts';
+import { claimOf } from '../../cabinet/rules/conflict-table.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { crossing } from './crossing.ts';

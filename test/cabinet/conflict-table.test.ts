@@ -4,7 +4,7 @@
  * table, and none of them may accept a pair that is marked as unsafe here.
  */
 import { describe, expect, test } from 'vitest';
-import { type Claim, claimOf, createConflictTable } from '../../cabinet/conflict-table.ts';
+import { type Claim, claimOf, createConflictTable } from '../../cabinet/rules/conflict-table.ts';
 import { isLit, type Lamp } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -5,7 +5,7 @@
  */
 
 import { createDriver } from '../../cabinet/driver.ts';
-import { readClock } from '../../cabinet/driver-timer.ts';
+import { readClock } from '../../cabinet/host/driver-timer.ts';
 import { type Latch, memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline, Timelines } from '../../protocol/cabinet/lamp-driver-lines.ts';

@@ -2,12 +2,16 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { type ExtraBulb, switchesFor } from '../../cabinet/bulbs.ts';
-import { fileHardware } from '../../cabinet/file-hardware.ts';
-import { type AnyHardware, type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
-import { LampOutput } from '../../cabinet/lamp-output.ts';
-import { checkHardware } from '../../cabinet/lamp-test.ts';
+import { type ExtraBulb, switchesFor } from '../../cabinet/hardware/bulbs.ts';
+import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
+import {
+  type AnyHardware,
+  type Hardware,
+  memoryHardware,
+} from '../../cabinet/hardware/hardware.ts';
+import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
+import { checkHardware } from '../../cabinet/hardware/lamp-test.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';

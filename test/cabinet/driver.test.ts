@@ -1,7 +1,7 @@
 /** Tests which lamp states the lamp driver shows, and when, for given sequences. */
 import { describe, expect, test } from 'vitest';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { computeMaxShutdownMs } from '../../cabinet/timing-rules.ts';
+import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
 import {
   type CompactTimeline,
   crossing,

@@ -6,9 +6,9 @@
 import { existsSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { CabinetError } from '../../cabinet/address.ts';
-import { fileHardware, findWiringWarnings } from '../../cabinet/file-hardware.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
+import { fileHardware, findWiringWarnings } from '../../cabinet/hardware/file-hardware.ts';
+import { CabinetError } from '../../cabinet/host/address.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';

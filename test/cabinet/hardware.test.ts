@@ -1,12 +1,12 @@
 /** Contract tests for every `Hardware` implementation: memory, files and the documented relays. */
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { Bulbs } from '../../cabinet/bulbs.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
-import { fileHardware } from '../../cabinet/file-hardware.ts';
-import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
-import { LampOutput } from '../../cabinet/lamp-output.ts';
-import { checkHardware } from '../../cabinet/lamp-test.ts';
+import type { Bulbs } from '../../cabinet/hardware/bulbs.ts';
+import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
+import { type Hardware, memoryHardware } from '../../cabinet/hardware/hardware.ts';
+import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
+import { checkHardware } from '../../cabinet/hardware/lamp-test.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

@@ -1,14 +1,14 @@
 /** Tests which bulb faults are detected, and how the lamps respond to them. */
 import { describe, expect, test } from 'vitest';
-import type { Bulb, Bulbs } from '../../cabinet/bulbs.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
-import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
+import type { Bulb, Bulbs } from '../../cabinet/hardware/bulbs.ts';
+import { type Hardware, memoryHardware } from '../../cabinet/hardware/hardware.ts';
 import {
   BULB_POLL_INTERVAL_MS,
   FAULT_THRESHOLD_MS,
   FLASH_HALF_PERIOD_MS,
   LampOutput,
-} from '../../cabinet/lamp-output.ts';
+} from '../../cabinet/hardware/lamp-output.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -1,10 +1,10 @@
 /** Tests the lamp test (`checkHardware`) with working and faulty bulbs. */
 import { expect, test } from 'vitest';
-import type { Bulbs } from '../../cabinet/bulbs.ts';
-import type { DriverClock } from '../../cabinet/driver-timer.ts';
-import { fileHardware } from '../../cabinet/file-hardware.ts';
-import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
-import { checkHardware } from '../../cabinet/lamp-test.ts';
+import type { Bulbs } from '../../cabinet/hardware/bulbs.ts';
+import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
+import { type Hardware, memoryHardware } from '../../cabinet/hardware/hardware.ts';
+import { checkHardware } from '../../cabinet/hardware/lamp-test.ts';
+import type { DriverClock } from '../../cabinet/host/driver-timer.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { connectLamps } from '../../cabinet/client.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';

@@ -8,11 +8,11 @@ import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { CabinetError, cabinetSocket } from '../../cabinet/address.ts';
 import type { OperatorAuthenticator } from '../../cabinet/connected-client.ts';
-import { hostClock, hostTimestamp } from '../../cabinet/host-clock.ts';
+import { CabinetError, cabinetSocket } from '../../cabinet/host/address.ts';
+import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
+import { connectLocal, type SocketAddress } from '../../cabinet/host/local-socket.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { connectLocal, type SocketAddress } from '../../cabinet/local-socket.ts';
 import { type CabinetOptions, openCabinet, type Report } from '../../cabinet/server.ts';
 import {
   formatClearChallenge,
@@ -21,8 +21,8 @@ import {
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
-import { DriverKeyring } from '../../runtime/driver-keys.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
+import { DriverKeyring } from '../../runtime/lamp-driver/driver-keys.ts';
 import { ownDiscovery } from '../transport/ports.ts';
 import { waitFor } from '../wait-for.ts';
 import { quickSharedCrossing, temporaryFolder } from './quick-district.ts';

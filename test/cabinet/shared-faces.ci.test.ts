@@ -1,8 +1,8 @@
 /** Tests five-section heads at their bulbs (MUTCD 4F.07), and the heads that cannot be shared. */
 import { describe, expect, test } from 'vitest';
-import type { Bulbs, ExtraBulb } from '../../cabinet/bulbs.ts';
-import { memoryHardware } from '../../cabinet/hardware.ts';
-import { LampOutput } from '../../cabinet/lamp-output.ts';
+import type { Bulbs, ExtraBulb } from '../../cabinet/hardware/bulbs.ts';
+import { memoryHardware } from '../../cabinet/hardware/hardware.ts';
+import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { CONTROLS, type Group, type Intersection } from '../../protocol/district/district.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished, vi } from 'vitest';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import { waitForExit } from '../wait-for-exit.ts';
 import { quickDistrictFile, temporaryFolder } from './quick-district.ts';
 

@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { toEndpoint } from '../../cabinet/local-socket.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { toEndpoint } from '../../cabinet/host/local-socket.ts';
 import { DriverSubscription } from '../../cabinet/subscription.ts';
 
 test('an unreadable line ends a subscription, which is renewed after the delay', async () => {

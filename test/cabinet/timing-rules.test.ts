@@ -3,7 +3,7 @@
  * traps and leading pedestrian intervals.
  */
 import { describe, expect, test } from 'vitest';
-import { computeMaxShutdownMs } from '../../cabinet/timing-rules.ts';
+import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
 import { setUpDriver } from './crossing.ts';
 import { findDeviations, TIMING_CASES, timedCrossing } from './timing-cases.ts';
 

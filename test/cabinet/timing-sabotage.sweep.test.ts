@@ -9,7 +9,7 @@ import { copyOf, type Sabotage } from '../simulation/model-checker/sabotaged-cop
 import { findDeviations, TIMING_CASES } from './timing-cases.ts';
 
 const edit = (file: string, replace: string, by: string): Sabotage => ({
-  file: `cabinet/${file}.ts`,
+  file: `cabinet/rules/${file}.ts`,
   replace,
   by,
 });

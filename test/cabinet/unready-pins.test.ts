@@ -2,7 +2,7 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { fileHardware, findUnreadyPins } from '../../cabinet/file-hardware.ts';
+import { fileHardware, findUnreadyPins } from '../../cabinet/hardware/file-hardware.ts';
 import { crossing } from './crossing.ts';
 import { temporaryFolder } from './quick-district.ts';
 

@@ -2,13 +2,13 @@
 import { mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import type { Bulbs } from '../../cabinet/bulbs.ts';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
-import { fileHardware } from '../../cabinet/file-hardware.ts';
-import { type Hardware, memoryHardware } from '../../cabinet/hardware.ts';
-import { LampOutput } from '../../cabinet/lamp-output.ts';
+import type { Bulbs } from '../../cabinet/hardware/bulbs.ts';
+import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
+import { type Hardware, memoryHardware } from '../../cabinet/hardware/hardware.ts';
+import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
+import { WATCHDOG_GAP_MS_MAX } from '../../cabinet/hardware/watchdog-pulse.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { WATCHDOG_GAP_MS_MAX } from '../../cabinet/watchdog-pulse.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { crossing, timelines } from './crossing.ts';
 import { quickCrossing, temporaryFolder } from './quick-district.ts';

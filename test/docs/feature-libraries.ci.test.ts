@@ -8,7 +8,7 @@ import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hasSumo } from '../../integrations/sumo/executables.ts';
+import { hasSumo } from '../../integrations/sumo/io/executables.ts';
 import { makeSquare } from '../integrations/sumo/square-network.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';

@@ -16,8 +16,8 @@ import {
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { replaceFile } from '../../cabinet/durable-file.ts';
-import { fileHardware } from '../../cabinet/file-hardware.ts';
+import { fileHardware } from '../../cabinet/hardware/file-hardware.ts';
+import { replaceFile } from '../../cabinet/host/durable-file.ts';
 import { newDistrictKey } from '../../runtime/compatibility/shared-key-file.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { runDiskJob } from '../../runtime/io/disk-job.ts';

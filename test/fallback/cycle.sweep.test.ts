@@ -1,7 +1,7 @@
 /** Builds the fallback cycle of every controller of Tempe. */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { withDefaults } from '../../protocol/district/resolved-district.ts';
 import { externalData } from '../external-data.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { Description } from '../../integrations/intersection-design/description.ts';
 import { designIntersection } from '../../integrations/intersection-design/design.ts';
-import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
 import { STRETCHING_NAME } from '../../machines/replicated-state/plan-ids.ts';
 import { fallbackCycleOf } from '../../machines/signal-control/fallback/fallback-cycle.ts';
 import {

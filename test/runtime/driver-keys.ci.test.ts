@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { latchFile, writeLatch } from '../../cabinet/file-latch.ts';
-import { readSocketLines } from '../../cabinet/lines.ts';
-import { connectLocal } from '../../cabinet/local-socket.ts';
+import { readSocketLines } from '../../cabinet/host/lines.ts';
+import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import {
   formatClearChallenge,
   LAMP_LINE_BYTES_MAX,
@@ -15,15 +15,15 @@ import {
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { createKeys } from '../../runtime/compatibility/shared-key-creation.ts';
-import { locateDriverKeys } from '../../runtime/driver-keys.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { hashText } from '../../runtime/keys/holders/key-pair.ts';
 import { KeyRegistry } from '../../runtime/keys/holders/key-registry.ts';
 import { signRecord } from '../../runtime/keys/holders/signed-record.ts';
 import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
-import { lampsAt } from '../../runtime/lamp-driver-client.ts';
+import { locateDriverKeys } from '../../runtime/lamp-driver/driver-keys.ts';
+import { lampsAt } from '../../runtime/lamp-driver/lamp-driver-client.ts';
+import { runLamps } from '../../runtime/lamp-driver/run-lamp-driver.ts';
 import { clearLatch } from '../../runtime/operator/clear-latch.ts';
-import { runLamps } from '../../runtime/run-lamp-driver.ts';
 import { RETRY_INTERVAL_MS } from '../../runtime/start-up-retry.ts';
 import { quickDistrictFile, temporaryFolder } from '../cabinet/quick-district.ts';
 import { type GrantFields, TestRoot } from './keys/test-root.ts';

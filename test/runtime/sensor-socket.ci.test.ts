@@ -1,10 +1,10 @@
 /** Tests a node's connection to the sensors of its intersection, over a real socket. */
 import { connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { sensorSocket } from '../../cabinet/address.ts';
+import { sensorSocket } from '../../cabinet/host/address.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
-import { SensorSockets, sensorsAt } from '../../runtime/sensor-socket.ts';
+import { SensorSockets, sensorsAt } from '../../runtime/sockets/sensor-socket.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { waitFor } from '../wait-for.ts';
 

@@ -1,6 +1,6 @@
 /** The benchmark's oracles: stranded turns, kinds of collision, and the errors of an estimate. */
 import { expect, test } from 'vitest';
-import type { SumoNetwork } from '../../integrations/sumo/sumo-network.ts';
+import type { SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
 import {
   addEstimateErrors,
   createQueueObserver,

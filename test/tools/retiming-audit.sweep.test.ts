@@ -1,7 +1,7 @@
 /** Retimes a street of Tempe, and audits the result. */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
 import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
 import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
 import { auditRetiming } from '../../tools/synchro/retiming-audit.ts';

@@ -1,6 +1,6 @@
 /** The lamps of imported Synchro controllers match their UTDF file, under every kind of plan. */
 import { expect, test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { importSynchro } from '../../integrations/synchro/import-synchro.ts';
+import { importSynchro } from '../../integrations/synchro/import/import-synchro.ts';
 import { readFileBytes } from '../../visualizer/sources/file-bytes.ts';
 import { importFiles } from '../../visualizer/sources/import/import-files.ts';
 

@@ -16,12 +16,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { formatBaselinePrograms } from '../../integrations/sumo/baseline-programs.ts';
-import { streamNetworkText } from '../../integrations/sumo/files.ts';
 import { MIN_GREEN_S } from '../../integrations/sumo/import/phase-classes.ts';
-import { formatProgramFile } from '../../integrations/sumo/program-file.ts';
+import { streamNetworkText } from '../../integrations/sumo/io/files.ts';
+import { readSumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../integrations/sumo/programs/program-file.ts';
+import {
+  mergePrograms,
+  type SumoProgram,
+} from '../../integrations/sumo/programs/signal-programs.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
-import { mergePrograms, type SumoProgram } from '../../integrations/sumo/signal-programs.ts';
-import { readSumoNetwork } from '../../integrations/sumo/sumo-network.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
 import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';

@@ -7,8 +7,8 @@
 import { execFileSync } from 'node:child_process';
 import Table from 'cli-table3';
 import { Command, InvalidArgumentError } from 'commander';
-import { findSumo } from '../../integrations/sumo/executables.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
 import { startScenario } from '../../integrations/sumo/running-scenario.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
 import { startSumo } from '../../integrations/sumo/sumo.ts';

@@ -1,9 +1,9 @@
 /** Fuzz targets for every parser of untrusted bytes or text, and for Raft's machines. */
 
-import { readSumoConfig } from '../../integrations/sumo/config.ts';
-import { SumoError } from '../../integrations/sumo/error.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
-import { createNetworkReader, NetworkError } from '../../integrations/sumo/sumo-network.ts';
+import { readSumoConfig } from '../../integrations/sumo/io/config.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
+import { createNetworkReader, NetworkError } from '../../integrations/sumo/network/sumo-network.ts';
 import { getVersion, parseResponses, stepTo } from '../../integrations/sumo/traci/commands.ts';
 import { TraciError } from '../../integrations/sumo/traci/error.ts';
 import { assert } from '../../protocol/assert.ts';

@@ -1,7 +1,7 @@
 /** Runs one intersection in virtual time, through two cycles and a flash order, and records its bulbs. */
-import type { ExtraBulb } from '../../cabinet/bulbs.ts';
-import { memoryHardware } from '../../cabinet/hardware.ts';
-import { LampOutput } from '../../cabinet/lamp-output.ts';
+import type { ExtraBulb } from '../../cabinet/hardware/bulbs.ts';
+import { memoryHardware } from '../../cabinet/hardware/hardware.ts';
+import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
 import { createSimulation } from '../../index.ts';
 import type { DistrictFile, NumberedIntersection } from '../../protocol/district/district.ts';
 import { withDefaults } from '../../protocol/district/resolved-district.ts';

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { findSumo } from '../../integrations/sumo/executables.ts';
-import type { Tables } from '../../integrations/synchro/tables.ts';
+import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import type { Tables } from '../../integrations/synchro/utdf/tables.ts';
 import { quantile } from '../../protocol/quantile.ts';
 import { HOUR_S } from '../../studies/corridor/route-file.ts';
 import {

@@ -4,7 +4,7 @@
  * of these processes fails, the others keep running, as they would in a real city.
  */
 import type { ChildProcess } from 'node:child_process';
-import { computeMaxShutdownMs } from '../../../cabinet/timing-rules.ts';
+import { computeMaxShutdownMs } from '../../../cabinet/rules/timing-rules.ts';
 import type { CentreLine } from '../../../integrations/nats/centre/run-centre.ts';
 import { readCity } from '../../../runtime/files/city-file.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { replacePrivateFilesSync } from '../../../cabinet/durable-file.ts';
+import { replacePrivateFilesSync } from '../../../cabinet/host/durable-file.ts';
 import { withWriteErrors } from '../../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { readLogin } from '../client/credentials.ts';

@@ -1,11 +1,11 @@
 /** Programs a virtual controller with the timing of one intersection of a Synchro UTDF file. */
 import type { JunctionMovement } from '../../sumo/junction-scenario.ts';
-import { integers, readCells, type Warn } from '../../synchro/cells.ts';
-import { type Controller, readControllers } from '../../synchro/controllers.ts';
-import { wrapToCycle } from '../../synchro/cycle-time.ts';
-import { formatMovement, LANE_COUNTS, type Movement } from '../../synchro/movements.ts';
-import { changeOf, type Phase, RECALL, readPhaseCells } from '../../synchro/phases.ts';
-import { readTables, SynchroError, type Tables } from '../../synchro/tables.ts';
+import { integers, readCells, type Warn } from '../../synchro/utdf/cells.ts';
+import { type Controller, readControllers } from '../../synchro/utdf/controllers.ts';
+import { wrapToCycle } from '../../synchro/utdf/cycle-time.ts';
+import { formatMovement, LANE_COUNTS, type Movement } from '../../synchro/utdf/movements.ts';
+import { changeOf, type Phase, RECALL, readPhaseCells } from '../../synchro/utdf/phases.ts';
+import { readTables, SynchroError, type Tables } from '../../synchro/utdf/tables.ts';
 import {
   assignChannels,
   type ControllerDatabase,

@@ -2,13 +2,13 @@
  * Monitors the lamp states and sensor readings of an intersection through the same local sockets
  * that nodes use. A cabinet on another host cannot be monitored.
  */
-import { cabinetSocket, sensorSocket } from '../../../cabinet/address.ts';
+import { cabinetSocket, sensorSocket } from '../../../cabinet/host/address.ts';
 import { DriverSubscription } from '../../../cabinet/subscription.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { sensorsAt } from '../../../runtime/sensor-socket.ts';
+import { sensorsAt } from '../../../runtime/sockets/sensor-socket.ts';
 
 /** Delay between attempts to connect to the lamp driver. */
 const RECONNECT_DELAY_MS = 2_000;

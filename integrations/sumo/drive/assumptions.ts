@@ -2,7 +2,7 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { findRelaxableLights } from '../import/trusted-geometry.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 import { findLight, indexSignals } from './district-match.ts';
 
 interface Controlled {

@@ -4,7 +4,7 @@
  */
 import type { Problem } from '../../../protocol/assert.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 
 type Signal = NonNullable<SumoNetwork['connections'][number]['signal']>;
 

@@ -22,8 +22,8 @@ import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts
 import type { Detection } from '../detection/detection-spec.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { prepareDetection, type SimulatedDetection } from '../detection/simulated-detection.ts';
-import { findSumo } from '../executables.ts';
-import { Results } from '../results.ts';
+import { findSumo } from '../io/executables.ts';
+import { Results } from '../results/results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import type { RunFigures } from '../summary/run-figures.ts';

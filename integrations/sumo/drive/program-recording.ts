@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import { Results } from '../results.ts';
+import { Results } from '../results/results.ts';
 import { type RunningScenario, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { get } from '../traci/commands.ts';

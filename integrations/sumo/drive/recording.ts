@@ -13,7 +13,7 @@ import {
   type TimeRange,
 } from '../../../simulation/traffic/lamp-strip.ts';
 import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 
 /** The positions of all vehicles at one point in time. */
 export interface VehicleSnapshot {

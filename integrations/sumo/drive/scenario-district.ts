@@ -14,9 +14,12 @@ import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { addMainStreetPriority } from '../../../runtime/import/main-street-priority.ts';
 import { type ImportOptions, importNetwork } from '../import/import-network.ts';
 import type { TimingOverrides } from '../import/signal-times.ts';
+import { NetworkError } from '../network/sumo-network.ts';
+import {
+  warnAboutUncalledCrossings,
+  withoutUncalledCrossings,
+} from '../programs/uncalled-crossings.ts';
 import type { SumoScenario } from '../scenario.ts';
-import { NetworkError } from '../sumo-network.ts';
-import { warnAboutUncalledCrossings, withoutUncalledCrossings } from '../uncalled-crossings.ts';
 import { warnAboutAssumptions } from './assumptions.ts';
 import { findLight, indexSignals, type SignalIndex } from './district-match.ts';
 import { DRIVE_DEFAULTS, type DriveOptions } from './drive-options.ts';

@@ -1,11 +1,11 @@
 /** Compares a district file with the safety times that the programs of a scenario state. */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { withCrossingMinimums } from '../crossing-minimums.ts';
 import { sanitiseId } from '../import/ids.ts';
-import { mergePrograms } from '../signal-programs.ts';
-import type { StatedCrossing } from '../stated-times.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
+import { withCrossingMinimums } from '../programs/crossing-minimums.ts';
+import { mergePrograms } from '../programs/signal-programs.ts';
+import type { StatedCrossing } from '../programs/stated-times.ts';
 import { findLight, type SignalIndex } from './district-match.ts';
 
 /** Returns a warning for each stated minimum green or crossing that the file does not guarantee. */

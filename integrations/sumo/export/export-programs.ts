@@ -5,10 +5,10 @@
 import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import type { ActuatedController } from '../../synchro/actuation.ts';
+import type { ActuatedController } from '../../synchro/utdf/actuation.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
+import type { SumoPhase, SumoProgram } from '../programs/signal-programs.ts';
 import { toStateString } from '../signal-heads.ts';
-import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
 import { type FittedLight, fitDistrict } from './fit-district.ts';
 import { computeLampSpans } from './lamp-spans.ts';
 import { withMinimumSplits } from './minimum-splits.ts';

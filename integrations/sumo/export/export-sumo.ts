@@ -5,14 +5,14 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { unreadableFileError } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { TextFileError } from '../../../runtime/files/text-stream.ts';
-import { readActuatedControllers } from '../../synchro/actuation.ts';
-import { SynchroError } from '../../synchro/tables.ts';
-import { readUtdfText } from '../../synchro/utdf-text.ts';
-import { SumoError } from '../error.ts';
-import { streamNetworkText } from '../files.ts';
+import { readActuatedControllers } from '../../synchro/utdf/actuation.ts';
+import { SynchroError } from '../../synchro/utdf/tables.ts';
+import { readUtdfText } from '../../synchro/utdf/utdf-text.ts';
 import { checkCoordinateUnits } from '../import/network-in-degrees.ts';
-import { formatProgramFile } from '../program-file.ts';
-import { NetworkError, readSumoNetwork } from '../sumo-network.ts';
+import { SumoError } from '../io/error.ts';
+import { streamNetworkText } from '../io/files.ts';
+import { NetworkError, readSumoNetwork } from '../network/sumo-network.ts';
+import { formatProgramFile } from '../programs/program-file.ts';
 import { exportPrograms, withPlanPrograms } from './export-programs.ts';
 
 /** The Synchro UTDF file and the timing plan from which actuated programs are generated. */

@@ -6,8 +6,8 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { extractLights, type Light, type Signal } from '../import/lights.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 import type { SignalHead } from '../signal-heads.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
 import { createSignalFinder } from './signal-links.ts';
 
 /** A traffic light of the network, and the intersection that controls it. */

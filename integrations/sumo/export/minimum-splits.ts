@@ -3,11 +3,11 @@
  * because it may then protect something that the file does not describe.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
-import type { ActuatedController } from '../../synchro/actuation.ts';
-import { changeOf } from '../../synchro/phases.ts';
-import { buildSignalGroups, type PhasedGroup } from '../../synchro/signal-groups.ts';
-import { measureGreenS } from '../crossing-minimums.ts';
-import type { SumoProgram } from '../signal-programs.ts';
+import { buildSignalGroups, type PhasedGroup } from '../../synchro/import/signal-groups.ts';
+import type { ActuatedController } from '../../synchro/utdf/actuation.ts';
+import { changeOf } from '../../synchro/utdf/phases.ts';
+import { measureGreenS } from '../programs/crossing-minimums.ts';
+import type { SumoProgram } from '../programs/signal-programs.ts';
 import type { FittedLight } from './fit-district.ts';
 
 /** A minimum never exceeds the existing green, so that the program still runs. */

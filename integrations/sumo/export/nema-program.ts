@@ -5,11 +5,11 @@
  */
 
 import { roundToMs } from '../../../protocol/arithmetic.ts';
-import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
-import { buildSignalGroups } from '../../synchro/signal-groups.ts';
-import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
-import type { StatedCrossing } from '../stated-times.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import { buildSignalGroups } from '../../synchro/import/signal-groups.ts';
+import type { ActuatedController, ActuatedPhase } from '../../synchro/utdf/actuation.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
+import type { SumoPhase, SumoProgram } from '../programs/signal-programs.ts';
+import type { StatedCrossing } from '../programs/stated-times.ts';
 import type { FittedLight } from './fit-district.ts';
 import {
   type BarrierGroup,

@@ -3,7 +3,7 @@
  * to two phases each on either side of the barrier. SUMO's coordinated phases are the last phases
  * before a barrier.
  */
-import type { ActuatedController, ActuatedPhase } from '../../synchro/actuation.ts';
+import type { ActuatedController, ActuatedPhase } from '../../synchro/utdf/actuation.ts';
 
 type Ring = readonly ActuatedPhase[];
 /**

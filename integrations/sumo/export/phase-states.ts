@@ -3,10 +3,11 @@
  * phases of both rings. If a link must yield while two phases run concurrently, it is therefore
  * permissive in both phases.
  */
-import type { ActuatedPhase } from '../../synchro/actuation.ts';
-import { areConcurrent } from '../../synchro/phases.ts';
-import { type PhasedGroup, timingPhasesOf } from '../../synchro/signal-groups.ts';
-import type { SumoConnection } from '../sumo-network.ts';
+
+import { type PhasedGroup, timingPhasesOf } from '../../synchro/import/signal-groups.ts';
+import type { ActuatedPhase } from '../../synchro/utdf/actuation.ts';
+import { areConcurrent } from '../../synchro/utdf/phases.ts';
+import type { SumoConnection } from '../network/sumo-network.ts';
 import type { FittedLight } from './fit-district.ts';
 import { resolveRightOfWay } from './right-of-way.ts';
 

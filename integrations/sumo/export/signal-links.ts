@@ -8,7 +8,7 @@
  */
 import { appendTo } from '../../../protocol/collections.ts';
 import type { Group } from '../../../protocol/district/district.ts';
-import type { SumoConnection, SumoNetwork } from '../sumo-network.ts';
+import type { SumoConnection, SumoNetwork } from '../network/sumo-network.ts';
 
 export type Movement = NonNullable<Group['movements']>[number];
 type Signal = NonNullable<SumoConnection['signal']>;

@@ -19,8 +19,8 @@ import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { STAGES_MAX, type Stage } from '../../../protocol/district/district.ts';
 import type { Overlap } from '../../../protocol/district/overlaps.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
-import { computeApproach } from '../approach-names.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import { computeApproach } from '../network/approach-names.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
 import { type GroupedLight, hasInternalConflict, isAlwaysRed } from './stages.ts';
 

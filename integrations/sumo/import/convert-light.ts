@@ -13,7 +13,7 @@ import {
   addYield,
   withoutOpposedArrows,
 } from '../../../runtime/import/near-side-rules.ts';
-import type { SumoLane, SumoNetwork } from '../sumo-network.ts';
+import type { SumoLane, SumoNetwork } from '../network/sumo-network.ts';
 import { generateAdaptiveStages } from './adaptive-stages.ts';
 import {
   describeCrossing,

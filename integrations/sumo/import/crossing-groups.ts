@@ -6,8 +6,8 @@
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Group, Intersection, Timetable } from '../../../protocol/district/district.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/timetable.ts';
-import { listRuns, measureRunS } from '../phase-runs.ts';
-import type { StatedCrossing } from '../stated-times.ts';
+import { listRuns, measureRunS } from '../programs/phase-runs.ts';
+import type { StatedCrossing } from '../programs/stated-times.ts';
 import { toUniqueIds } from './ids.ts';
 import type { CheckedPhase } from './phases.ts';
 import { modToMs } from './program-greens.ts';

@@ -6,7 +6,7 @@
  *
  * Through movements that cross are never doubtful.
  */
-import { type SumoProgram, withOffAsGreen } from '../signal-programs.ts';
+import { type SumoProgram, withOffAsGreen } from '../programs/signal-programs.ts';
 import { describeLink, type Light, type Signal, type Turn, turnOf } from './lights.ts';
 
 export interface ResolvedPairs {

@@ -19,7 +19,7 @@ import {
   type ImportedDistrict,
   type Warning,
 } from '../../../runtime/import/imported-district.ts';
-import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
+import { NetworkError, type SumoNetwork } from '../network/sumo-network.ts';
 import { convertLight, indexLanes } from './convert-light.ts';
 import { buildFiledPlan } from './filed-plan.ts';
 import { toUniqueIds } from './ids.ts';

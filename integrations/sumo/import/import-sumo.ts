@@ -14,11 +14,11 @@ import {
 import { isStreetMap } from '../../../runtime/import/map-format.ts';
 import { assertInRange, assertOneOf } from '../../../runtime/option-checks.ts';
 import type { SideDecision } from '../driving-side.ts';
-import { SumoError } from '../error.ts';
-import { FileScope } from '../file-scope.ts';
+import { SumoError } from '../io/error.ts';
+import { FileScope } from '../io/file-scope.ts';
+import { NetworkError, type SumoNetwork } from '../network/sumo-network.ts';
 import { asOperatorError } from '../operator-errors.ts';
 import { isConfiguration, readNetworkFile, readScenario } from '../scenario.ts';
-import { NetworkError, type SumoNetwork } from '../sumo-network.ts';
 import { importNetwork } from './import-network.ts';
 import { applySide, convertStreetMap } from './street-map.ts';
 

@@ -12,7 +12,7 @@
  * - Further away. The other roads that leave the two junctions must not join or pass each other.
  */
 import { sumOf } from '../../../protocol/arithmetic.ts';
-import type { Point, SumoConnection, SumoEdge } from '../sumo-network.ts';
+import type { Point, SumoConnection, SumoEdge } from '../network/sumo-network.ts';
 import { CAR_LENGTH_M, measureTravelS } from './clearing-time.ts';
 import type { Light, Signal } from './lights.ts';
 import { MIN_GREEN_S } from './phase-classes.ts';

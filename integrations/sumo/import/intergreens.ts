@@ -10,7 +10,7 @@
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS } from '../../../protocol/district/signal-rules.ts';
-import type { StatedTimes } from '../stated-times.ts';
+import type { StatedTimes } from '../programs/stated-times.ts';
 import type { Gap, ProgramGreens } from './program-greens.ts';
 import type { TimingOverrides } from './signal-times.ts';
 

@@ -2,7 +2,7 @@
  * Measures the links between the junctions of one traffic light. Such a link has several edges where
  * its lanes change, as at the start of a turn bay.
  */
-import type { SumoEdge, SumoNetwork } from '../sumo-network.ts';
+import type { SumoEdge, SumoNetwork } from '../network/sumo-network.ts';
 
 /** For each edge, the only edge that leads into it without a signal, or null if there is none such. */
 export type Predecessors = ReadonlyMap<string, SumoEdge | null>;

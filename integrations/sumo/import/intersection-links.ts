@@ -9,8 +9,8 @@
 
 import { roundToHundredths } from '../../../protocol/arithmetic.ts';
 import type { Link } from '../../../protocol/district/district.ts';
-import { createInternalLengthLookup } from '../internal-lanes.ts';
-import type { SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
+import { createInternalLengthLookup } from '../network/internal-lanes.ts';
+import type { SumoConnection, SumoEdge, SumoNetwork } from '../network/sumo-network.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
 /**

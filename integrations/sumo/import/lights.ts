@@ -11,11 +11,11 @@
 import { appendTo } from '../../../protocol/collections.ts';
 import type { DrivingSide, Group } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { computeApproach } from '../approach-names.ts';
-import { withCrossingMinimums } from '../crossing-minimums.ts';
-import { unrollRings } from '../nema.ts';
-import { mergePrograms, orderPhases, type SumoProgram } from '../signal-programs.ts';
-import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../sumo-network.ts';
+import { computeApproach } from '../network/approach-names.ts';
+import type { Point, SumoConnection, SumoJunction, SumoNetwork } from '../network/sumo-network.ts';
+import { withCrossingMinimums } from '../programs/crossing-minimums.ts';
+import { unrollRings } from '../programs/nema.ts';
+import { mergePrograms, orderPhases, type SumoProgram } from '../programs/signal-programs.ts';
 import { describeUnknownRules, withPhaseMinimums } from './phase-minimums.ts';
 
 /** One link index of a traffic light, and the connections that it controls. */

@@ -3,7 +3,7 @@
  * loads such a network without a warning, jams immediately, and may crash.
  */
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 
 /**
  * If the network's width and height are below this value, its coordinates are assumed to be in

@@ -6,8 +6,8 @@
  * only lets traffic clear.
  */
 import type { Group } from '../../../protocol/district/district.ts';
-import { listRuns } from '../phase-runs.ts';
-import { type SumoPhase, type SumoProgram, withOffAsGreen } from '../signal-programs.ts';
+import { listRuns } from '../programs/phase-runs.ts';
+import { type SumoPhase, type SumoProgram, withOffAsGreen } from '../programs/signal-programs.ts';
 
 /** The minimum green of a phase without `minDur`. A shorter phase is part of a stage change. */
 export const MIN_GREEN_S = 5;

@@ -3,8 +3,14 @@
  * ways (`trySwitch` in MSActuatedTrafficLightLogic.cpp). The rest of the import reads only `duration`
  * and `minDur`. A rule that depends on traffic cannot be evaluated, and causes a warning.
  */
-import { isYellow, orderPhases, type SumoPhase, type SumoProgram } from '../signal-programs.ts';
-import { parseSumoTime } from '../time.ts';
+
+import { parseSumoTime } from '../io/time.ts';
+import {
+  isYellow,
+  orderPhases,
+  type SumoPhase,
+  type SumoProgram,
+} from '../programs/signal-programs.ts';
 
 const hasMinimums = ({ type }: SumoProgram): boolean => type !== 'static' && type !== 'NEMA';
 const shortestOf = ({ minS, durationS }: SumoPhase): number => minS ?? durationS;

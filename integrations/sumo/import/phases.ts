@@ -10,7 +10,12 @@
  */
 
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { isYellow, type SumoPhase, type SumoProgram, withOffAsGreen } from '../signal-programs.ts';
+import {
+  isYellow,
+  type SumoPhase,
+  type SumoProgram,
+  withOffAsGreen,
+} from '../programs/signal-programs.ts';
 import { resolveDoubtfulPairs } from './doubtful-pairs.ts';
 import { describeLink, type Light, type Turn, turnOf } from './lights.ts';
 

@@ -6,7 +6,7 @@ import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import type { GreenPart } from '../../../protocol/district/timetable.ts';
-import { ACTUATED_TYPES, isYellow } from '../signal-programs.ts';
+import { ACTUATED_TYPES, isYellow } from '../programs/signal-programs.ts';
 import type { CheckedPhase } from './phases.ts';
 import type { GroupRelations, SignalGroup } from './signal-groups.ts';
 

@@ -7,7 +7,7 @@ import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
-import { isEnabled } from '../config.ts';
+import { isEnabled } from '../io/config.ts';
 import {
   changeOf,
   combineStates,
@@ -15,8 +15,8 @@ import {
   findTimingPhases,
   listConcurrentPhases,
   readDualRing,
-} from '../dual-ring.ts';
-import type { SumoPhase, SumoProgram } from '../signal-programs.ts';
+} from '../programs/dual-ring.ts';
+import type { SumoPhase, SumoProgram } from '../programs/signal-programs.ts';
 import type { CheckedPhase } from './phases.ts';
 import type { GroupedLight } from './stages.ts';
 

@@ -1,6 +1,6 @@
 /** Follows the roads that traffic can take after it has entered a junction. */
 import { groupBy } from '../../../protocol/collections.ts';
-import type { Point, SumoConnection, SumoEdge, SumoNetwork } from '../sumo-network.ts';
+import type { Point, SumoConnection, SumoEdge, SumoNetwork } from '../network/sumo-network.ts';
 
 /** One edge of a road, and the connection by which traffic enters it. */
 export interface RoadStep {

@@ -29,8 +29,8 @@ import { appendTo } from '../../../protocol/collections.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { numberDuplicates } from '../../../runtime/import/group-names.ts';
-import { compassPoint, computeApproach, nameApproaches } from '../approach-names.ts';
-import type { Point, SumoNetwork } from '../sumo-network.ts';
+import { compassPoint, computeApproach, nameApproaches } from '../network/approach-names.ts';
+import type { Point, SumoNetwork } from '../network/sumo-network.ts';
 import type { Light, Signal } from './lights.ts';
 import { type CheckedPhase, filterStagePhases } from './phases.ts';
 

@@ -7,8 +7,8 @@
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../../protocol/district/signal-rules.ts';
-import { isYellow, type SumoProgram } from '../signal-programs.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
+import { isYellow, type SumoProgram } from '../programs/signal-programs.ts';
 import { linkMinimumOf } from './phase-minimums.ts';
 import type { GreenInterval, ProgramGreens } from './program-greens.ts';
 import type { SignalGroup } from './signal-groups.ts';

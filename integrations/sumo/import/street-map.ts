@@ -15,11 +15,11 @@ import { promisify } from 'node:util';
 import type { DrivingSide } from '../../../protocol/district/district.ts';
 import type { ImportedDistrict } from '../../../runtime/import/imported-district.ts';
 import { decideSide, type SideDecision, type SideTags } from '../driving-side.ts';
-import { SumoError } from '../error.ts';
-import { findSumo } from '../executables.ts';
-import { streamNetworkText } from '../files.ts';
+import { SumoError } from '../io/error.ts';
+import { findSumo } from '../io/executables.ts';
+import { streamNetworkText } from '../io/files.ts';
+import { readSumoNetwork, type SumoNetwork } from '../network/sumo-network.ts';
 import { listNetconvertOptions, scanStreetMap } from '../street-map-file.ts';
-import { readSumoNetwork, type SumoNetwork } from '../sumo-network.ts';
 
 /**
  * Converts a map. Throws `SumoError` if `netconvert` is missing or fails, or the map has no traffic

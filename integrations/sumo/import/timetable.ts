@@ -20,7 +20,7 @@ import {
   type GreenPart,
   RED_S_MIN,
 } from '../../../protocol/district/timetable.ts';
-import type { SumoProgram } from '../signal-programs.ts';
+import type { SumoProgram } from '../programs/signal-programs.ts';
 import {
   clipParts,
   type Gap,

@@ -6,7 +6,7 @@
  */
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { hasPair, intergreenS } from '../../../protocol/district/signal-rules.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 import {
   type ConvertedLight,
   convertLight,

@@ -5,9 +5,9 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
-import { findApproachLanes } from '../approach.ts';
 import { canDetectFirstVehicle } from '../detectors.ts';
-import type { SumoNetwork } from '../sumo-network.ts';
+import { findApproachLanes } from '../network/approach.ts';
+import type { SumoNetwork } from '../network/sumo-network.ts';
 
 export const recallUndetectedLanes = <T extends Intersection>(
   intersections: readonly T[],

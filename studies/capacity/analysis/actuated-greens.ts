@@ -7,8 +7,8 @@
  * Coordinated phases end on time, and so get what the others leave. Without coordination, the cycle
  * is the time that the phases take.
  */
-import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
-import { changeOf, type Phase, RECALL } from '../../../integrations/synchro/phases.ts';
+import { wrapToCycle } from '../../../integrations/synchro/utdf/cycle-time.ts';
+import { changeOf, type Phase, RECALL } from '../../../integrations/synchro/utdf/phases.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Timing } from './capacity-profiles.ts';
 import { type PhaseDemand, SNEAKERS } from './phase-demand.ts';

@@ -2,8 +2,8 @@
 import {
   buildSignalGroups,
   type PhasedGroup,
-} from '../../../integrations/synchro/signal-groups.ts';
-import { normaliseStreet } from '../../../integrations/synchro/signal-selection.ts';
+} from '../../../integrations/synchro/import/signal-groups.ts';
+import { normaliseStreet } from '../../../integrations/synchro/utdf/signal-selection.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import {

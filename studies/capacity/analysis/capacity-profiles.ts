@@ -3,11 +3,11 @@
  * evaluation of `machines/coordination` takes. An actuated phase has its average green. Permitted
  * turns and turns on red use the gaps in the conflicting traffic once its queue has cleared.
  */
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
-import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
-import type { LaneColumn } from '../../../integrations/synchro/lanes.ts';
-import { defaultExitOf, HEADINGS } from '../../../integrations/synchro/movements.ts';
-import { changeOf, selectPhases } from '../../../integrations/synchro/phases.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
+import { wrapToCycle } from '../../../integrations/synchro/utdf/cycle-time.ts';
+import type { LaneColumn } from '../../../integrations/synchro/utdf/lanes.ts';
+import { defaultExitOf, HEADINGS } from '../../../integrations/synchro/utdf/movements.ts';
+import { changeOf, selectPhases } from '../../../integrations/synchro/utdf/phases.ts';
 import {
   computeGreenShare,
   type Discharge,

@@ -4,10 +4,13 @@
  * Source: Highway Capacity Manual 2000, chapter 16. Lane utilisation, and turns that have both their
  * own and a shared lane, follow Synchro's results. None of Synchro's computed columns is read.
  */
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
-import { type LaneColumn, STANDARD_LANE_WIDTH_M } from '../../../integrations/synchro/lanes.ts';
-import { ALL_HEADINGS } from '../../../integrations/synchro/movements.ts';
-import { changeOf, selectPhases } from '../../../integrations/synchro/phases.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
+import {
+  type LaneColumn,
+  STANDARD_LANE_WIDTH_M,
+} from '../../../integrations/synchro/utdf/lanes.ts';
+import { ALL_HEADINGS } from '../../../integrations/synchro/utdf/movements.ts';
+import { changeOf, selectPhases } from '../../../integrations/synchro/utdf/phases.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 
 /** The traffic of one movement in one lane group. */

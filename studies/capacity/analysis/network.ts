@@ -1,12 +1,16 @@
 /** The signals of a capacity analysis: their approaches, and the streets that carry platoons. */
-import { type Calls, readCalls } from '../../../integrations/synchro/calls.ts';
-import type { Warn } from '../../../integrations/synchro/cells.ts';
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
-import { type LaneColumn, readLaneColumns } from '../../../integrations/synchro/lanes.ts';
-import { NEIGHBOUR_DISTANCE_MAX_M, traceUpstream } from '../../../integrations/synchro/links.ts';
-import { ALL_HEADINGS, type Heading } from '../../../integrations/synchro/movements.ts';
-import { selectPhases } from '../../../integrations/synchro/phases.ts';
-import type { Streets } from '../../../integrations/synchro/streets.ts';
+
+import {
+  NEIGHBOUR_DISTANCE_MAX_M,
+  traceUpstream,
+} from '../../../integrations/synchro/import/links.ts';
+import { type Calls, readCalls } from '../../../integrations/synchro/utdf/calls.ts';
+import type { Warn } from '../../../integrations/synchro/utdf/cells.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
+import { type LaneColumn, readLaneColumns } from '../../../integrations/synchro/utdf/lanes.ts';
+import { ALL_HEADINGS, type Heading } from '../../../integrations/synchro/utdf/movements.ts';
+import { selectPhases } from '../../../integrations/synchro/utdf/phases.ts';
+import type { Streets } from '../../../integrations/synchro/utdf/streets.ts';
 import { buildLaneGroups, type LaneGroup, sumFlows } from './lane-groups.ts';
 
 /** A controller with its traffic. */

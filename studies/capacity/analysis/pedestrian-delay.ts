@@ -1,5 +1,5 @@
 /** The mean wait at a crossing, after the Highway Capacity Manual 2000, equation 18-5. */
-import { changeOf, RECALL } from '../../../integrations/synchro/phases.ts';
+import { changeOf, RECALL } from '../../../integrations/synchro/utdf/phases.ts';
 import type { Timing } from './capacity-profiles.ts';
 
 /** People still start to cross in the first seconds of the pedestrian clearance. */

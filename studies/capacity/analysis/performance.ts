@@ -4,8 +4,8 @@
  * Source: Highway Capacity Manual 2000, chapter 16. The uniform delay comes from the arrival profile
  * instead of a progression factor. With even arrivals and one green, it equals the manual's d1.
  */
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
-import { RECALL, selectPhases } from '../../../integrations/synchro/phases.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
+import { RECALL, selectPhases } from '../../../integrations/synchro/utdf/phases.ts';
 import { computeIncrementalDelayS } from '../../../machines/coordination/lane-service.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';

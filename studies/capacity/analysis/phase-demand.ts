@@ -1,5 +1,5 @@
 /** Finds what calls and extends each phase of an actuated controller. It does not depend on the timing. */
-import { type Phase, RECALL, selectPhases } from '../../../integrations/synchro/phases.ts';
+import { type Phase, RECALL, selectPhases } from '../../../integrations/synchro/utdf/phases.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { LaneGroup } from './lane-groups.ts';
 import type { Signal } from './network.ts';

@@ -2,8 +2,8 @@
  * Computes the trip and the green band of those who drive along a street from end to end. The search
  * and the report use the same figures. The search asks for them at every step, so greens are cached.
  */
-import { buildTimeline } from '../../../integrations/synchro/timeline.ts';
-import { buildTimetable } from '../../../integrations/synchro/timetable.ts';
+import { buildTimeline } from '../../../integrations/synchro/import/timeline.ts';
+import { buildTimetable } from '../../../integrations/synchro/import/timetable.ts';
 import type { GreenWindow } from '../../../machines/coordination/bandwidth.ts';
 import { findCommonCycleS } from '../../../machines/coordination/own-cycle.ts';
 import { mod, sumOf } from '../../../protocol/arithmetic.ts';

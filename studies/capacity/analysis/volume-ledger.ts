@@ -3,9 +3,10 @@
  * as left out, with a reason. The volumes are read from the tables again, and no figure is derived
  * as the remainder of the others, so a vehicle that the analysis loses fails an assertion.
  */
-import { readControllerNodes } from '../../../integrations/synchro/controllers.ts';
-import { type LaneColumn, readLaneColumns } from '../../../integrations/synchro/lanes.ts';
+
 import type { SynchroInput } from '../../../integrations/synchro/synchro-input.ts';
+import { readControllerNodes } from '../../../integrations/synchro/utdf/controllers.ts';
+import { type LaneColumn, readLaneColumns } from '../../../integrations/synchro/utdf/lanes.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { isUnsignalised } from './capacity-profiles.ts';

@@ -1,5 +1,5 @@
 /** Renders the capacity analysis of one signal, with what a reviewer needs to check it. */
-import { TURNS } from '../../../integrations/synchro/movements.ts';
+import { TURNS } from '../../../integrations/synchro/utdf/movements.ts';
 import { groupBy } from '../../../protocol/collections.ts';
 import { type Content, html, type Markup, row, table } from '../../report/html.ts';
 import { sumFlows, sumVolumes } from '../analysis/lane-groups.ts';

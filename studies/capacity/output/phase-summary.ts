@@ -1,8 +1,12 @@
 /** The settings of each phase of a retimed signal, and what an engineer must check about them. */
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
-import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
-import { formatMovement, isLeftTurn, isOncoming } from '../../../integrations/synchro/movements.ts';
-import { changeOf, type Phase } from '../../../integrations/synchro/phases.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
+import { wrapToCycle } from '../../../integrations/synchro/utdf/cycle-time.ts';
+import {
+  formatMovement,
+  isLeftTurn,
+  isOncoming,
+} from '../../../integrations/synchro/utdf/movements.ts';
+import { changeOf, type Phase } from '../../../integrations/synchro/utdf/phases.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isActuated, runsFree } from '../analysis/network.ts';

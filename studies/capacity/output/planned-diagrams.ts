@@ -1,7 +1,8 @@
 /** Builds the time-space diagrams of each street from the timings, without any simulated vehicle. */
-import { readUnits } from '../../../integrations/synchro/streets.ts';
-import { buildTimeline } from '../../../integrations/synchro/timeline.ts';
-import { buildTimetable } from '../../../integrations/synchro/timetable.ts';
+
+import { buildTimeline } from '../../../integrations/synchro/import/timeline.ts';
+import { buildTimetable } from '../../../integrations/synchro/import/timetable.ts';
+import { readUnits } from '../../../integrations/synchro/utdf/streets.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { buildShownStrip, type TimeRange } from '../../../simulation/traffic/lamp-strip.ts';

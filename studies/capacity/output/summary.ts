@@ -1,5 +1,5 @@
 /** The result of retiming a Synchro file as plain data: what `--json` prints, and the tables show. */
-import { readUnits } from '../../../integrations/synchro/streets.ts';
+import { readUnits } from '../../../integrations/synchro/utdf/streets.ts';
 import { computeMean } from '../../comparison/statistics.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
 import { sumVolumes, wholeVolumeOf } from '../analysis/lane-groups.ts';

@@ -2,9 +2,9 @@
  * Groups everything that speaks against a retiming by kind, for the report and the terminal. A kind
  * explains itself once, and has at most one item for each signal.
  */
-import { OTHER_SIGNALS } from '../../../integrations/synchro/defects.ts';
-import { TURN_ON_RED_REMARK } from '../../../integrations/synchro/turns-on-red.ts';
-import { UNREAD_COLUMNS } from '../../../integrations/synchro/unread-columns.ts';
+import { OTHER_SIGNALS } from '../../../integrations/synchro/utdf/defects.ts';
+import { TURN_ON_RED_REMARK } from '../../../integrations/synchro/utdf/turns-on-red.ts';
+import { UNREAD_COLUMNS } from '../../../integrations/synchro/utdf/unread-columns.ts';
 import { groupBy } from '../../../protocol/collections.ts';
 import { IMPLAUSIBLE_VOLUME, NO_VOLUME } from '../analysis/volume-checks.ts';
 import type { LeftOutReason } from '../analysis/volume-ledger.ts';

@@ -7,7 +7,7 @@ import {
   type Phase,
   RECALL,
   selectPhases,
-} from '../../../integrations/synchro/phases.ts';
+} from '../../../integrations/synchro/utdf/phases.ts';
 import { isLeft } from '../analysis/lane-groups.ts';
 import { groupsOf, type Signal } from '../analysis/network.ts';
 

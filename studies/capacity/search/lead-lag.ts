@@ -5,9 +5,9 @@
  * own. The order may therefore change only on a side of the barrier where no left turn is permitted,
  * which also holds if an actuated controller skips phases.
  */
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
-import { isLeftTurn, isOncoming } from '../../../integrations/synchro/movements.ts';
-import type { Phase } from '../../../integrations/synchro/phases.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
+import { isLeftTurn, isOncoming } from '../../../integrations/synchro/utdf/movements.ts';
+import type { Phase } from '../../../integrations/synchro/utdf/phases.ts';
 import type { PhasePair, Rings } from './rings.ts';
 
 /** Returns each such left turn's phase with the other phase of its ring, grouped by barrier. */

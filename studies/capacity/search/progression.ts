@@ -4,7 +4,7 @@
  * file states the rule, and the cost that leads the search to timings that keep it.
  */
 
-import { NEIGHBOUR_DISTANCE_MAX_M } from '../../../integrations/synchro/links.ts';
+import { NEIGHBOUR_DISTANCE_MAX_M } from '../../../integrations/synchro/import/links.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Arterial, Route, ThroughStop } from '../analysis/arterials.ts';
 import { runsFree, type Signal } from '../analysis/network.ts';

@@ -1,6 +1,10 @@
 /** Lays out splits in the rings and barriers of a controller. */
-import { wrapToCycle } from '../../../integrations/synchro/cycle-time.ts';
-import { combinePhases, groupByBarrier, type Phase } from '../../../integrations/synchro/phases.ts';
+import { wrapToCycle } from '../../../integrations/synchro/utdf/cycle-time.ts';
+import {
+  combinePhases,
+  groupByBarrier,
+  type Phase,
+} from '../../../integrations/synchro/utdf/phases.ts';
 import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import type { Timing } from '../analysis/capacity-profiles.ts';
 

@@ -4,7 +4,7 @@
  * the system is a grid.
  */
 
-import { changeOf, selectPhases } from '../../../integrations/synchro/phases.ts';
+import { changeOf, selectPhases } from '../../../integrations/synchro/utdf/phases.ts';
 import { type GreenWindow, maximiseBandwidth } from '../../../machines/coordination/bandwidth.ts';
 import { findCommonCycleS } from '../../../machines/coordination/own-cycle.ts';
 import { phaseNumbersOf, type Timing } from '../analysis/capacity-profiles.ts';

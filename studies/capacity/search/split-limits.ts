@@ -1,14 +1,18 @@
 /** Determines the minimum split of each phase, and how far the search may shorten it. */
-import type { Warn } from '../../../integrations/synchro/cells.ts';
+
+import {
+  buildSignalGroups,
+  timingPhasesOf,
+} from '../../../integrations/synchro/import/signal-groups.ts';
+import type { Warn } from '../../../integrations/synchro/utdf/cells.ts';
 import {
   changeOf,
   hasPhaseStarts,
   type Phase,
   RECALL,
   readPhaseCells,
-} from '../../../integrations/synchro/phases.ts';
-import { buildSignalGroups, timingPhasesOf } from '../../../integrations/synchro/signal-groups.ts';
-import type { Tables } from '../../../integrations/synchro/tables.ts';
+} from '../../../integrations/synchro/utdf/phases.ts';
+import type { Tables } from '../../../integrations/synchro/utdf/tables.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
 import { isActuated, type Signal } from '../analysis/network.ts';

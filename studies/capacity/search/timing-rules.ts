@@ -2,11 +2,15 @@
  * Checks a new timing against the rules that the import derives from the existing one. Other splits
  * can make other phases overlap, and so create a yellow trap or start a turn before a walk.
  */
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
-import { convertController } from '../../../integrations/synchro/intersection.ts';
-import { buildSignalGroups } from '../../../integrations/synchro/signal-groups.ts';
-import { buildTimeline, findTimelineProblem } from '../../../integrations/synchro/timeline.ts';
-import { buildTimetable } from '../../../integrations/synchro/timetable.ts';
+
+import { convertController } from '../../../integrations/synchro/import/intersection.ts';
+import { buildSignalGroups } from '../../../integrations/synchro/import/signal-groups.ts';
+import {
+  buildTimeline,
+  findTimelineProblem,
+} from '../../../integrations/synchro/import/timeline.ts';
+import { buildTimetable } from '../../../integrations/synchro/import/timetable.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { checkTimetable } from '../../../protocol/district/timetable.ts';
 import { findBrokenRule } from '../../retime/timing-check.ts';

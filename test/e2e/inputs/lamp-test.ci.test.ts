@@ -1,7 +1,7 @@
 /** Tests `greenwave lamp-test` as a process, on bulb files. */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { fileHardware } from '../../../cabinet/file-hardware.ts';
+import { fileHardware } from '../../../cabinet/hardware/file-hardware.ts';
 import { quickCrossing } from '../../cabinet/quick-district.ts';
 import { Sandbox } from '../processes.ts';
 

@@ -7,7 +7,7 @@ import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { cabinetSocket, statusSocket } from '../../../cabinet/address.ts';
+import { cabinetSocket, statusSocket } from '../../../cabinet/host/address.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { promtool, runPromtool } from '../../integrations/prometheus/prometheus-tools.ts';

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hostClock } from '../../../cabinet/host-clock.ts';
+import { hostClock } from '../../../cabinet/host/host-clock.ts';
 import { openFileSource } from '../../../integrations/inputs/sources/file-source.ts';
 import { ModbusPoller } from '../../../integrations/inputs/sources/modbus-source.ts';
 import type { FileAddress, ModbusAddress } from '../../../integrations/inputs/wiring/wiring.ts';

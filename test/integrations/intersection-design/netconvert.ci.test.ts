@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import type { Description } from '../../../integrations/intersection-design/description.ts';
 import { findMethod } from '../../../integrations/intersection-design/methods.ts';
 import { resolveSite } from '../../../integrations/intersection-design/resolve-site.ts';
-import { findSumo, hasSumo } from '../../../integrations/sumo/executables.ts';
+import { findSumo, hasSumo } from '../../../integrations/sumo/io/executables.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
 import { createRandomJunction, design } from './sites.ts';

@@ -2,15 +2,15 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { fileHardware } from '../../../cabinet/file-hardware.ts';
-import { type Hardware, memoryHardware } from '../../../cabinet/hardware.ts';
-import { checkHardware } from '../../../cabinet/lamp-test.ts';
+import { fileHardware } from '../../../cabinet/hardware/file-hardware.ts';
+import { type Hardware, memoryHardware } from '../../../cabinet/hardware/hardware.ts';
+import { checkHardware } from '../../../cabinet/hardware/lamp-test.ts';
 import { runNew } from '../../../cli/commands/new.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { type LampsOptions, runLamps } from '../../../runtime/run-lamp-driver.ts';
+import { type LampsOptions, runLamps } from '../../../runtime/lamp-driver/run-lamp-driver.ts';
 import { temporaryFolder } from '../../cabinet/quick-district.ts';
 
 const REFUSAL = /x1 is marked as unreviewed.*delete "unreviewed": true/;

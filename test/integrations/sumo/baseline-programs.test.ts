@@ -7,7 +7,7 @@ import {
   type BaselineTiming,
   formatBaselinePrograms,
 } from '../../../integrations/sumo/baseline-programs.ts';
-import type { SumoPhase } from '../../../integrations/sumo/signal-programs.ts';
+import type { SumoPhase } from '../../../integrations/sumo/programs/signal-programs.ts';
 
 const phase = (durationS: number, state: string): SumoPhase => ({ durationS, state });
 

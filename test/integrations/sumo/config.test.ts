@@ -1,7 +1,7 @@
 /** Tests the parsing of SUMO configuration files. */
 import { expect, test } from 'vitest';
-import { readSumoConfig } from '../../../integrations/sumo/config.ts';
-import { SumoError } from '../../../integrations/sumo/error.ts';
+import { readSumoConfig } from '../../../integrations/sumo/io/config.ts';
+import { SumoError } from '../../../integrations/sumo/io/error.ts';
 
 const parseOptions = (...options: string[]) =>
   readSumoConfig(`<configuration>\n<input>${options.join('')}</input>\n</configuration>`);

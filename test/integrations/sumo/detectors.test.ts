@@ -1,13 +1,16 @@
 /** Tests the placement of detectors, and the content of the generated detector file. */
 import { beforeAll, describe, expect, test } from 'vitest';
-import { type ApproachLane, findApproachLanes } from '../../../integrations/sumo/approach.ts';
 import {
   computeAreaSites,
   computeLoopSites,
   formatDetectorsFile,
   partsOf,
 } from '../../../integrations/sumo/detectors.ts';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import {
+  type ApproachLane,
+  findApproachLanes,
+} from '../../../integrations/sumo/network/approach.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
 import { importText, twoLights } from './read-fixture.ts';
 
 let lanes: readonly ApproachLane[];

@@ -1,9 +1,9 @@
 /** Trips along a corridor are recognised from the edges on which they depart and arrive. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { createEndToEndMeter } from '../../../integrations/sumo/end-to-end.ts';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
-import { createTripsReader } from '../../../integrations/sumo/trips.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
+import { createEndToEndMeter } from '../../../integrations/sumo/results/end-to-end.ts';
+import { createTripsReader } from '../../../integrations/sumo/results/trips.ts';
 
 const streets = readFileSync(new URL('export/main-street.net.xml', import.meta.url), 'utf8');
 

@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import {
   explainNewerNetwork,
   explainUnknownOption,
-} from '../../../integrations/sumo/executables.ts';
+} from '../../../integrations/sumo/io/executables.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 test('versions are compared numerically, and an unknown option is reported with the installed version', {

@@ -5,8 +5,8 @@ import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { deflateSync, gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { SumoError } from '../../../integrations/sumo/error.ts';
-import { CONFIG_BYTES_MAX, streamNetworkText } from '../../../integrations/sumo/files.ts';
+import { SumoError } from '../../../integrations/sumo/io/error.ts';
+import { CONFIG_BYTES_MAX, streamNetworkText } from '../../../integrations/sumo/io/files.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { removeFolder } from '../../remove-folder.ts';
 

@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { Results, type ResultsOptions } from '../../../integrations/sumo/results.ts';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
+import { Results, type ResultsOptions } from '../../../integrations/sumo/results/results.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { buildNetwork } from './import/network-sketch.ts';
 

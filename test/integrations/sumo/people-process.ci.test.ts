@@ -5,7 +5,7 @@
 import { describe, expect, test } from 'vitest';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
 import { buildScenarioDistrict } from '../../../integrations/sumo/drive/scenario-district.ts';
-import { hasSumo } from '../../../integrations/sumo/executables.ts';
+import { hasSumo } from '../../../integrations/sumo/io/executables.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { SENSING, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../protocol/district/district.ts';

@@ -8,7 +8,7 @@ import {
   type ImportOptions,
   importNetwork,
 } from '../../../integrations/sumo/import/import-network.ts';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
 import type { ImportedDistrict } from '../../../runtime/import/imported-district.ts';
 import { externalData } from '../../external-data.ts';
 

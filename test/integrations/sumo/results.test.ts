@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, onTestFinished, test } from 'vitest';
-import { Results } from '../../../integrations/sumo/results.ts';
+import { Results } from '../../../integrations/sumo/results/results.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 const DONE = '    <tripinfo id="a" depart="0.00" arrival="33.00" duration="33.00" timeLoss="4.00"';

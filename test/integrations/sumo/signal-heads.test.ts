@@ -4,12 +4,15 @@
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import {
+  readSumoNetwork,
+  type SumoNetwork,
+} from '../../../integrations/sumo/network/sumo-network.ts';
+import {
   type ControlledLinksByLight,
   type MatchedLight,
   matchLights,
   toStateString,
 } from '../../../integrations/sumo/signal-heads.ts';
-import { readSumoNetwork, type SumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
 import type { ControlledLink } from '../../../integrations/sumo/traci/value-types.ts';
 import { SumoTrafficLight } from '../../../integrations/sumo/traffic-light.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';

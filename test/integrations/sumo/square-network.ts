@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { findSumo } from '../../../integrations/sumo/executables.ts';
+import { findSumo } from '../../../integrations/sumo/io/executables.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 /**

@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { findSumo, hasSumo } from '../../../integrations/sumo/executables.ts';
+import { findSumo, hasSumo } from '../../../integrations/sumo/io/executables.ts';
 import { isInstalled } from '../../simulation/traffic/small-town.ts';
 
 export const canRun = isInstalled && hasSumo('netgenerate', process.env);

@@ -1,6 +1,6 @@
 /** A network is either parsed completely, or rejected with the number of the invalid line. */
 import { describe, expect, test } from 'vitest';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
 import { twoLights } from './read-fixture.ts';
 
 const parseError = async (text: string) =>

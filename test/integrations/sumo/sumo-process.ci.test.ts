@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'vite';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { findSumo, hasSumo } from '../../../integrations/sumo/executables.ts';
+import { findSumo, hasSumo } from '../../../integrations/sumo/io/executables.ts';
 import { type SumoOptions, startSumo } from '../../../integrations/sumo/sumo.ts';
 import { get } from '../../../integrations/sumo/traci/commands.ts';
 import { simulation, trafficLight, vehicle } from '../../../integrations/sumo/traci/variables.ts';

@@ -1,6 +1,6 @@
 /** Tests the statistics that are computed from SUMO's tripinfo and statistics files. */
 import { expect, test } from 'vitest';
-import { readStatistics, readTrips } from '../../../integrations/sumo/trips.ts';
+import { readStatistics, readTrips } from '../../../integrations/sumo/results/trips.ts';
 
 const trip = (values: Record<string, number>, co2Mg?: number) => {
   const text = Object.entries(values)

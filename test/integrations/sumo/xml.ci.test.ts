@@ -3,10 +3,14 @@
  * rejected.
  */
 import { expect, test } from 'vitest';
-import { readSumoConfig } from '../../../integrations/sumo/config.ts';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
-import { readTrips } from '../../../integrations/sumo/trips.ts';
-import { ATTRIBUTES_MAX, DEPTH_MAX, VALUE_CHARACTERS_MAX } from '../../../integrations/sumo/xml.ts';
+import { readSumoConfig } from '../../../integrations/sumo/io/config.ts';
+import {
+  ATTRIBUTES_MAX,
+  DEPTH_MAX,
+  VALUE_CHARACTERS_MAX,
+} from '../../../integrations/sumo/io/xml.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
+import { readTrips } from '../../../integrations/sumo/results/trips.ts';
 
 const laughs = '<!DOCTYPE net [\n<!ENTITY a "ha">\n<!ENTITY b "&a;&a;&a;">\n]>\n<net x="&b;"/>';
 const names = Array.from({ length: ATTRIBUTES_MAX + 1 }, (_, k) => `a${k}="1"`).join(' ');

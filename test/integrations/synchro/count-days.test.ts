@@ -1,11 +1,11 @@
 /** Counts in several files and of several days, and the Synchro file that has them. */
 import { describe, expect, test } from 'vitest';
-import { createDateReader } from '../../../integrations/synchro/count-dates.ts';
-import { readLaneColumns } from '../../../integrations/synchro/lanes.ts';
-import { applyPeakHour, describePeakHour } from '../../../integrations/synchro/peak-hour.ts';
+import { createDateReader } from '../../../integrations/synchro/counts/count-dates.ts';
+import { applyPeakHour, describePeakHour } from '../../../integrations/synchro/counts/peak-hour.ts';
+import { parseVolumeFile } from '../../../integrations/synchro/counts/volume-file.ts';
 import { parseSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
-import { parseVolumeFile } from '../../../integrations/synchro/volume-file.ts';
+import { readLaneColumns } from '../../../integrations/synchro/utdf/lanes.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { writeVolumes } from '../../../integrations/synchro/volume-writer.ts';
 import { generateUtdfStreet } from '../../../tools/bench/utdf-street.ts';
 

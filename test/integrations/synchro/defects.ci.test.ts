@@ -1,8 +1,8 @@
 /** Which defects of a Synchro file stop a study, and how they and unread columns are named. */
 import { describe, expect, test } from 'vitest';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import { parseVolumeFile } from '../../../integrations/synchro/counts/volume-file.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
 import { parseSynchroInput, withStudyErrors } from '../../../integrations/synchro/synchro-input.ts';
-import { parseVolumeFile } from '../../../integrations/synchro/volume-file.ts';
 import { retimeUtdf } from '../../../studies/capacity/retime-utdf.ts';
 import { buildLayout } from '../../../studies/corridor/layout.ts';
 import { generateUtdfStreet } from '../../../tools/bench/utdf-street.ts';

@@ -5,7 +5,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';

@@ -1,10 +1,10 @@
 /** The choice of signals in a Synchro file, and the peak hour of a volume file. */
 import { expect, test } from 'vitest';
-import { readLaneColumns } from '../../../integrations/synchro/lanes.ts';
-import { applyPeakHour, type DayPeriod } from '../../../integrations/synchro/peak-hour.ts';
+import { applyPeakHour, type DayPeriod } from '../../../integrations/synchro/counts/peak-hour.ts';
+import { parseVolumeFile } from '../../../integrations/synchro/counts/volume-file.ts';
 import { parseSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
-import { parseVolumeFile } from '../../../integrations/synchro/volume-file.ts';
+import { readLaneColumns } from '../../../integrations/synchro/utdf/lanes.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { generateUtdfStreet } from '../../../tools/bench/utdf-street.ts';
 
 const street = generateUtdfStreet(3);

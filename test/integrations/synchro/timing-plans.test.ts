@@ -1,6 +1,6 @@
 /** Every Synchro timing plan becomes a district plan that covers all controllers. */
 import { expect, test } from 'vitest';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
 import { importNode, LEAD_LAG, mainStreet, withRows } from './utdf-fixture.ts';
 
 /** Returns the file with the plans AM and PM. `rows` are the rows that differ in PM. */

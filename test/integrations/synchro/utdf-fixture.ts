@@ -1,6 +1,6 @@
 /** Variants of the UTDF file `main-street.csv`, and their import. */
 import { readFileSync } from 'node:fs';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
 import { validateImport } from '../../../runtime/import/import-result.ts';
 
 export const mainStreet = readFileSync(new URL('main-street.csv', import.meta.url), 'utf8');

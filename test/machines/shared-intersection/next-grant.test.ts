@@ -1,6 +1,6 @@
 /** Tests which right-of-way leases the leader grants next at a shared intersection. */
 import { describe, expect, test } from 'vitest';
-import { computeStartUpRedMs } from '../../../cabinet/timing-rules.ts';
+import { computeStartUpRedMs } from '../../../cabinet/rules/timing-rules.ts';
 import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import {
   type GrantCommand,

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { importSumo } from '../../../integrations/sumo/import/import-sumo.ts';
-import { importSynchro } from '../../../integrations/synchro/import-synchro.ts';
+import { importSynchro } from '../../../integrations/synchro/import/import-synchro.ts';
 import { findConflictWarnings } from '../../../protocol/district/conflict-warnings.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseBytes } from '../../../runtime/files/json-text.ts';
 import { readStartUpDistrict } from '../../../runtime/files/start-up-district.ts';
-import { isStoredByNode } from '../../../runtime/stored-description.ts';
+import { isStoredByNode } from '../../../runtime/lamp-driver/stored-description.ts';
 import { createTempFolder } from '../../../tools/bench/processes/scratch.ts';
 import { releasedFile } from '../../released/releases.ts';
 

@@ -4,8 +4,8 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { isListening } from '../../../cabinet/address.ts';
-import { connectLocal } from '../../../cabinet/local-socket.ts';
+import { isListening } from '../../../cabinet/host/address.ts';
+import { connectLocal } from '../../../cabinet/host/local-socket.ts';
 import { serveFeed } from '../../../runtime/live-feed/feed-server.ts';
 
 const WAIT = { timeout: 20_000 };

@@ -1,8 +1,8 @@
 /** Tests the cabinet input client that `greenwave call` and `preempt --local` use. */
 import { createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
-import { cabinetSocket, createSocketDirectory } from '../../../cabinet/address.ts';
-import { readProcessMetrics } from '../../../cabinet/process-metrics.ts';
+import { cabinetSocket, createSocketDirectory } from '../../../cabinet/host/address.ts';
+import { readProcessMetrics } from '../../../cabinet/host/process-metrics.ts';
 import {
   type LineFromDriver,
   serialiseLampLine,

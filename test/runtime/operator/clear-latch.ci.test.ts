@@ -5,7 +5,7 @@
 import { createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { toEndpoint } from '../../../cabinet/local-socket.ts';
+import { toEndpoint } from '../../../cabinet/host/local-socket.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { discoveryDefault } from '../../../protocol/district/timing.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';

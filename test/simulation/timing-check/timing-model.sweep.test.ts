@@ -9,13 +9,13 @@ const edit = (file: string, replace: string, by: string): Sabotage => ({ file, r
 test.each<[string, Sabotage, SiteName, RegExp]>([
   [
     'an order turns red-amber back to red',
-    edit('cabinet/green-cut.ts', 'if (!isSteadyGreen(lamp)) return', 'return'),
+    edit('cabinet/rules/green-cut.ts', 'if (!isSteadyGreen(lamp)) return', 'return'),
     'crossing',
     /from redAmber to red/,
   ],
   [
     'both ends of a shuttle flash amber',
-    edit('cabinet/flash-patterns.ts', 'flash !== undefined', 'false'),
+    edit('cabinet/rules/flash-patterns.ts', 'flash !== undefined', 'false'),
     'shuttle',
     /conflicting flash|latched.*flashingAmber/,
   ],
@@ -27,7 +27,7 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
   ],
   [
     'a turn is trapped on the way into flash',
-    edit('cabinet/green-cut.ts', 'tied.includes(green)', 'false'),
+    edit('cabinet/rules/green-cut.ts', 'tied.includes(green)', 'false'),
     'tJunction',
     /^yellow trap/,
   ],

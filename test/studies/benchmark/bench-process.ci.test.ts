@@ -5,7 +5,7 @@
 import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { hasSumo } from '../../../integrations/sumo/executables.ts';
+import { hasSumo } from '../../../integrations/sumo/io/executables.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { runBaselinePrograms } from '../../../studies/benchmark/baseline-run.ts';
 import { planPeriod } from '../../../studies/runner/study-period.ts';

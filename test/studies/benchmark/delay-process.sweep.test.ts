@@ -9,7 +9,7 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { hasSumo, readInstalledVersion } from '../../../integrations/sumo/executables.ts';
+import { hasSumo, readInstalledVersion } from '../../../integrations/sumo/io/executables.ts';
 import { performRun } from '../../../studies/comparison/study-run.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findSumo } from '../../../integrations/sumo/executables.ts';
+import { findSumo } from '../../../integrations/sumo/io/executables.ts';
 
 interface Town {
   readonly junctions: number;

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { hasSumo } from '../../../integrations/sumo/executables.ts';
+import { hasSumo } from '../../../integrations/sumo/io/executables.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
 import { runBaselinePrograms } from '../../../studies/benchmark/baseline-run.ts';
 import { generateScenario } from '../../../studies/benchmark/random-scenario.ts';

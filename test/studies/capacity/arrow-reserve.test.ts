@@ -1,7 +1,7 @@
 /** An actuated side street may end early, so its left turns must not depend on the permitted green. */
 import { expect, test } from 'vitest';
-import { readControllers } from '../../../integrations/synchro/controllers.ts';
 import { parseSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
+import { readControllers } from '../../../integrations/synchro/utdf/controllers.ts';
 import { retimeUtdf } from '../../../studies/capacity/retime-utdf.ts';
 import { editCorridor } from '../corridor/corridor-fixture.ts';
 

@@ -1,7 +1,7 @@
 /** What the sheet and the report tell an engineer, above all about a file that was edited by hand. */
 import { expect, test } from 'vitest';
 import { formatSheet } from '../../../cli/output/retime-utdf-text.ts';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
 import { describeOutcome } from '../../../studies/capacity/output/finding.ts';
 import { buildStreetDiagrams } from '../../../studies/capacity/output/planned-diagrams.ts';
 import { buildControllerSheet } from '../../../studies/capacity/output/sheets.ts';

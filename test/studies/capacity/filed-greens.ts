@@ -1,7 +1,7 @@
 /** Compares the estimated greens of a file with its `ActGreen`, which is removed from the input. */
-import { readControllers } from '../../../integrations/synchro/controllers.ts';
-import { readStreets } from '../../../integrations/synchro/streets.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import { readControllers } from '../../../integrations/synchro/utdf/controllers.ts';
+import { readStreets } from '../../../integrations/synchro/utdf/streets.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { buildNetwork } from '../../../studies/capacity/analysis/network.ts';
 import { serveTiming } from '../../../studies/capacity/signal-study.ts';
 

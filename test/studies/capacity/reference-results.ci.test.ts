@@ -1,9 +1,9 @@
 /** Compares the analysis with Synchro's own columns and with the manual's worked examples. */
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readControllers } from '../../../integrations/synchro/controllers.ts';
-import { readLaneColumns } from '../../../integrations/synchro/lanes.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import { readControllers } from '../../../integrations/synchro/utdf/controllers.ts';
+import { readLaneColumns } from '../../../integrations/synchro/utdf/lanes.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { buildLaneGroups } from '../../../studies/capacity/analysis/lane-groups.ts';
 import { externalData } from '../../external-data.ts';
 import { compareGreens } from './filed-greens.ts';

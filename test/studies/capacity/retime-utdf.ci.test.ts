@@ -1,9 +1,9 @@
 /** Retiming a Synchro file: what may change, what must not, and what is written. */
 import { describe, expect, test } from 'vitest';
 import { formatSheet } from '../../../cli/output/retime-utdf-text.ts';
-import { readControllers } from '../../../integrations/synchro/controllers.ts';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
+import { readControllers } from '../../../integrations/synchro/utdf/controllers.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { buildAnalysisSheet } from '../../../studies/capacity/output/analysis-sheet.ts';
 import { renderUtdfReport } from '../../../studies/capacity/output/report.ts';

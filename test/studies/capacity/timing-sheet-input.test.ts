@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { formatUtdfRetiming } from '../../../cli/output/retime-utdf-text.ts';
-import { readControllers } from '../../../integrations/synchro/controllers.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import { readControllers } from '../../../integrations/synchro/utdf/controllers.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { corridor } from '../corridor/corridor-fixture.ts';
 import { retime } from './street-fixture.ts';
 

@@ -1,7 +1,7 @@
 /** Which right turns may go on red, and what they wait. */
 import { expect, test } from 'vitest';
-import { readLaneColumns } from '../../../integrations/synchro/lanes.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import { readLaneColumns } from '../../../integrations/synchro/utdf/lanes.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { generateUtdfJunction, type Junction } from '../../../tools/bench/utdf-junction.ts';
 import { analyse, street } from './street-fixture.ts';
 

@@ -1,8 +1,8 @@
 /** The roads and routes of a SUMO scenario follow the lanes and volumes of its Synchro file. */
 import { expect, test } from 'vitest';
-import type { Warn } from '../../../integrations/synchro/cells.ts';
-import { readControllers } from '../../../integrations/synchro/controllers.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import type { Warn } from '../../../integrations/synchro/utdf/cells.ts';
+import { readControllers } from '../../../integrations/synchro/utdf/controllers.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { buildRoutes } from '../../../studies/corridor/demand.ts';
 import { buildLayout } from '../../../studies/corridor/layout.ts';
 import { divideRoads } from '../../../studies/corridor/road-edges.ts';

@@ -1,8 +1,8 @@
 /** Signals with overlaps run their plan, whichever import has described them. Needs netconvert. */
 import { describe, expect, test } from 'vitest';
 import { importSumo } from '../../../integrations/sumo/import/import-sumo.ts';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { stripIntersectionLabels } from '../../../protocol/district/numbers.ts';
 import { findPlanDepartures } from '../../../simulation/timing-check/plan-oracle.ts';

@@ -1,9 +1,9 @@
 /** Scenarios from Synchro files, with real netconvert and SUMO processes. */
 import { describe, expect, test } from 'vitest';
 import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
-import { findShortestGreenS } from '../../../integrations/sumo/phase-runs.ts';
+import { findShortestGreenS } from '../../../integrations/sumo/programs/phase-runs.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
-import { readTables } from '../../../integrations/synchro/tables.ts';
+import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
 import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
 import { verifyInSumo } from '../../../studies/corridor/verification.ts';
 import { describeVerification } from '../../../studies/corridor/verification-text.ts';

@@ -1,7 +1,7 @@
 /** The report states what the runs support, and keeps names from files as text. */
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { readTrips } from '../../../integrations/sumo/trips.ts';
+import { readTrips } from '../../../integrations/sumo/results/trips.ts';
 import { levelOfServiceOf } from '../../../studies/report/comparison.ts';
 import { renderReport } from '../../../studies/report/report.ts';
 import type { ReportRun, Study } from '../../../studies/report/study.ts';

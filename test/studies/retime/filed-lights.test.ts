@@ -1,7 +1,7 @@
 /** A retiming changes only greens, and never below what the existing program's rules allow. */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
 import { type FiledLight, listFiledLights } from '../../../studies/retime/filed-lights.ts';
 import {
   buildRetimedDistrict,

@@ -1,6 +1,6 @@
 /** The queue model agrees with queueing theory, and the search on it finds known optima. */
 import { expect, test } from 'vitest';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { alignOffsets, findLightPairs } from '../../../studies/retime/band-offsets.ts';
 import { calibrate } from '../../../studies/retime/calibration.ts';

@@ -7,11 +7,11 @@ import { indexSignals } from '../../../integrations/sumo/drive/district-match.ts
 import { findUnkeptTimes } from '../../../integrations/sumo/drive/unkept-times.ts';
 import { exportPrograms } from '../../../integrations/sumo/export/export-programs.ts';
 import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
-import { findShortestGreenS } from '../../../integrations/sumo/phase-runs.ts';
-import { formatProgramFile } from '../../../integrations/sumo/program-file.ts';
-import { readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
-import { readActuatedControllers } from '../../../integrations/synchro/actuation.ts';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
+import { readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
+import { findShortestGreenS } from '../../../integrations/sumo/programs/phase-runs.ts';
+import { formatProgramFile } from '../../../integrations/sumo/programs/program-file.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
+import { readActuatedControllers } from '../../../integrations/synchro/utdf/actuation.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

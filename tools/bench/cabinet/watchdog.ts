@@ -11,7 +11,7 @@ import { mkdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'no
 import { loadavg } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileHardware } from '../../../cabinet/file-hardware.ts';
+import { fileHardware } from '../../../cabinet/hardware/file-hardware.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';

@@ -4,9 +4,9 @@
  */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Controller } from '../../../integrations/synchro/controllers.ts';
 import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
-import { SynchroError, type Tables } from '../../../integrations/synchro/tables.ts';
+import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
+import { SynchroError, type Tables } from '../../../integrations/synchro/utdf/tables.ts';
 import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
 import { computeOnce } from './stored-result.ts';
 

@@ -3,10 +3,13 @@
  * uses the parsers, importers and validation of the commands, so the results are the same.
  */
 import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
-import { NetworkError, readSumoNetwork } from '../../../integrations/sumo/sumo-network.ts';
-import { importUtdf } from '../../../integrations/synchro/import-utdf.ts';
-import { readTables, SynchroError } from '../../../integrations/synchro/tables.ts';
-import { listTimingPlans, type TimingPlan } from '../../../integrations/synchro/timing-plans.ts';
+import { NetworkError, readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
+import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
+import {
+  listTimingPlans,
+  type TimingPlan,
+} from '../../../integrations/synchro/import/timing-plans.ts';
+import { readTables, SynchroError } from '../../../integrations/synchro/utdf/tables.ts';
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

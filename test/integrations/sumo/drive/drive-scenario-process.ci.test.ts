@@ -3,13 +3,13 @@ import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, test } from 'vitest';
-import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import {
   type DriveOptions,
   type DriveProgress,
   driveScenario,
   OperatorError,
 } from '../../../../integrations/sumo/index.ts';
+import { hasSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { ROOT } from '../../../source-text.ts';
 import { makeSquare } from '../square-network.ts';

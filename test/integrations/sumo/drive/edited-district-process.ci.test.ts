@@ -3,12 +3,12 @@ import { writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { prepareDrive } from '../../../../integrations/sumo/drive/drive-setup.ts';
-import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import {
   type DriveOptions,
   driveScenario,
   importSumo,
 } from '../../../../integrations/sumo/index.ts';
+import { hasSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
 import { runBaselinePrograms } from '../../../../studies/benchmark/baseline-run.ts';

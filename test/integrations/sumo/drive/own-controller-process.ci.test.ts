@@ -4,12 +4,12 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { hasSumo } from '../../../../integrations/sumo/executables.ts';
 import {
   type CreateController,
   type DriveOptions,
   driveScenario,
 } from '../../../../integrations/sumo/index.ts';
+import { hasSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { ROOT } from '../../../source-text.ts';
 import { makeSquare } from '../square-network.ts';

@@ -3,7 +3,7 @@
 import { type DriveSetup, drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import { parseFaults } from '../../../../integrations/sumo/drive/fault-script.ts';
 import { buildScenarioDistrict } from '../../../../integrations/sumo/drive/scenario-district.ts';
-import { hasSumo } from '../../../../integrations/sumo/executables.ts';
+import { hasSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 import type { Sensing } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../../protocol/district/district.ts';

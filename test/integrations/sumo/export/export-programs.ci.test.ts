@@ -6,10 +6,10 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { formatBaselinePrograms } from '../../../../integrations/sumo/baseline-programs.ts';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
-import { formatProgramFile } from '../../../../integrations/sumo/program-file.ts';
-import type { SumoProgram } from '../../../../integrations/sumo/signal-programs.ts';
-import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
-import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
+import { readSumoNetwork } from '../../../../integrations/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../../../integrations/sumo/programs/program-file.ts';
+import type { SumoProgram } from '../../../../integrations/sumo/programs/signal-programs.ts';
+import { importUtdf } from '../../../../integrations/synchro/import/import-utdf.ts';
 import { type RawLight, rawLights } from '../raw-network.ts';
 import {
   hasScenarios,

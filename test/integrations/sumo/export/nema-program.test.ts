@@ -5,10 +5,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
-import { formatProgramFile } from '../../../../integrations/sumo/program-file.ts';
-import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
-import { readActuatedControllers } from '../../../../integrations/synchro/actuation.ts';
-import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
+import { readSumoNetwork } from '../../../../integrations/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../../../integrations/sumo/programs/program-file.ts';
+import { importUtdf } from '../../../../integrations/synchro/import/import-utdf.ts';
+import { readActuatedControllers } from '../../../../integrations/synchro/utdf/actuation.ts';
 import { rawLights } from '../raw-network.ts';
 import { compareRings } from './nema-comparison.ts';
 

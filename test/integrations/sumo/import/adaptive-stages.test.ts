@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { generateAdaptiveStages } from '../../../../integrations/sumo/import/adaptive-stages.ts';
 import type { GroupedLight } from '../../../../integrations/sumo/import/stages.ts';
-import type { SumoEdge } from '../../../../integrations/sumo/sumo-network.ts';
+import type { SumoEdge } from '../../../../integrations/sumo/network/sumo-network.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { conflictsOf } from '../../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';

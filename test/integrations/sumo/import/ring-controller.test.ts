@@ -5,10 +5,10 @@ import { formatBaselinePrograms } from '../../../../integrations/sumo/baseline-p
 import { importScenarioDistrict } from '../../../../integrations/sumo/drive/scenario-district.ts';
 import { exportPrograms } from '../../../../integrations/sumo/export/export-programs.ts';
 import { importNetwork } from '../../../../integrations/sumo/import/import-network.ts';
-import { formatProgramFile } from '../../../../integrations/sumo/program-file.ts';
-import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
-import { readActuatedControllers } from '../../../../integrations/synchro/actuation.ts';
-import { importUtdf } from '../../../../integrations/synchro/import-utdf.ts';
+import { readSumoNetwork } from '../../../../integrations/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../../../integrations/sumo/programs/program-file.ts';
+import { importUtdf } from '../../../../integrations/synchro/import/import-utdf.ts';
+import { readActuatedControllers } from '../../../../integrations/synchro/utdf/actuation.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
 import { statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';

@@ -1,12 +1,12 @@
 /** Tests how links are combined into signal groups for difficult signal programs. */
 import { expect, test } from 'vitest';
-import { nameApproaches } from '../../../../integrations/sumo/approach-names.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
 import { selectSafePhases } from '../../../../integrations/sumo/import/phases.ts';
 import {
   computeGroupRelations,
   groupSignals,
 } from '../../../../integrations/sumo/import/signal-groups.ts';
+import { nameApproaches } from '../../../../integrations/sumo/network/approach-names.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { conflictsOf } from '../../../../protocol/district/check-intersection.ts';
 import { numberDuplicates } from '../../../../runtime/import/group-names.ts';

@@ -16,7 +16,7 @@ import { basename, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import { buildScenarioDistrict } from '../../../../integrations/sumo/drive/scenario-district.ts';
-import { findSumo } from '../../../../integrations/sumo/executables.ts';
+import { findSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { readScenario } from '../../../../integrations/sumo/scenario.ts';
 
 const RUN_S = 300;

@@ -7,7 +7,7 @@ import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import { prepareDrive } from '../../../../integrations/sumo/drive/drive-setup.ts';
-import { findSumo } from '../../../../integrations/sumo/executables.ts';
+import { findSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { removeFolder } from '../../../remove-folder.ts';
 import { warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { ROOT } from '../../../source-text.ts';

@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { DRIVE_DEFAULTS } from '../../../../integrations/sumo/drive/drive-options.ts';
 import { importScenarioDistrict } from '../../../../integrations/sumo/drive/scenario-district.ts';
 import type { ImportOptions } from '../../../../integrations/sumo/import/import-network.ts';
-import { readSumoNetwork } from '../../../../integrations/sumo/sumo-network.ts';
+import { readSumoNetwork } from '../../../../integrations/sumo/network/sumo-network.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
 import { intergreenS } from '../../../../protocol/district/signal-rules.ts';

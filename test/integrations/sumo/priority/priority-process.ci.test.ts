@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import type { DriveOptions } from '../../../../integrations/sumo/drive/drive-options.ts';
 import { drive } from '../../../../integrations/sumo/drive/drive-run.ts';
 import { prepareDrive } from '../../../../integrations/sumo/drive/drive-setup.ts';
-import { hasSumo } from '../../../../integrations/sumo/executables.ts';
+import { hasSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { makeSquare } from '../square-network.ts';
 

@@ -4,7 +4,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
-import { findSumo, hasSumo } from '../../../../integrations/sumo/executables.ts';
+import { findSumo, hasSumo } from '../../../../integrations/sumo/io/executables.ts';
 import { removeFolder } from '../../../remove-folder.ts';
 import { isInstalled } from '../../../simulation/traffic/small-town.ts';
 

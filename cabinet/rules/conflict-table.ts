@@ -1,0 +1,124 @@
+/**
+ * The lamp driver's conflict table. It maps each lamp state to a claim (the priority that the state
+ * gives to road users) and defines which claims of two signal groups are mutually exclusive. It
+ * deliberately duplicates logic in `protocol`, because a check that shared its table with the code
+ * being checked would also share its bugs.
+ */
+
+import type { Lamp } from '../../protocol/cabinet/lamp.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { createTimingRules } from './timing-rules.ts';
+
+/**
+ * The traffic priority that a lamp state gives to road users: `none` (stop), `protected` (exclusive
+ * use of the road) or `yielding` (proceed after giving way). The value `cautious` means that road
+ * signs determine priority. It applies while a signal flashes amber or is dark, and during the
+ * steady amber that follows.
+ */
+export type Claim = 'none' | 'cautious' | 'yielding' | 'protected';
+
+/**
+ * Maps each lamp state to the priority that it gives to road users. Flashing green and amber are
+ * special cases: after a permissive green, traffic must still yield, so the priority also depends
+ * on the previous lamp state.
+ */
+const CLAIMS: Record<Lamp, Claim> = {
+  red: 'none',
+  // Traffic is about to start on red-amber, so red-amber is treated like a permissive green in
+  // conflict checks.
+  redAmber: 'yielding',
+  green: 'protected',
+  greenPermissive: 'yielding',
+  flashingGreen: 'protected',
+  amber: 'protected',
+  flashingAmber: 'protected',
+  flashingRed: 'none',
+  dark: 'none',
+};
+
+/**
+ * Returns the priority (stop, yield or protected) that a lamp state gives to road users. The result
+ * can depend on the priority of the preceding lamp state.
+ */
+export const claimOf = (lamp: Lamp, previous: Claim = 'none'): Claim =>
+  (lamp === 'amber' || lamp === 'flashingGreen') && previous === 'yielding'
+    ? 'yielding'
+    : CLAIMS[lamp];
+
+export const isSteadyGreen = (lamp: Lamp): boolean =>
+  lamp === 'green' || lamp === 'greenPermissive';
+
+export const isGreen = (lamp: Lamp): boolean => isSteadyGreen(lamp) || lamp === 'flashingGreen';
+
+/**
+ * A signal group and the traffic priority (stop, yield or protected) that its lamps give to road
+ * users at one point in time.
+ */
+export interface GroupClaim {
+  readonly group: string;
+  readonly claim: Claim;
+  /** The lamp state, if known. Red-amber may overlap an amber if their intergreen is stated. */
+  readonly lamp?: Lamp;
+}
+
+export interface ConflictTable {
+  /**
+   * Returns true if two signal groups would conflict when their lamps give road users these
+   * priorities (such as protected or yielding) at the same time.
+   */
+  readonly hasConflict: (a: GroupClaim, b: GroupClaim) => boolean;
+}
+
+/**
+ * Builds the conflict table of an intersection. If a pair of signal groups is listed both as
+ * conflicting (`conflicts`) and as yielding (`yields`), it is treated as yielding.
+ */
+export const createConflictTable = (intersection: Intersection): ConflictTable => {
+  const { conflicts, yields } = intersection;
+  const { intergreenMs } = createTimingRules(intersection);
+  const conflicting = indexPairs(conflicts);
+  const yieldTargets = indexPairs(yields);
+  const yieldsTo = (a: GroupClaim, b: GroupClaim) =>
+    yieldTargets.get(a.group)?.has(b.group) === true;
+  const mayOverlap = (ending: GroupClaim, starting: GroupClaim) =>
+    ending.lamp === 'amber' &&
+    starting.lamp === 'redAmber' &&
+    intergreenMs(ending.group, starting.group) !== undefined;
+  return {
+    hasConflict(a, b) {
+      if (a.group === b.group || a.claim === 'none' || b.claim === 'none') return false;
+      if (a.claim === 'cautious' && b.claim === 'cautious') return false;
+      if (mayOverlap(a, b) || mayOverlap(b, a)) return false;
+      const aYields = yieldsTo(a, b);
+      const bYields = yieldsTo(b, a);
+      if (aYields || bYields) {
+        return !(aYields && a.claim === 'yielding') && !(bYields && b.claim === 'yielding');
+      }
+      return (
+        conflicting.get(a.group)?.has(b.group) === true ||
+        conflicting.get(b.group)?.has(a.group) === true
+      );
+    },
+  };
+};
+
+const indexPairs = (list: readonly (readonly [string, string])[]) => {
+  const index = new Map<string, Set<string>>();
+  for (const [a, b] of list) index.set(a, (index.get(a) ?? new Set()).add(b));
+  return index;
+};
+
+/**
+ * Returns the first pair of signal groups whose lamp states conflict, or undefined if there is
+ * none.
+ */
+export const findFirstConflict = (
+  table: ConflictTable,
+  claims: readonly GroupClaim[],
+): readonly [GroupClaim, GroupClaim] | undefined => {
+  for (const [k, a] of claims.entries()) {
+    const b = claims.slice(0, k).find((other) => table.hasConflict(a, other));
+    if (b) return [b, a];
+  }
+  return undefined;
+};

@@ -1,0 +1,104 @@
+/**
+ * Adds the intervals of volume files up to whole hours. A gap in the counts is never read as zero:
+ * an hour with a gap does not count for that node.
+ */
+import { sumOf } from '../../../protocol/arithmetic.ts';
+import { groupBy } from '../../../protocol/collections.ts';
+import type { Warn } from '../utdf/cells.ts';
+import { formatList } from '../utdf/signal-selection.ts';
+import type { CountDay } from './count-dates.ts';
+import type { CountRow } from './volume-file.ts';
+
+/** A row of one of the volume files. */
+export interface CountInterval extends Omit<CountRow, 'date'> {
+  readonly day: CountDay;
+  readonly file: string;
+  readonly lengthMinutes: number;
+}
+
+/** One completely counted hour at a node, or the mean of that hour on several days. */
+export interface CountedHour extends Pick<CountRow, 'node' | 'minute' | 'counts'> {
+  readonly days: readonly CountDay[];
+  readonly total: number;
+  /** Undefined if the intervals do not add up to quarters of an hour. */
+  readonly peakHourFactor: number | undefined;
+}
+
+/** `rows` are those of one node. */
+export const listCountedHours = (rows: readonly CountInterval[], warn: Warn): CountedHour[] => {
+  const used = [
+    ...new Set(rows.flatMap(({ counts }) => [...counts.keys()].filter((key) => counts.get(key)))),
+  ];
+  const intervals = new Map<string, CountInterval>();
+  const unusable: (CountInterval & { readonly cause: string })[] = [];
+  for (const [start, same] of groupBy(rows, ({ day, minute }) => `${day.date} ${minute}`)) {
+    const merged = mergeRows(same);
+    const missing = used.filter((key) => !merged?.counts.has(key)).map((key) => key.toUpperCase());
+    const cause = merged
+      ? `no row with that DATE and TIME has ${formatList(missing)}`
+      : 'another row with that DATE and TIME differs';
+    if (merged && missing.length === 0) intervals.set(start, merged);
+    else unusable.push(...same.map((row) => ({ ...row, cause })));
+  }
+  const [example] = unusable;
+  if (example) {
+    warn({
+      place: example.node,
+      message: `hours with a missing count, or with two different rows for one interval, are ignored (first in line ${example.line} of ${example.file}, on ${example.day.label}: ${example.cause})`,
+    });
+  }
+  return [...intervals.values()].flatMap(({ node, day, minute, lengthMinutes }) => {
+    const slots = Array.from({ length: 60 / lengthMinutes }, (_, k) =>
+      intervals.get(`${day.date} ${minute + k * lengthMinutes}`),
+    );
+    const parts = slots.flatMap((row) =>
+      row?.lengthMinutes === lengthMinutes ? [row.counts] : [],
+    );
+    const totals = parts.map((part) => sumOf(part.values()));
+    const total = sumOf(totals);
+    if (parts.length < slots.length || total === 0) return [];
+    const quarters = totals.map((_, k) => sumOf(totals.slice(k, k + 15 / lengthMinutes)));
+    return {
+      node,
+      days: [day],
+      minute,
+      total,
+      counts: addCounts(parts),
+      peakHourFactor: 15 % lengthMinutes === 0 ? total / (4 * Math.max(...quarters)) : undefined,
+    };
+  });
+};
+
+/** Rows for one interval may each have some of the movements. Returns undefined if they disagree. */
+const mergeRows = (rows: readonly CountInterval[]): CountInterval | undefined => {
+  const [first] = rows;
+  const counts = new Map(rows.flatMap((row) => [...row.counts]));
+  const agrees = (row: CountInterval) =>
+    row.lengthMinutes === first?.lengthMinutes &&
+    [...row.counts].every(([key, count]) => counts.get(key) === count);
+  return first && rows.every(agrees) ? { ...first, counts } : undefined;
+};
+
+const addCounts = (parts: readonly CountRow['counts'][]): Map<string, number> => {
+  const sums = new Map<string, number>();
+  for (const [key, count] of parts.flatMap((part) => [...part]))
+    sums.set(key, (sums.get(key) ?? 0) + count);
+  return sums;
+};
+
+/**
+ * Returns the mean over the days for each node and time of day, in whole vehicles. The peak hour
+ * factor is the mean of the days' factors, because their busiest quarters would level each other.
+ */
+export const averageDays = (hours: readonly CountedHour[]): CountedHour[] =>
+  [...groupBy(hours, ({ node, minute }) => `${node} ${minute}`).values()].flatMap((same) => {
+    const sums = addCounts(same.map(({ counts }) => counts));
+    const factors = same.flatMap(({ peakHourFactor }) => peakHourFactor ?? []);
+    return same.slice(0, 1).map((first) => ({
+      ...first,
+      days: same.flatMap(({ days }) => days),
+      total: sumOf(sums.values()) / same.length,
+      counts: new Map([...sums].map(([key, sum]) => [key, Math.round(sum / same.length)])),
+      peakHourFactor: factors.length > 0 ? sumOf(factors) / factors.length : undefined,
+    }));
+  });

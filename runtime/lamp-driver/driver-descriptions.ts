@@ -1,0 +1,99 @@
+/**
+ * Gives a lamp driver access to its district file, and persists the description under which it last
+ * showed green. The copy is replaced atomically, so after a power cut it is either the old or the new
+ * description.
+ */
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { DescriptionSource } from '../../cabinet/description-loader.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import { type Intersection, intersectionSchema } from '../../protocol/district/district.ts';
+import { schemaCheck } from '../../protocol/schema-check.ts';
+import { checkWritableFolder } from '../files/system-errors.ts';
+import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
+
+interface DescriptionOptions {
+  /** The directory of the latch files. */
+  readonly folder: string;
+  /** The path of the district file, if the driver was started from one. */
+  readonly file: string | undefined;
+  readonly report: (message: string) => void;
+}
+
+const intersectionValidator = schemaCheck(intersectionSchema);
+
+/**
+ * Prefers a directory beside the latches, so that their directory stays empty without a fault. Beside
+ * a mount point is another file system, which may not be persistent, so none is created there.
+ */
+export const locateDescriptions = (latchFolder: string): string => {
+  const beside = `${resolve(latchFolder)}.descriptions`;
+  const isUsable = existsSync(beside) || !isOnOtherDeviceThanParent(resolve(latchFolder));
+  return isUsable && checkWritableFolder(beside) === undefined ? beside : latchFolder;
+};
+
+const isOnOtherDeviceThanParent = (folder: string): boolean =>
+  existsSync(folder) && statSync(folder).dev !== statSync(dirname(folder)).dev;
+
+export const locateDescription = (latchFolder: string, id: string, extension = '.description') =>
+  join(locateDescriptions(latchFolder), encodeURIComponent(id) + extension);
+
+/** True if a driver has stored exactly this description. Blocks, so call it only at start-up. */
+export const isStoredByDriver = (current: Intersection, latchFolder: string): boolean => {
+  try {
+    const text = readFileSync(locateDescription(latchFolder, current.id), 'utf8');
+    return digestOf(JSON.parse(text)) === digestOf(current);
+  } catch {
+    return false;
+  }
+};
+
+interface StoredDescriptions extends DescriptionSource {
+  /** Reads the last description. An unusable one is only reported. */
+  load(): Promise<void>;
+}
+
+export const createDescriptions = (
+  current: Intersection,
+  { folder, file, report }: DescriptionOptions,
+): StoredDescriptions => {
+  const { id } = current;
+  const path = locateDescription(folder, id);
+  let last: Intersection | undefined;
+  const source: StoredDescriptions = {
+    load: async () => {
+      last = await readLast(path, current).catch(({ message }: Error) => {
+        report(
+          `the last description of ${id} is unknown, so only the file’s clearances apply: ${message}`,
+        );
+        return undefined;
+      });
+      // Without an earlier description there is no clearance to preserve, so store this one at once.
+      // It is then available after a power cut even if an override has prevented every green so far.
+      if (!last) source.remember(current);
+    },
+    last: () => last,
+    remember: (intersection) => {
+      if (last && digestOf(last) === digestOf(intersection)) return;
+      last = intersection;
+      // A latch file is text that is replaced atomically, which is all that is needed here.
+      submitWithTimeout({ kind: 'writeLatch', file: path, reason: JSON.stringify(last) }).catch(
+        ({ message }: Error) => report(`the description of ${id} cannot be persisted: ${message}`),
+      );
+    },
+    ...(file !== undefined && {
+      readFile: async () =>
+        JSON.parse((await submitWithTimeout({ kind: 'readIntersection', file, id })) ?? ''),
+    }),
+  };
+  return source;
+};
+
+const readLast = async (path: string, current: Intersection): Promise<Intersection | undefined> => {
+  const text = await readAtStartUp({ kind: 'read', file: path });
+  if (text === undefined) return undefined;
+  if (text === JSON.stringify(current)) return current;
+  const value: unknown = text.startsWith('{') ? JSON.parse(text) : undefined;
+  if (intersectionValidator.isValid(value)) return value as Intersection;
+  throw new Error(`${path} is not a description`);
+};

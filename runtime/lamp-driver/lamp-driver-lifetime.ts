@@ -1,0 +1,33 @@
+/**
+ * Decides when a lamp driver process stops: on a signal, or after a period with no connected nodes.
+ */
+
+import { hostClock } from '../../cabinet/host/host-clock.ts';
+import { onLampStopSignal } from '../io/process-io.ts';
+import type { RunningLamps } from './run-lamp-driver.ts';
+
+/**
+ * Interval at which a lamp driver with an idle timeout (`--linger`) checks whether it is still in
+ * use.
+ */
+const LINGER_POLL_INTERVAL_MS = 250;
+
+/** Resolves on a stop signal, or when the lamp driver has been idle for `lingerS` seconds. */
+export const untilStopped = (
+  lamps: Pick<RunningLamps, 'isNeeded'>,
+  lingerS: number | undefined,
+): Promise<void> =>
+  new Promise((resolve) => {
+    let lastNeededMs = hostClock.now();
+    const end = () => {
+      clearInterval(pollTimer);
+      resolve();
+    };
+    const poll = () => {
+      if (lamps.isNeeded()) lastNeededMs = hostClock.now();
+      else if (hostClock.now() - lastNeededMs >= (lingerS ?? Infinity) * 1000) end();
+    };
+    const pollTimer =
+      lingerS === undefined ? undefined : setInterval(poll, LINGER_POLL_INTERVAL_MS);
+    onLampStopSignal(end);
+  });

@@ -1,0 +1,60 @@
+/** Reads the description of an intersection from the store of a node that has not started yet. */
+import { existsSync } from 'node:fs';
+import { writeLatch } from '../../cabinet/file-latch.ts';
+import {
+  recoverDescription,
+  selectDescription,
+} from '../../machines/description/description-choice.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { intersectionOf } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { readExistingStore } from '../store/existing-store.ts';
+import { locateDescription } from './driver-descriptions.ts';
+
+interface StoredNode {
+  readonly district: District;
+  readonly id: string;
+  /** The directory of the node's store. */
+  readonly data: string | undefined;
+}
+
+const readStored = async ({ id, data }: StoredNode, filed: Intersection) => {
+  if (data === undefined) return undefined;
+  // The node reports an unusable store when it starts.
+  const store = await readExistingStore(data).catch(() => undefined);
+  if (!store) return undefined;
+  const { intersection } = recoverDescription(store.recovered.log, filed, {
+    node: id,
+    store: store.id,
+  });
+  return intersection === filed ? undefined : intersection;
+};
+
+/** Returns the description with which the node will start. */
+export const findRunningDescription = async (
+  node: StoredNode,
+  filed: Intersection,
+): Promise<Intersection> =>
+  selectDescription(filed, (await readStored(node, filed)) ?? filed).running;
+
+/** True if the node's store holds exactly the description that `district` gives it. */
+export const isStoredByNode = async (node: StoredNode): Promise<boolean> => {
+  const filed = intersectionOf(node.district, node.id);
+  const stored = filed && (await readStored(node, filed));
+  return stored !== undefined && digestOf(stored) === digestOf(filed);
+};
+
+/**
+ * Gives a driver of simulated lamps the description in a node's store, unless it has stored one
+ * itself. Drivers of early releases did not, and could not load the agreed description once the file
+ * has changed. A driver of real lamps must never take its tables from a node.
+ */
+export const seedSimulatedDriver = async (node: StoredNode, latchFolder: string): Promise<void> => {
+  const filed = intersectionOf(node.district, node.id);
+  if (!filed) return;
+  const path = locateDescription(latchFolder, filed.id);
+  const stored = existsSync(path) ? undefined : await readStored(node, filed);
+  // The driver reports an unusable directory when it starts.
+  if (stored) await writeLatch(path, JSON.stringify(stored)).catch(() => {});
+};
