@@ -17,11 +17,11 @@ import {
   watchCabinetAlarms,
   withRunningDescription,
 } from './described-node.ts';
+import { attachLeaseReasons } from './lease-reasons.ts';
 import { createLifecycle, reportFailures, watchForRestart } from './node-lifecycle.ts';
 import type { GreenwaveNode, NodeOptions, Reading } from './node-types.ts';
 import { NodeWiring, type ResolvedNodeOptions } from './node-wiring.ts';
 import { createJournal } from './observability/journal.ts';
-import { attachLeaseReasons } from './observability/lease-reasons.ts';
 import { RequestClient } from './request-client.ts';
 import { createStatusClient } from './status-client.ts';
 import { createStatusResponder } from './status-responder.ts';

@@ -5,26 +5,26 @@
  * The log does not say whether the plan, transit priority or the waiting limit timed a stage, so all
  * three are the rule `schedule`. Every end is a force-off, because there is no vehicle detection.
  */
-import { findFlashOrder } from '../../machines/replicated-state/flash-intervals.ts';
-import { isEmptyInterval, rightOf } from '../../machines/replicated-state/right-of-way.ts';
-import { tailMs } from '../../machines/shared-intersection/grant.ts';
+import { findFlashOrder } from '../machines/replicated-state/flash-intervals.ts';
+import { isEmptyInterval, rightOf } from '../machines/replicated-state/right-of-way.ts';
+import { tailMs } from '../machines/shared-intersection/grant.ts';
 import {
   matchesInterval,
   ownGroupsOf,
   toLocalSpan,
-} from '../../machines/shared-intersection/granted-greens.ts';
-import type { Context as Leaseholder } from '../../machines/shared-intersection/holder.ts';
+} from '../machines/shared-intersection/granted-greens.ts';
+import type { Context as Leaseholder } from '../machines/shared-intersection/holder.ts';
 import {
   listPreemptionCalls,
   selectPreemption,
-} from '../../machines/shared-intersection/preemptions.ts';
-import { findStageOrderRequest } from '../../machines/shared-intersection/requests.ts';
-import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Interval } from '../../protocol/cluster/right-of-way.ts';
-import type { Group, Intersection } from '../../protocol/district/district.ts';
-import { isShared } from '../../protocol/district/queries.ts';
-import type { Hold, Termination } from '../../protocol/green-reasons.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../node-wiring.ts';
+} from '../machines/shared-intersection/preemptions.ts';
+import { findStageOrderRequest } from '../machines/shared-intersection/requests.ts';
+import { isGreen, type Lamps } from '../protocol/cabinet/lamp.ts';
+import type { Interval } from '../protocol/cluster/right-of-way.ts';
+import type { Group, Intersection } from '../protocol/district/district.ts';
+import { isShared } from '../protocol/district/queries.ts';
+import type { Hold, Termination } from '../protocol/green-reasons.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 
 /** Clock corrections can make the lamp driver switch this much before the scheduled time. */
 const EARLY_MS_MAX = 500;
