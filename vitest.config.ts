@@ -1,7 +1,7 @@
 /**
  * Defines the test projects. A file's name decides its tier, which is when it runs. Its folder
  * decides what it needs, and so how many files run beside it. A project is one need in one tier,
- * such as `ci:network`. See docs/design/testing.md.
+ * such as `ci:network`. See test/README.md.
  */
 import { realpathSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -155,8 +155,8 @@ export const HIDDEN_QUEUE = { vehicles: 2, gapS: 2 };
 /** A turn is certain to have left its waiting place after this time without oncoming traffic. */
 export const TURN_GAP_S = 9;
 /**
- * Loops count too few vehicles into a busy turn lane, so its first vehicle is assumed to have waited
- * for at least this share of the time for which the lane has had a queue.
+ * Loops count too few vehicles into a busy turn lane, so a permissive green does not lower its wait
+ * below this share of the time for which the lane has had a queue. The share never raises the wait.
  */
 export const TURN_WAIT_SHARE = 0.7;
 /** Drivers change to a parallel lane if its queue is shorter by more than this many vehicles. */

@@ -7,6 +7,9 @@
  * estimation of connected vehicle penetration rate based on single-source connected vehicle data*).
  * Vehicles also stop for other reasons, such as a side road or a bus stop, so doubtful samples are
  * skipped and a few undetected vehicles do not count against the tracker.
+ *
+ * The rate decides whether the node trusts the readings, adds estimated vehicles
+ * (`unseen-demand.ts`), or leaves adaptive control (`estimate-quality.ts`).
  */
 import type { SensorFrame, VehicleReading } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -13,6 +13,11 @@
  * the model, a left-turn stage then clears an entire shared lane); and treating every departed
  * vehicle as inside the intersection for several seconds (every stage change then waits for traffic
  * that has already cleared).
+ *
+ * For the clearance hold, a permissive turn counts as inside the intersection for a few seconds.
+ * With loops, they restart with each vehicle that it must yield to, and on a turn lane until the
+ * oncoming traffic has left a gap of `TURN_GAP_S`. They also apply to a turn that has waited on the
+ * stop-line loop and leaves it as the green ends.
  */
 
 import { isGreen, isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';

@@ -5,6 +5,10 @@
  *
  * The capacity of a permissive green depends on oncoming traffic, pedestrians and the room inside the
  * junction. It can be half that of a protected green, so it is measured instead of assumed.
+ *
+ * Once a queue nears the advance loop, each of its vehicles counts as having waited since then, up
+ * to 120 s, until the loops measure a gap. A saturated lane thus keeps its weight while it
+ * discharges.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type {

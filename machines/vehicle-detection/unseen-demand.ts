@@ -7,6 +7,9 @@
  * A tracker that reports traffic is trusted until its queues show gaps. Rejected alternative: running
  * the program until it has proved itself. In light traffic, the queues that provide the proof are too
  * rare. Only a source that says that it reports connected vehicles has to bring the proof first.
+ *
+ * A lane with only an advance loop gets the flow that enters its approach, less the flow that
+ * leaves on other lanes. Without a stop-line loop, a queue discharges at the saturation flow.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';

@@ -8,7 +8,7 @@ import type { Group, Intersection } from '../district/district.ts';
 /** The features for the displays and sequences of flash and faults. */
 const FLASH_FEATURES = ['flashSequence', 'faultDisplay', 'latchDisplay', 'yieldingFlash'] as const;
 
-/** Every feature that a lamp driver can announce. See `docs/connect/lamps.md`. */
+/** The features that a driver can announce (`docs/connect/lamps.md`, `cabinet/README.md`). */
 export const DRIVER_FEATURES = [
   'intergreens',
   'minRed',

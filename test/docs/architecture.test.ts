@@ -21,6 +21,6 @@ test('the layer table matches the enforced import rules', () => {
 
 test('every file and directory mentioned in architecture.md exists', () => {
   const paths = codeIn(page).filter((code) => /^[\w-]+\/[\w./-]*$/.test(code));
-  expect(paths.length).toBeGreaterThan(80);
+  expect(paths.length).toBeGreaterThan(40);
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });

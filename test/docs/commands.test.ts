@@ -6,9 +6,9 @@ import { expect, test } from 'vitest';
 import { commandReference } from '../../tools/docs/command-pages.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
-import { manualPages } from './pages.ts';
+import { manualPages, sourceGuides } from './pages.ts';
 
-const pages = ['README.md', 'CONTRIBUTING.md', ...manualPages];
+const pages = ['README.md', 'CONTRIBUTING.md', ...manualPages, ...sourceGuides];
 const { scripts } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
   readonly scripts: Readonly<Record<string, string>>;
 };

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LAYERS } from '../layers.ts';
 import { ROOT } from '../source-text.ts';
-import { listFiles, manualPages, readAnchors, readLinks } from './pages.ts';
+import { listFiles, manualPages, readAnchors, readLinks, sourceGuides } from './pages.ts';
 
 /**
  * Paths included in the npm package. Source files are not included, so the documentation must refer
@@ -32,6 +32,10 @@ const exists = (target: string): boolean => {
 
 test.each(pages)('every relative link in %s resolves', (page) => {
   expect(readLinks(page).filter((target) => !PACKED.test(target) || !exists(target))).toEqual([]);
+});
+
+test.each(sourceGuides)('every relative link in the guide %s resolves', (guide) => {
+  expect(readLinks(guide).filter((target) => !exists(target))).toEqual([]);
 });
 
 test('the guide to the machines links to files that exist, and names what they contain', () => {

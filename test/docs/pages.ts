@@ -11,6 +11,15 @@ export const listFiles = (folder: string): string[] =>
 
 export const manualPages = listFiles('docs').filter((file) => file.endsWith('.md'));
 
+/** The guides beside the source. The npm package does not contain them. */
+export const sourceGuides = [
+  'cabinet/README.md',
+  'integrations/ntcip/virtual-controller/README.md',
+  'integrations/rsmp/README.md',
+  'test/README.md',
+  'test/mutcd-index.md',
+];
+
 const readProse = (page: string): string =>
   readFileSync(join(ROOT, page), 'utf8').replace(/^```[\s\S]*?^```$/gm, '');
 

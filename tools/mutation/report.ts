@@ -1,5 +1,5 @@
 /**
- * Generates the mutation scores in docs/design/testing.md and the list of surviving mutants with their
+ * Generates the mutation scores in test/README.md and the list of surviving mutants with their
  * reasons.
  */
 import { generateMutations, SUBJECTS, suitesOf, TEST_SUITES, type TestSuite } from './subjects.ts';

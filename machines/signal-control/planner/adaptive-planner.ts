@@ -24,6 +24,10 @@
  * which is better in its own model but not on the road; simulating the gaps that a permissive
  * movement finds; and extra costs for each change, whose longer cycles overfill short links. For the
  * main street, more weight for its delay, or less for the waits of side streets, added much delay.
+ *
+ * The discharge rate of a stage is the total weight of the vehicles that it serves, divided by the
+ * time of the change and the green. During a long wait, another stage may run first only if the
+ * overdue green then starts no later.
  */
 import type { Stage } from '../../../protocol/district/district.ts';
 import { lampIn } from '../../intersection-model/green-times.ts';

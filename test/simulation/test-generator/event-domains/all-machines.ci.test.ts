@@ -43,8 +43,8 @@ describe.each(allMachines)('the machine $name', (subject) => {
   });
 });
 
-test('the example table in docs/design/testing.md is taken from a generated test', () => {
-  const [, shown = 'nothing'] = /```ts\n([\s\S]*?)```/.exec(read('docs/design/testing.md')) ?? [];
+test('the example table in test/README.md is taken from a generated test', () => {
+  const [, shown = 'nothing'] = /```ts\n([\s\S]*?)```/.exec(read('test/README.md')) ?? [];
   expect(read(`${FOLDER}/lease.test.ts`)).toContain(shown);
 });
 
