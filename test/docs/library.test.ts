@@ -14,7 +14,13 @@ import { manualPages } from './pages.ts';
 const projectSources = readdirSync(join(ROOT, 'examples/project'))
   .filter((file) => file.endsWith('.ts'))
   .map((file) => readFileSync(join(ROOT, 'examples/project', file), 'utf8'));
-const testedSources = [...libraryExamples.map(({ source }) => source), ...projectSources];
+/** `test/programs/package.ci.test.ts` compiles and runs it. */
+const [tutorialSource = ''] = blocksOf('docs/start/first-cluster.md', 'ts');
+const testedSources = [
+  ...libraryExamples.map(({ source }) => source),
+  ...projectSources,
+  tutorialSource,
+];
 
 test("every code block that imports 'greenwave' is a tested program", () => {
   const blocks = manualPages

@@ -1,4 +1,4 @@
-/** A user's project with the tarball and the programs of the README. */
+/** A user's project with the tarball and the programs of the README and the cluster tutorial. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -43,7 +43,8 @@ export class InstalledProject {
     this.#env = { ...process.env, XDG_STATE_HOME: join(this.folder, 'state'), ...env };
     tarball ??= this.#pack();
     writeFileSync(join(this.folder, 'greenwave.tgz'), tarball);
-    const [worker = '', simulation = ''] = blocksOf('README.md', 'ts');
+    const [worker = ''] = blocksOf('README.md', 'ts');
+    const [simulation = ''] = blocksOf('docs/start/first-cluster.md', 'ts');
     const options = `cluster: 'installed', data: 'data', discovery: { port: ${discoveryPort(0)} }`;
     this.write('package.json', '{ "type": "module" }');
     this.write('worker.ts', worker.replace("cluster: 'workers'", options));

@@ -50,7 +50,8 @@ beforeAll(() => {
   );
   const install = ['install', '--offline', '--ignore-scripts', '--no-audit', '--no-fund'];
   run('npm', [...install, `./${packed.filename}`, ...dependencies]);
-  const [worker = '', simulation = ''] = blocksOf('README.md', 'ts');
+  const [worker = ''] = blocksOf('README.md', 'ts');
+  const [simulation = ''] = blocksOf('docs/start/first-cluster.md', 'ts');
   const readme = [
     { name: 'worker', source: worker },
     { name: 'readme', source: simulation },
@@ -218,7 +219,7 @@ test('the example project’s node runs its stages on the custom lamp driver', a
   expect(lit).toEqual([]);
 });
 
-test("the README's example prints one leader and two followers", async () => {
+test("the cluster tutorial's example prints one leader and two followers", async () => {
   const readme = start('readme', project);
   expect(await readme.ended, readme.output()).toBe(0);
   expect(
