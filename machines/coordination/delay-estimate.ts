@@ -6,6 +6,11 @@
  * and meet the greens of the next intersection (`lane-service.ts`). Unlike there, a platoon is
  * followed over one link only, so that a change at one intersection affects only its neighbours.
  * Intersections whose cycles do not fit each other get evenly spread arrivals.
+ *
+ * The estimate favours the existing timing: queues that a green does not clear are judged partly
+ * under the traffic that makes a change look worst. Sensors count no more than a green serves, so
+ * an approach that uses all its green is assumed to have a tenth more demand than capacity. Queues
+ * that reach the previous intersection are not modelled.
  */
 
 import { mod, sumOf } from '../../protocol/arithmetic.ts';

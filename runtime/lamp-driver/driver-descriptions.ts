@@ -2,6 +2,9 @@
  * Gives a lamp driver access to its district file, and persists the description under which it last
  * showed green. The copy is replaced atomically, so after a power cut it is either the old or the new
  * description.
+ *
+ * The copy is in `latch.descriptions/`, which lies beside the `--latch` directory, or inside it if
+ * that is a mount point.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';

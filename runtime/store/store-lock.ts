@@ -8,6 +8,7 @@
  * - **A listening socket**, which is named after the directory's inode, covers those two cases. It
  *   needs no disk. macOS has no such sockets, so there the name only excludes this process.
  *
+ * The socket excludes only the processes in the same network namespace.
  * A process that lacks LevelDB's lock may read the store, but must not change it.
  */
 import type { Dir } from 'node:fs';

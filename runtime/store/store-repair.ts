@@ -6,6 +6,10 @@
  *   Its vote and its log stay those of the disk.
  * - A store without one gets everything that a substitute in memory held, including its id. No other
  *   copy of that store exists, and a lone node has no other copy of its cluster.
+ *
+ * The added overrides survive power cuts and merges until the log has caught up. `recover` carries
+ * those for flash and dark into its new cluster. If a store that had failed turns out to be
+ * corrupt, the node continues with a new one and the status `damagedStore`.
  */
 import type { Batch, Store } from '../../actors/storage.ts';
 import { type SelectAdditions, toAdditionPuts } from '../../actors/unstored-orders.ts';

@@ -1,4 +1,4 @@
-/** Checks that the page on compatibility names the code and the features that exist. */
+/** Checks that the page and the guide on compatibility name the code and the features that exist. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -9,9 +9,10 @@ import { ROOT } from '../source-text.ts';
 import { listFiles } from './pages.ts';
 
 const page = readFileSync(join(ROOT, 'docs/reference/compatibility.md'), 'utf8');
-const paths: readonly string[] = page.match(/(?<=`)[\w-]+\/[\w/.-]+(?=`)/g) ?? [];
+const guide = readFileSync(join(ROOT, 'machines/compatibility/README.md'), 'utf8');
+const paths: readonly string[] = (page + guide).match(/(?<=`)[\w-]+\/[\w/.-]+(?=`)/g) ?? [];
 
-test('the page lists every file in a compatibility folder, and no path that is gone', () => {
+test('the guide lists every file in a compatibility folder, and no path that is gone', () => {
   const files = Object.keys(LAYERS)
     .flatMap(listFiles)
     .filter((file) => file.includes('/compatibility/'));
