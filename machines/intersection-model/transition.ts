@@ -235,7 +235,10 @@ const computeStarts = (change: Change, ends: Instants): Instants => {
     if (open) return lamp === 'green' && open.lamp !== 'green';
     return !(isCrossing && hasGreenAfter(times, id, atMs));
   });
-  const starts = new Map(starting.map((one) => [one.id, computeEarliestStart(change, one, ends)]));
+  const recent = listRecentEnds(change, ends);
+  const starts = new Map(
+    starting.map((one) => [one.id, computeEarliestStart(change, one, recent)]),
+  );
   const { startMs } = change;
   if (startMs === undefined) return starts;
   // Under a plan, each ending group ends its longest intergreen before the planned start. A group
@@ -271,27 +274,50 @@ const gapMs = (
 const isEndingCircular = (change: Change, id: string, oncoming: string): boolean =>
   change.ending.has(id) && hasPair(guardedCircularOf(change.table, change), id, oncoming);
 
-const computeEarliestStart = (change: Change, starting: GroupTiming, ends: Instants): number => {
-  const { table, times, ending, atMs } = change;
-  const open = ending.has(starting.id) ? undefined : openGreenOf(times, starting.id);
-  let startMs = open ? Math.max(atMs, open.fromMs) : atMs + starting.redAmberMs;
+/** The end of a green, or its change to the other type of green. */
+interface RecentEnd {
+  readonly id: string;
+  readonly green: GreenTime;
+  readonly isSwitch: boolean;
+  readonly endMs: number;
+  /** The time by which its amber is longer than usual. */
+  readonly extraMs: number;
+}
+
+/** Lists the ends that can still delay a start. At a large intersection, most are too old. */
+const listRecentEnds = (change: Change, ends: Instants): RecentEnd[] => {
+  const { table, times, atMs } = change;
+  const recent: RecentEnd[] = [];
   for (const timing of table.groups.values()) {
     const { id } = timing;
-    const isSeparated =
-      timing.intergreensMs.has(starting.id) || isEndingCircular(change, id, starting.id);
-    if (id === starting.id ? open : !isSeparated) continue;
-    const greens = times[id] ?? [];
-    greens.forEach((green, k) => {
+    times[id]?.forEach((green, k, greens) => {
       const isLast = k === greens.length - 1;
       const isSwitch = isLast
         ? isLosingProtection(change, id)
         : greens[k + 1]?.fromMs === green.untilMs;
       const endMs = isLast ? (ends.get(id) ?? (isSwitch ? atMs : green.untilMs)) : green.untilMs;
-      if (endMs === null || mayOverlap(change, { id, green, isSwitch }, starting.id)) return;
-      const waitMs = gapMs(change, id, starting, green) ?? 0;
-      const { amberMs } = timingAfter(timing, green);
-      startMs = Math.max(startMs, endMs + waitMs + Math.max(0, (green.amberMs ?? 0) - amberMs));
+      const { amberMs, longestMs } = timingAfter(timing, green);
+      const extraMs = Math.max(0, (green.amberMs ?? 0) - amberMs);
+      if (endMs !== null && endMs + longestMs + extraMs > atMs)
+        recent.push({ id, green, isSwitch, endMs, extraMs });
     });
+  }
+  return recent;
+};
+
+const computeEarliestStart = (
+  change: Change,
+  starting: GroupTiming,
+  recent: readonly RecentEnd[],
+): number => {
+  const { times, ending, atMs } = change;
+  const open = ending.has(starting.id) ? undefined : openGreenOf(times, starting.id);
+  let startMs = open ? Math.max(atMs, open.fromMs) : atMs + starting.redAmberMs;
+  for (const end of recent) {
+    const waitMs = gapMs(change, end.id, starting, end.green);
+    if (waitMs === undefined || (open && end.id === starting.id)) continue;
+    const clearedMs = end.endMs + waitMs + end.extraMs;
+    if (clearedMs > startMs && !mayOverlap(change, end, starting.id)) startMs = clearedMs;
   }
   return startMs;
 };
