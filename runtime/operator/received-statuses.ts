@@ -24,6 +24,13 @@ export class ReceivedStatuses {
   /** How far each node's clock is ahead of this computer's. */
   readonly clockOffsetsMs = new Map<string, number>();
 
+  /** Lists the nodes of a district that owe an alarm report. A node without `features` may send none. */
+  listUnreported(district: string): string[] {
+    return [...this.nodes].flatMap(([node, { announce }]) =>
+      announce?.district === district && announce.features && !this.alarms.has(node) ? node : [],
+    );
+  }
+
   /** `timestampS` is the time in the message header, if the message came directly from the node. */
   record(message: InboundMessage, timestampS?: number): void {
     if (timestampS !== undefined && this.nodes.has(message.from)) {

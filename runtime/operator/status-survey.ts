@@ -3,6 +3,7 @@
  * cluster.
  */
 
+import { setTimeout as wait } from 'node:timers/promises';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { Message, Only } from '../../protocol/cluster/event.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -27,6 +28,8 @@ import { StatusListener } from './status-listener.ts';
  * up to date when printed.
  */
 const FORECAST_LEAD_MS = 500;
+/** A report is one datagram. It can be lost or late, or arrive before its sender is authenticated. */
+const REPORT_RETRIES_MAX = 6;
 
 export interface Survey {
   readonly received: ReceivedStatuses;
@@ -60,21 +63,33 @@ export const openSurvey = async (district: District, options: KeyOptions & Netwo
 
 /**
  * Asks all nodes to send their discovery announcements and signal forecasts. Collects the responses
- * for `forMs` milliseconds, or until the process is interrupted.
+ * for `forMs` milliseconds, or until the process is interrupted. It then asks again while a node has
+ * not reported its alarms, because a missing report would look like the absence of alarms.
  */
 export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
   const { listener, port, keyring, request } = await openSurvey(district, options);
-  listener.sendRequest(port, request);
-  await new Promise<void>((resolve) => {
-    const { forMs } = options;
-    const requestForecasts = () =>
-      listener.sendRequest(port, { ...request, asks: false, forecast: true });
-    setTimeout(requestForecasts, Math.max(0, forMs - FORECAST_LEAD_MS));
-    setTimeout(resolve, forMs);
-    onStopSignal(resolve);
-  });
+  const stop = new AbortController();
+  onStopSignal(() => stop.abort());
+  const ask = async (message: Message, waitMs: number) => {
+    if (stop.signal.aborted) return;
+    listener.sendRequest(port, message);
+    // The wait rejects only if it is aborted.
+    await wait(waitMs, undefined, { signal: stop.signal }).catch(() => {});
+  };
+  const reportRequest = { ...request, asks: false, forecast: true };
+  const listUnreported = () => listener.received.listUnreported(district.name);
+  await ask(request, Math.max(0, options.forMs - FORECAST_LEAD_MS));
+  await ask(reportRequest, Math.min(options.forMs, FORECAST_LEAD_MS));
+  for (let retry = 0; retry < REPORT_RETRIES_MAX && listUnreported().length > 0; retry += 1)
+    await ask(reportRequest, FORECAST_LEAD_MS);
   await port.close();
-  const warnings = isInsecure(options.interface, options) ? [INSECURE_WARNING] : [];
+  const unreported = listUnreported().join(', ');
+  const warnings = [
+    ...(isInsecure(options.interface, options) ? [INSECURE_WARNING] : []),
+    ...(unreported
+      ? [`No report arrived from ${unreported}, so alarms and overrides may be missing.`]
+      : []),
+  ];
   const silenceAdvice = formatSilenceAdvice(keyring).trim();
   return {
     received: listener.received,
