@@ -40,12 +40,14 @@ export interface BaselineTiming {
    * stay coordinated.
    */
   readonly redClearanceS?: number;
+  /** The lights at which `filed` gets these times, because Greenwave does. Default: all. */
+  readonly timedLights?: readonly string[] | undefined;
 }
 
 /** Formats the additional file for one baseline control mode. */
 export const formatBaselinePrograms = (
   { programs }: Pick<SumoNetwork, 'programs'>,
-  { control, amberS, redClearanceS = 0 }: BaselineTiming,
+  { control, amberS, redClearanceS = 0, timedLights }: BaselineTiming,
 ): string => {
   const keepsTimes = amberS === undefined && redClearanceS === 0;
   if (control === 'filed' && keepsTimes) return formatProgramFile([]);
@@ -54,6 +56,7 @@ export const formatBaselinePrograms = (
   const lights = new Map<string, SumoProgram>();
   // If a traffic light has several programs, SUMO runs the last one.
   for (const program of programs.map(withoutUncalledCrossings)) {
+    if (control === 'filed' && timedLights?.includes(program.light) === false) continue;
     if (!program.type.startsWith('rail_'))
       lights.set(program.light, toSequence(orderPhases(withCrossingMinimums(program))));
   }

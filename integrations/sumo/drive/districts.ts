@@ -8,6 +8,8 @@ import { Simulation, type SimulationOptions } from '../../../simulation/district
 
 export class Districts {
   readonly all: readonly Simulation[];
+  /** The time of a run without any district. */
+  #idleMs = 0;
 
   constructor(districts: readonly District[], options: Omit<SimulationOptions, 'district'>) {
     const { seed } = options;
@@ -16,7 +18,7 @@ export class Districts {
     );
   }
 
-  now = (): number => this.all[0]?.now() ?? 0;
+  now = (): number => this.all[0]?.now() ?? this.#idleMs;
 
   get violations() {
     return this.all.flatMap(({ violations }) => violations);
@@ -44,6 +46,7 @@ export class Districts {
 
   /** Advances virtual time to `untilMs`, or until the first invariant violation. */
   async run(untilMs: number): Promise<void> {
+    this.#idleMs = untilMs;
     for (const simulation of this.all) {
       if (this.violations.length > 0) return;
       await simulation.run(untilMs);

@@ -22,12 +22,14 @@ import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts
 import type { Detection } from '../detection/detection-spec.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { prepareDetection, type SimulatedDetection } from '../detection/simulated-detection.ts';
+import type { KeptProgram } from '../import/kept-programs.ts';
 import { findSumo } from '../io/executables.ts';
 import { Results } from '../results/results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import type { RunFigures } from '../summary/run-figures.ts';
 import type { SumoWarning } from '../warnings.ts';
+import { findLight, indexSignals } from './district-match.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
@@ -35,19 +37,24 @@ import { DriveRequests } from './drive-requests.ts';
 import { FallbackTime } from './fallback-time.ts';
 import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
+import type { KeptPrograms } from './left-lights.ts';
 import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
+import { createLampReader } from './program-recording.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
 import type { RequestOutcome, RequestSetup } from './request-types.ts';
 import { computeWarmUpS } from './warm-up.ts';
 
 export interface DriveSetup extends RequestSetup {
   readonly scenario: SumoScenario;
+  /** The intersections that the run observes. */
   readonly district: District;
   /**
-   * The smaller districts into which `district` is split. Each has its own leader, and the
-   * districts do not communicate with each other.
+   * The districts that nodes control. Each has its own leader, and they do not communicate with each
+   * other. Default: all of `district`.
    */
   readonly parts?: readonly District[] | undefined;
+  /** The intersections that are in no part, because SUMO runs their programs. */
+  readonly keptPrograms?: KeptPrograms | undefined;
   readonly sensing: Sensing;
   /** The imperfections of the sensors. Default: none. */
   readonly detection?: Detection | undefined;
@@ -74,6 +81,12 @@ export interface DriveSetup extends RequestSetup {
 }
 
 export interface DriveOutcome extends FaultOutcome, RequestOutcome, RunFigures {
+  /** The ids of the traffic lights that Greenwave controlled. */
+  readonly controlledLights: readonly string[];
+  /** The number of traffic lights for road traffic in the network. */
+  readonly lightCount: number;
+  /** The lights that stayed with SUMO, because sensors should not control them. */
+  readonly keptPrograms: readonly KeptProgram[];
   /**
    * Mean waiting time per pedestrian at signalised crossings. `longestPeopleWaitingS` is the
    * longest single wait.
@@ -123,6 +136,24 @@ const WARM_UP_EXTRA_MS_MAX = 150_000;
 const WARM_UP_POLL_MS = 1000;
 const FINDINGS_MAX = 10;
 
+/** Returns the district without the intersections that stay with SUMO. */
+export const selectControlled = ({ district, keptPrograms }: DriveSetup): District => ({
+  ...district,
+  intersections: district.intersections.filter(({ id }) => !keptPrograms?.has(id)),
+  links: district.links.filter(
+    ({ from, to }) => !keptPrograms?.has(from) && !keptPrograms?.has(to),
+  ),
+});
+
+export const listControlledLights = (setup: DriveSetup): string[] => {
+  const signals = indexSignals(setup.scenario.roads);
+  return selectControlled(setup).intersections.flatMap((one) => findLight(one, signals) ?? []);
+};
+
+const countLights = ({ roads }: SumoScenario): number =>
+  new Set(roads.programs.flatMap(({ type, light }) => (type.startsWith('rail_') ? [] : light)))
+    .size;
+
 /** Runs the scenario to its end and removes all temporary files. Rejects with `SumoError`. */
 export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
   // Fail before the warm-up if SUMO is not installed.
@@ -130,7 +161,7 @@ export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-drive-'));
   let requests: DriveRequests | undefined;
   try {
-    requests = new DriveRequests(options);
+    requests = new DriveRequests({ ...options, district: selectControlled(options) });
     return await driveInDirectory(folder, options, requests);
   } finally {
     await requests?.close();
@@ -218,6 +249,9 @@ const driveInDirectory = async (
   const violations = districts.violations.map(({ node, message }) => `${node}: ${message}`);
   return {
     ...trips,
+    controlledLights: listControlledLights(options),
+    lightCount: countLights(scenario),
+    keptPrograms: [...(options.keptPrograms?.values() ?? [])],
     meanPeopleWaitingS: trips.people > 0 ? pedestrianWaits.totalS / trips.people : 0,
     longestPeopleWaitingS: pedestrianWaits.longestS,
     ...faultEffects.end(),
@@ -254,10 +288,11 @@ const warmUp = async (
   const plannedMs = computeWarmUpS(intersections) * 1000;
   districts.start();
   const lit = new Set<string>();
+  const controlled = districts.all.flatMap(({ district }) => district.intersections);
   while (districts.now() < plannedMs + WARM_UP_EXTRA_MS_MAX && districts.violations.length === 0) {
     await districts.run(districts.now() + WARM_UP_POLL_MS);
     for (const [id, shown] of lamps) if (Object.values(shown).some(isLit)) lit.add(id);
-    if (lit.size === intersections.length && districts.now() >= plannedMs) return;
+    if (lit.size === controlled.length && districts.now() >= plannedMs) return;
   }
 };
 
@@ -275,7 +310,7 @@ interface RunComponents {
 }
 
 const runSteps = async (
-  { scenario: { beginS }, endS, measuredFromS = beginS, faults = [], onProgress }: DriveSetup,
+  setup: DriveSetup,
   {
     districts,
     detection,
@@ -289,7 +324,12 @@ const runSteps = async (
     requests,
   }: RunComponents,
 ): Promise<{ sumoMs: number; fallbackPercent: number }> => {
+  const { scenario, district, keptPrograms, endS, faults = [], onProgress } = setup;
+  const { beginS } = scenario;
+  const { measuredFromS = beginS } = setup;
   const { stepS } = traffic;
+  const left = district.intersections.filter(({ id }) => keptPrograms?.has(id));
+  const readProgramLamps = createLampReader(traffic, left, scenario);
   const originMs = districts.now();
   for (const { atS, act } of faults) {
     const [simulation] = districts.all;
@@ -326,12 +366,16 @@ const runSteps = async (
       traffic.step(),
       hasNextStep ? districts.run(endMs - 1).then(() => performance.now()) : performance.now(),
     ]);
+    for (const [id, current] of left.length > 0 ? await readProgramLamps() : []) {
+      shown.set(id, current);
+      recording.show(id, current, k * stepS * 1000);
+    }
     sumoMs += performance.now() - idleMs;
     recording.observe((k + 1) * stepS * 1000, step.sightings);
     redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
     if (traffic.timeS >= measuredFromS) pedestrianWaits.observe(step.people, stepS);
     const frames = detection.filter(step.reads);
-    if (log) for (const [id, frame] of frames) log.sense(id, frame, endMs);
+    for (const [id, frame] of frames) if (!keptPrograms?.has(id)) log?.sense(id, frame, endMs);
     const timeS = (endMs - originMs) / 1000;
     districts.sense(
       await requests.apply(frames, { districts, traffic, step, timeS, endMs }),

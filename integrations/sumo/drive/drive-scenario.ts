@@ -5,6 +5,7 @@ import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { formatSystemError } from '../../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../../runtime/import/import-result.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
+import type { KeptProgram } from '../import/kept-programs.ts';
 import { asOperatorError } from '../operator-errors.ts';
 import type { EndToEnd, IntersectionDelay } from '../summary/output-figures.ts';
 import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
@@ -43,6 +44,10 @@ export interface DriveResult extends RequestOutcome {
     readonly junctionCollisionsChecked: boolean;
     readonly emergencyStops: number;
   };
+  /** The ids of the traffic lights that Greenwave controlled. */
+  readonly controlledLights?: readonly string[];
+  /** The lights that stayed with SUMO, because sensors should not control them. */
+  readonly keptPrograms?: readonly KeptProgram[];
   /** The delay of each vehicle class, ordered by the number of vehicles. */
   readonly classes: readonly ClassDelay[];
   /** The delay and the queues at each traffic light and its approaches. */
@@ -155,6 +160,8 @@ const toDriveResult = (
     notDue: outcome.notDue,
     unmeasured: outcome.unmeasured,
   },
+  controlledLights: outcome.controlledLights,
+  keptPrograms: outcome.keptPrograms,
   classes: outcome.classes,
   intersections: outcome.intersections,
   ...(outcome.endToEnd && { endToEnd: outcome.endToEnd }),

@@ -2,6 +2,7 @@
  * Prepares a SUMO run from its options. This is separate from the run itself, so that a caller can
  * validate its own options against the district before SUMO starts.
  */
+import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { type ImportWarning, toImportWarning } from '../../../runtime/import/import-result.ts';
 import { splitCity } from '../../nats/split/split-city.ts';
@@ -15,6 +16,7 @@ import {
 } from './drive-options.ts';
 import type { DriveSetup } from './drive-run.ts';
 import { parseFaults } from './fault-script.ts';
+import { restrictDistrict } from './pilot.ts';
 import { toRequestSetup, withNodeControl, withRequestFields } from './request-options.ts';
 import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
 
@@ -44,7 +46,7 @@ export const prepareDrive = async (
     trustsGeometry: options.trustGeometry,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
   };
-  const imported = importScenarioDistrict(
+  const { district: imported, left } = importScenarioDistrict(
     scenario,
     settings,
     (warnings) => onImport(warnings.map(toImportWarning)),
@@ -55,16 +57,15 @@ export const prepareDrive = async (
   if (maxDistrictSize !== undefined && faults.length > 0) {
     throw new OperatorError('--kill and --cut require a single district; omit --max-intersections');
   }
-  const parts =
-    maxDistrictSize === undefined
-      ? [district]
-      : splitCity(imported, maxDistrictSize).districts.map((part) =>
-          validateScenarioDistrict(part, scenario),
-        );
+  const ids = new Set(imported.intersections.flatMap(({ id }) => (left.has(id) ? [] : id)));
+  const parts = splitDistrict(restrictDistrict(imported, ids), maxDistrictSize).map((part) =>
+    validateScenarioDistrict(part, scenario),
+  );
   return {
     scenario,
     district: withRequestFields(district, options),
     parts: parts.map((part) => withRequestFields(part, options)),
+    keptPrograms: left,
     ...toRequestSetup(given),
     faults,
     sensing: settings.sensing,
@@ -76,6 +77,14 @@ export const prepareDrive = async (
     journal: options.onJournalLine,
     onProgress: options.onProgress,
   };
+};
+
+const splitDistrict = (
+  district: DistrictFile,
+  size: number | undefined,
+): readonly DistrictFile[] => {
+  if (district.intersections.length === 0) return [];
+  return size === undefined ? [district] : splitCity(district, size).districts;
 };
 
 /** Throws `OperatorError` if the options leave no time to measure. */

@@ -55,6 +55,16 @@ export const parseFaults = ({ kill, cut }: FaultOptions, district: District): Fa
   return faults;
 };
 
+/** Lists the nodes that the arguments name by their ids. `parseFaults` reports invalid arguments. */
+export const listNamedNodes = ({ kill, cut }: FaultOptions, nodes: readonly string[]): string[] => {
+  const listTargets = (texts: readonly string[]) =>
+    texts.flatMap((text) => parseTarget(text, () => {})?.what ?? []);
+  return [
+    ...listTargets(kill).filter((what) => nodes.includes(what)),
+    ...listTargets(cut).flatMap((what) => findPair(what, nodes) ?? []),
+  ];
+};
+
 type ProblemReporter = (reason: string) => void;
 type FaultParser = (
   target: TimedTarget,

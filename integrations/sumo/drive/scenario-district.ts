@@ -12,7 +12,11 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { addMainStreetPriority } from '../../../runtime/import/main-street-priority.ts';
-import { type ImportOptions, importNetwork } from '../import/import-network.ts';
+import {
+  type ImportedNetwork,
+  type ImportOptions,
+  importNetwork,
+} from '../import/import-network.ts';
 import type { TimingOverrides } from '../import/signal-times.ts';
 import { NetworkError } from '../network/sumo-network.ts';
 import {
@@ -24,6 +28,7 @@ import { warnAboutAssumptions } from './assumptions.ts';
 import { findLight, indexSignals, type SignalIndex } from './district-match.ts';
 import { DRIVE_DEFAULTS, type DriveOptions } from './drive-options.ts';
 import { findUnusedPlans, readEditedDistrict } from './edited-district.ts';
+import { type KeptPrograms, selectLeftLights } from './left-lights.ts';
 import { selectLights } from './pilot.ts';
 import { findReplacedClearances } from './replaced-clearances.ts';
 import { alignWithScenario } from './scenario-time.ts';
@@ -51,7 +56,10 @@ export const buildScenarioDistrict = (
   settings: SignalSettings,
   onWarnings?: WarningListener,
 ): District =>
-  validateScenarioDistrict(importScenarioDistrict(scenario, settings, onWarnings), scenario);
+  validateScenarioDistrict(
+    importScenarioDistrict(scenario, settings, onWarnings).district,
+    scenario,
+  );
 
 type Scenario = Pick<SumoScenario, 'roads' | 'network' | 'beginS'>;
 /** The options of a run, with a control mode that nodes can run. */
@@ -59,32 +67,38 @@ type GivenOptions = Omit<DriveOptions, 'control'> & { readonly control?: Control
 type WarningListener = (warnings: readonly Warning[]) => void;
 
 /**
- * Returns the district of a run, in the time of the simulated nodes. `options` has only what the
- * user specified, whereas `settings` includes the defaults. Throws `OperatorError`.
+ * Returns the district of a run, in the time of the simulated nodes, and those of its lights that
+ * stay with SUMO. `options` has only what the user specified, whereas `settings` includes the
+ * defaults. Throws `OperatorError`.
  */
 export const importScenarioDistrict = (
   filed: Scenario,
   settings: SignalSettings,
   onWarnings?: WarningListener,
   options: GivenOptions = {},
-): DistrictFile => {
+): { district: DistrictFile; left: KeptPrograms } => {
   const programs = filed.roads.programs.map(withoutUncalledCrossings);
   const scenario = { ...filed, roads: { ...filed.roads, programs } };
   const { districtFile, lights } = options;
   const signals = indexSignals(scenario.roads);
-  const { district: whole, warnings } =
-    districtFile === undefined
-      ? importWithSettings(scenario, settings, lights ? CITY_INTERSECTIONS_MAX : INTERSECTIONS_MAX)
-      : loadDistrictFile(districtFile, scenario, { ...options, signals });
+  const {
+    district: whole,
+    warnings,
+    keptPrograms,
+  } = districtFile === undefined
+    ? importWithSettings(scenario, settings, lights ? CITY_INTERSECTIONS_MAX : INTERSECTIONS_MAX)
+    : loadDistrictFile(districtFile, scenario, { ...options, signals });
   const source = districtFile ?? scenario.network;
   const selected = lights ? selectLights(whole, lights, { signals, source }) : whole;
   const { district, warnings: unfavoured } = options.useMainStreetPriority
     ? addMainStreetPriority(selected, lights ? `the selected part of ${source}` : source)
     : { district: selected, warnings: [] };
-  const kept = new Set(district.intersections.map(({ id }) => id));
+  const left = selectLeftLights(district, keptPrograms, { ...options, control: settings.control });
+  const controlled = district.intersections.filter(({ id }) => !left.has(id));
+  const controlledIds = new Set(controlled.map(({ id }) => id));
   const omitted = new Set(
     whole.intersections.flatMap((one) =>
-      kept.has(one.id) ? [] : [one.id, findLight(one, signals)],
+      controlledIds.has(one.id) ? [] : [one.id, findLight(one, signals)],
     ),
   );
   const intersections = district.intersections.map((intersection) => ({
@@ -95,13 +109,17 @@ export const importScenarioDistrict = (
   const suggestsGeometry =
     settings.control === 'adaptive' && !settings.trustsGeometry && districtFile === undefined;
   onWarnings?.([
+    ...[...left.values()].map(({ light, reason }) => ({
+      place: light,
+      message: `${reason}; SUMO keeps control of this traffic light`,
+    })),
     ...(suggestsGeometry ? warnAboutAssumptions(district, scenario.roads) : []),
     ...unfavoured,
     ...findUnusedPriority({ ...district, intersections }),
     ...warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])),
     ...(districtFile === undefined ? warnAboutUncalledCrossings(filed.roads.programs) : []),
   ]);
-  return alignWithScenario({ ...district, intersections }, scenario.beginS);
+  return { district: alignWithScenario({ ...district, intersections }, scenario.beginS), left };
 };
 
 const importWithSettings = (scenario: Scenario, settings: SignalSettings, lightsMax: number) => {
@@ -125,12 +143,12 @@ const importWithSettings = (scenario: Scenario, settings: SignalSettings, lights
   const filed = importNetworkFile(scenario, options);
   // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
   if (clearance === 'network' || (control === 'fixed' && clearance === 0)) return filed;
-  const { district, warnings } = importNetworkFile(scenario, {
+  const { district, warnings, keptPrograms } = importNetworkFile(scenario, {
     ...options,
     redClearanceS: clearance,
   });
   const replaced = findReplacedClearances(filed.district.intersections, district.intersections);
-  return { district, warnings: [...replaced, ...warnings] };
+  return { district, warnings: [...replaced, ...warnings], keptPrograms };
 };
 
 /** The options that change an import, with their names on the command line. */
@@ -147,7 +165,7 @@ const loadDistrictFile = (
   file: string,
   scenario: Scenario,
   { signals, ...options }: GivenOptions & { readonly signals: SignalIndex },
-): { district: DistrictFile; warnings: readonly Warning[] } => {
+): ImportedNetwork => {
   const ignored = IMPORT_OPTIONS.filter(([option]) => (options[option] ?? false) !== false);
   if (ignored.length > 0) {
     const flags = ignored.map(([, flag]) => flag).join(' and ');
@@ -168,6 +186,7 @@ const loadDistrictFile = (
   });
   return {
     district,
+    keptPrograms: new Map(),
     warnings: [
       ...findUnkeptTimes(district.intersections, scenario.roads, signals),
       ...findUnusedPlans(district, options).map((message) => ({ place: file, message })),

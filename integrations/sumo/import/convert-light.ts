@@ -182,14 +182,11 @@ export const convertLight = (
   const hasTimes = (options.amberS ?? options.redClearanceS ?? options.minGreenS) !== undefined;
   const isUnexpected = !isValid && (!hasTimes || schedule.lacksPedestrianClearance);
   const messages = [
-    ...(isMeter ? [KEEPS_PROGRAM] : []),
-    ...yellowTraps.map(
-      ([turn, oncoming]) =>
-        `has a yellow trap: the permissive green of ${turn} ends while ${oncoming} stays green`,
-    ),
+    ...describeYellowTraps(yellowTraps),
     ...(overrides.asFiled || isUnexpected ? schedule.messages : []),
     ...(problem ? [describeInvalidTimetable(problem)] : []),
   ];
+  const crossings = uncovered.map((one) => describeCrossing(one, windows, groups)).join('; ');
   const place = `${light.id} program ${stepped?.id}`;
   return {
     ...grouped,
@@ -199,12 +196,14 @@ export const convertLight = (
     isMeter,
     coordination: rings && findCoordination(groups, rings),
     timetableProblem: (schedule.problem ?? problem)?.message,
-    crossingWarnings: uncovered.map((crossing) => ({
-      place: light.id,
-      message:
-        describeCrossing(crossing, windows, groups) +
-        (keepsProgram ? '; control is set to fixed' : ''),
-    })),
+    crossingWarnings: crossings
+      ? [
+          {
+            place: light.id,
+            message: crossings + (keepsProgram ? '; control is set to fixed' : ''),
+          },
+        ]
+      : [],
     warnings: [
       ...checked.warnings,
       ...warnings,
@@ -244,9 +243,14 @@ export const listAdaptiveStages = (
   return withoutOpposedArrows({ ...description, drivingSide: drivingSideOf(light) }, generated);
 };
 
-const KEEPS_PROGRAM =
-  'stops traffic for a reason that the network does not show, as a ramp meter does; ' +
-  'the program is kept under every control';
+const describeYellowTraps = ([first, ...others]: readonly (readonly string[])[]): string[] => {
+  if (!first) return [];
+  const more =
+    others.length > 0 ? ` (and ${others.length} more, under yellowTraps in the district file)` : '';
+  return [
+    `has a yellow trap: the permissive green of ${first[0]} ends while ${first[1]} stays green${more}; to remove it, end both in the same phase`,
+  ];
+};
 
 /** Returns the incoming vehicle lanes, which the sensors monitor. */
 const listIncomingLanes = (groups: readonly Group[], roads: Roads): Lane[] => {

@@ -20,11 +20,15 @@ export interface ResolvedPairs {
 /** If either link could yield, the one that comes first in this list does. */
 const YIELD_ORDER: readonly Turn[] = ['farSide', 'nearSide', 'straight'];
 
+const NO_PRIORITY =
+  '; check this, because SUMO’s vehicles do not yield where the network gives neither priority';
+
 export const resolveDoubtfulPairs = (light: Light, { phases }: SumoProgram): ResolvedPairs => {
   const states = phases.map(({ state }) => withOffAsGreen(state));
   const yielding = new Set<string>();
   const turns = new Set<number>();
-  const messages: string[] = [];
+  const changes: string[] = [];
+  let remark = '';
   light.signals.forEach((a, k) => {
     for (const b of light.signals.slice(0, k)) {
       const candidates = listYieldCandidates(light, a, b);
@@ -38,17 +42,16 @@ export const resolveDoubtfulPairs = (light: Light, { phases }: SumoProgram): Res
       if (shared.length === 0 || isResolved) continue;
       if (!candidates.some(isPermissive)) turns.add(link);
       yielding.add(`${link} ${other}`);
-      const remark = light.relation(link, other).isRegulated
-        ? ''
-        : '; check this, because the network gives neither priority, so SUMO’s vehicles do not yield';
-      messages.push(
-        `gives green to conflicting links; ${describeLink(light, link)} is imported as yielding to ${describeLink(light, other)}${remark}`,
+      if (!light.relation(link, other).isRegulated) remark = NO_PRIORITY;
+      changes.push(
+        `${describeLink(light, link)} is imported as yielding to ${describeLink(light, other)}`,
       );
     }
   });
   const relation: Light['relation'] = (a, b) =>
     yielding.has(`${a} ${b}`) ? { ...light.relation(a, b), mustYield: true } : light.relation(a, b);
-  return { light: { ...light, relation }, turns, messages };
+  const message = `gives green to conflicting links; ${changes.join(', ')}${remark}`;
+  return { light: { ...light, relation }, turns, messages: changes.length > 0 ? [message] : [] };
 };
 
 /** Returns the links of a doubtful pair that could yield, best first. Empty for any other pair. */

@@ -20,11 +20,13 @@ import {
   type Warning,
 } from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoNetwork } from '../network/sumo-network.ts';
+import { findCloseLights } from './close-lights.ts';
 import { convertLight, indexLanes } from './convert-light.ts';
 import { buildFiledPlan } from './filed-plan.ts';
 import { toUniqueIds } from './ids.ts';
 import { indexPredecessors } from './internal-links.ts';
 import { findIntersectionLinks, type ImportedLight } from './intersection-links.ts';
+import { findReasonToKeep, type KeptProgram } from './kept-programs.ts';
 import { extractLights } from './lights.ts';
 import { checkCoordinateUnits } from './network-in-degrees.ts';
 import type { Coordination } from './ring-controller.ts';
@@ -48,13 +50,18 @@ export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   readonly trustsGeometry?: boolean;
 }
 
+export interface ImportedNetwork extends ImportedDistrict {
+  /** The lights that sensors should not control, by the id of their intersection. */
+  readonly keptPrograms: ReadonlyMap<string, KeptProgram>;
+}
+
 const intersectionValidator = schemaCheck(intersectionSchema);
 
 /**
  * Converts a network to a district. Throws `NetworkError` if it has no usable traffic light, or too
  * many.
  */
-export const importNetwork = (network: SumoNetwork, options: ImportOptions): ImportedDistrict => {
+export const importNetwork = (network: SumoNetwork, options: ImportOptions): ImportedNetwork => {
   const { lights, warnings } = extractLights(network);
   if (lights.length === 0) throw new NetworkError(formatNoLightError(warnings));
   warnings.unshift(...checkCoordinateUnits(network));
@@ -75,14 +82,16 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     lanes: indexLanes(network),
     predecessors: indexPredecessors(network),
   };
-  const search = options.trustsGeometry ? createRoadSearch(network) : undefined;
+  const search = createRoadSearch(network);
+  const closeLights = findCloseLights(lights, search);
+  const keptPrograms = new Map<string, KeptProgram>();
   const relaxations: Warning[] = [];
   const intersections = lights.flatMap((light, k) => {
     const id = ids[k] ?? light.id;
     if (id !== light.id) warnings.push({ place: light.id, message: `is renamed to ${id}` });
     const converted = convertLight(light, roads, options);
     const { groups } = converted;
-    const { description, changes } = search
+    const { description, changes } = options.trustsGeometry
       ? applyGeometry(converted, search, options)
       : { ...converted, changes: [] };
     const numbers = options.isNumbered ? assignSignalNumbers(light, groups) : [];
@@ -102,7 +111,12 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     }
     importedLights.push({ id, light: light.id, groups: converted.groups });
     if (converted.coordination) coordinations.set(id, converted.coordination);
+    const reason = findReasonToKeep({ ...converted, description }, closeLights.get(light.id));
     // A run prints only the first warnings.
+    if (reason !== undefined) {
+      keptPrograms.set(id, { light: light.id, reason });
+      warnings.unshift({ place: light.id, message: `${reason}; sensors should not control it` });
+    }
     warnings.unshift(...converted.crossingWarnings);
     warnings.push(...converted.warnings);
     relaxations.push(
@@ -116,7 +130,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   });
   if (intersections.length === 0) throw new NetworkError(formatNoLightError(skipped));
   warnings.push(...skipped);
-  if (search && relaxations.length === 0) warnings.unshift(NOTHING_RELAXED);
+  if (options.trustsGeometry && relaxations.length === 0) warnings.unshift(NOTHING_RELAXED);
   const links = findIntersectionLinks(importedLights, network);
   const recalled = options.skipsRecall
     ? { intersections, warnings: [] }
@@ -126,6 +140,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   return {
     district: { ...district, ...(plan && { plans: [plan] }) },
     warnings: [...warnings, ...unplanned, ...recalled.warnings, ...relaxations],
+    keptPrograms,
   };
 };
 

@@ -3,6 +3,7 @@
  * gating signals, and signals for a crossing that is not modelled. Control by sensors would find no
  * reason to end their green, so they keep their program.
  */
+import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { GreenInterval, ProgramGreens } from './program-greens.ts';
 import type { SignalGroup } from './signal-groups.ts';
@@ -15,7 +16,10 @@ const METERED_GREEN_S = 5;
  * True if the light stops traffic although no green excludes a green of another approach. Also true
  * if one of its junctions stops traffic that has no conflict, or releases vehicles one by one.
  */
-export const isMetering = ({ groups, pairs }: GroupedLight, { shown }: ProgramGreens): boolean => {
+export const isMetering = (
+  { groups, pairs }: GroupedLight,
+  { shown, cycleS }: ProgramGreens,
+): boolean => {
   const table = conflictsOf(pairs);
   const greensOf = ({ id }: SignalGroup) => shown.filter(({ group }) => group === id);
   const statesOf = (group: SignalGroup) =>
@@ -29,9 +33,14 @@ export const isMetering = ({ groups, pairs }: GroupedLight, { shown }: ProgramGr
       statesOf(a).some((x) => statesOf(b).some((y) => !table.allows(a.id, x, b.id, y))),
     ),
   );
+  const showsRed = (group: SignalGroup) =>
+    roundToMs(sumOf(greensOf(group).map((green) => measureGreenS(green) + green.yellowS))) < cycleS;
   return [...new Set(groups.flatMap(junctionsOf))].some((junction) => {
     const local = groups.filter((group) => junctionsOf(group).includes(junction));
-    const ending = local.flatMap(greensOf).filter(({ isEndless }) => !isEndless);
+    const ending = local
+      .filter(showsRed)
+      .flatMap(greensOf)
+      .filter(({ isEndless }) => !isEndless);
     const isUnexplained = !hasCompetition || local.flatMap(listFoes).length === 0;
     return ending.length > 0 && (isUnexplained || ending.every(isMetered));
   });
@@ -41,5 +50,7 @@ const junctionsOf = ({ signals }: SignalGroup) => signals.flatMap(({ junctions }
 
 const approachOf = ({ signals }: SignalGroup) => signals[0]?.movements[0]?.from;
 
-const isMetered = ({ parts }: GreenInterval): boolean =>
-  parts.reduce((sum, { fromS, untilS }) => sum + untilS - fromS, 0) < METERED_GREEN_S;
+const measureGreenS = ({ parts }: GreenInterval): number =>
+  sumOf(parts.map(({ fromS, untilS }) => untilS - fromS));
+
+const isMetered = (green: GreenInterval): boolean => measureGreenS(green) < METERED_GREEN_S;

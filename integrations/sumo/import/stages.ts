@@ -8,6 +8,7 @@ import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Program, Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
+import { pluralise } from '../../../runtime/pluralise.ts';
 import type { Light } from './lights.ts';
 import { type CheckedPhase, type CheckedProgram, filterStagePhases } from './phases.ts';
 import { listRingSteps } from './ring-controller.ts';
@@ -72,14 +73,12 @@ export const buildStages = (
       : [];
   });
   const generated = generateMissingStages(groupedLight, stages);
-  const warnings = generated.map((stage) => ({
-    place: groupedLight.light.id,
-    message: `no safe stage of the network gives green to ${greenGroupsOf(stage)[0]}; generated stage ${stage.id} for it`,
-  }));
+  const unserved = generated.map((stage) => greenGroupsOf(stage)[0]).join(', ');
+  const message = `no safe phase gives green to ${unserved}, so the import adds ${pluralise(generated.length, 'stage')}`;
   return {
     stages: [...stages, ...generated],
     programs,
-    warnings: [...warnings, ...warnAboutAlwaysRed(groupedLight)],
+    warnings: generated.length > 0 ? [{ place: groupedLight.light.id, message }] : [],
   };
 };
 
@@ -258,11 +257,3 @@ export const isAlwaysRed = (light: Light, { signals }: SignalGroup): boolean =>
  */
 export const hasInternalConflict = (light: Light, { signals }: SignalGroup): boolean =>
   signals.some(({ link }) => light.relation(link, link).isFoe);
-
-const warnAboutAlwaysRed = ({ light, groups }: GroupedLight): Warning[] =>
-  groups
-    .filter((group) => isAlwaysRed(light, group))
-    .map(({ id }) => ({
-      place: light.id,
-      message: `${id} controls conflicting movements and stays red`,
-    }));

@@ -3,6 +3,7 @@
  * Networks from OpenStreetMap often have lanes of less than a metre before a stop line. The first
  * vehicle then waits inside the previous junction, and would never place a call.
  */
+import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { canDetectFirstVehicle } from '../detectors.ts';
@@ -25,9 +26,14 @@ export const recallUndetectedLanes = <T extends Intersection>(
         recalled.has(`${intersection.id} ${group.id}`) ? { ...group, recall: 'minimum' } : group,
       ),
     })),
-    warnings: lanes.map(({ intersection, id, groups }) => ({
-      place: intersection,
-      message: `lane ${id} is too short for a loop to detect the first vehicle; ${groups.join(', ')} ${groups.length === 1 ? 'is' : 'are'} on recall`,
-    })),
+    warnings: [...groupBy(lanes, ({ intersection }) => intersection)].map(([place, own]) => {
+      const groups = [...new Set(own.flatMap((lane) => lane.groups))];
+      const ids = own.map(({ id }) => id).join(', ');
+      const subject = own.length === 1 ? `lane ${ids} is` : `lanes ${ids} are`;
+      return {
+        place,
+        message: `${subject} too short for a loop to detect the first vehicle; ${groups.join(', ')} ${groups.length === 1 ? 'is' : 'are'} on recall`,
+      };
+    }),
   };
 };
