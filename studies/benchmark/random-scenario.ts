@@ -7,9 +7,17 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { SumoError } from '../../integrations/sumo/io/error.ts';
-import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { readScenario } from '../../integrations/sumo/scenario.ts';
 import { createRandom, type Random } from '../../simulation/district/random.ts';
 import { runBaselinePrograms } from './baseline-run.ts';
+import {
+  formatConfiguration,
+  formatRoutes,
+  listTrips,
+  OD_PAIR_COUNT,
+  sampleOdPairs,
+  sampleWalks,
+} from './random-demand.ts';
 import { generateNetwork, type NetworkKind } from './random-network.ts';
 
 /**
@@ -32,11 +40,8 @@ const GROWTH_STEPS_MAX = 20;
 const TELEPORTS_MAX = 2;
 /** Minimum number of traffic lights in a generated network. */
 const LIGHTS_MIN = 4;
-/** Weight of fringe edges as trip origins and destinations, relative to inner edges. */
-const FRINGE_FACTOR = 10;
-const OD_PAIR_COUNT = 40;
 const WALKS_PER_LIGHT = 30;
-/** Maximum number of attempts to generate a network, and to sample each origin-destination pair. */
+/** Maximum number of attempts to generate a network. */
 const ATTEMPTS_MAX = 100;
 
 /** Generates the scenario `name` in a directory and returns its path. Rejects with `SumoError`. */
@@ -50,18 +55,19 @@ export const generateScenario = async (
   const path = (extension: string) => join(folder, `${name}.${extension}`);
   await mkdir(folder, { recursive: true });
   await writeFile(path('rou.xml'), '<routes/>\n');
-  await writeFile(path('sumocfg'), formatConfiguration(name));
+  await writeFile(path('sumocfg'), formatConfiguration(name, END_S));
   const { scenario, lights, ways } = await generateSignalisedNetwork(path, kind, rng);
   const targetDelayS = rng.between(TARGET_DELAY_S[kind].min, TARGET_DELAY_S[kind].max);
-  const departureFractions = Array.from({ length: 10_000 }, () => rng.next());
-  const walks = sampleWalks(scenario, lights * WALKS_PER_LIGHT, rng);
+  const departuresS = Array.from({ length: 10_000 }, () => rng.next() * DEPARTURE_PERIOD_S);
+  const walks = sampleWalks(
+    scenario,
+    { count: lights * WALKS_PER_LIGHT, periodS: DEPARTURE_PERIOD_S },
+    rng,
+  );
   let vehicles = Math.round(100 * Math.sqrt(lights));
   let previousTraffic = '';
   for (let growth = 0; growth < GROWTH_STEPS_MAX; growth += 1) {
-    const traffic = formatRoutes([
-      ...listTrips(ways, departureFractions.slice(0, vehicles)),
-      ...walks,
-    ]);
+    const traffic = formatRoutes([...listTrips(ways, departuresS.slice(0, vehicles)), ...walks]);
     await writeFile(path('rou.xml'), traffic);
     const baseline = { control: 'sumo-fixed', seed: 1, teleportS: 300 } as const;
     const { meanDelayS, teleports } = await runBaselinePrograms(scenario, baseline);
@@ -90,90 +96,4 @@ const generateSignalisedNetwork = async (
     `netgenerate produced no usable network with at least ${LIGHTS_MIN} traffic lights ` +
       `in ${ATTEMPTS_MAX} attempts`,
   );
-};
-
-const formatConfiguration = (name: string): string => `<configuration>
-  <net-file value="${name}.net.xml"/>
-  <route-files value="${name}.rou.xml"/>
-  <begin value="0"/>
-  <end value="${END_S}"/>
-</configuration>
-`;
-
-interface OdPair {
-  readonly from: string;
-  readonly to: string;
-}
-
-/** Samples origin-destination pairs, with a higher weight for fringe edges. */
-const sampleOdPairs = ({ roads }: SumoScenario, rng: Random): readonly OdPair[] => {
-  const next = new Map<string, Set<string>>();
-  const entered = new Set<string>();
-  const streets = [...roads.edges.values()].filter(
-    ({ use, lanes }) => use === 'normal' && lanes.some(({ kind }) => kind === 'vehicle'),
-  );
-  const names = new Set(streets.map(({ id }) => id));
-  for (const { from, to } of roads.connections) {
-    if (!names.has(from) || !names.has(to)) continue;
-    next.set(from, (next.get(from) ?? new Set()).add(to));
-    entered.add(to);
-  }
-  const weightEdges = (isFringe: (id: string) => boolean) =>
-    streets.flatMap(({ id }) => Array<string>(isFringe(id) ? FRINGE_FACTOR : 1).fill(id));
-  const origins = weightEdges((id) => !entered.has(id));
-  const destinations = weightEdges((id) => !next.has(id));
-  const pairs: OdPair[] = [];
-  for (let k = 0; k < OD_PAIR_COUNT * ATTEMPTS_MAX && pairs.length < OD_PAIR_COUNT; k += 1) {
-    const pair = { from: rng.pick(origins), to: rng.pick(destinations) };
-    if (pair.from !== pair.to && isRoutable(next, pair)) pairs.push(pair);
-  }
-  return pairs;
-};
-
-/**
- * True if the destination edge is reachable from the origin edge but is not its direct successor.
- */
-const isRoutable = (
-  next: ReadonlyMap<string, ReadonlySet<string>>,
-  { from, to }: OdPair,
-): boolean => {
-  const seen = new Set([from]);
-  for (const street of seen) for (const one of next.get(street) ?? []) seen.add(one);
-  return seen.has(to) && !next.get(from)?.has(to);
-};
-
-/** An element of a route file, with its departure time. */
-interface Departure {
-  readonly atS: number;
-  readonly xml: string;
-}
-
-/** Returns one trip for each departure time, which is given as a fraction of the period. */
-const listTrips = (pairs: readonly OdPair[], departureFractions: readonly number[]): Departure[] =>
-  departureFractions
-    .map((fraction, k) => ({ atS: fraction * DEPARTURE_PERIOD_S, pair: pairs[k % pairs.length] }))
-    .sort((a, b) => a.atS - b.atS)
-    .map(({ atS, pair }, k) => {
-      const attributes = `from="${pair?.from}" to="${pair?.to}" departLane="best" departSpeed="max"`;
-      return { atS, xml: `<trip id="v${k}" depart="${atS.toFixed(1)}" ${attributes}/>` };
-    });
-
-/** Samples short walks through signalised junctions. A network without crossings gets none. */
-const sampleWalks = ({ roads }: SumoScenario, count: number, rng: Random): Departure[] => {
-  if (![...roads.edges.values()].some(({ use }) => use === 'crossing')) return [];
-  const turns = roads.connections.filter(
-    ({ from, signal }) => signal && roads.edges.get(from)?.use === 'normal',
-  );
-  return Array.from({ length: count }, (_, k) => {
-    const atS = rng.between(0, DEPARTURE_PERIOD_S);
-    const { from, to } = rng.pick(turns);
-    const attributes = `id="p${k}" depart="${atS.toFixed(1)}" departPos="-10"`;
-    const walk = `<walk from="${from}" to="${to}" arrivalPos="10"/>`;
-    return { atS, xml: `<person ${attributes}>${walk}</person>` };
-  });
-};
-
-const formatRoutes = (departures: readonly Departure[]): string => {
-  const lines = departures.toSorted((a, b) => a.atS - b.atS).map(({ xml }) => `  ${xml}\n`);
-  return `<routes>\n${lines.join('')}</routes>\n`;
 };
