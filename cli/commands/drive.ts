@@ -23,6 +23,8 @@ import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
+import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
+import { compareWithExisting } from '../../studies/comparison/single-comparison.ts';
 import { selectDefaultSpan } from '../../studies/diagrams/default-span.ts';
 import {
   type DiagramOptions,
@@ -54,6 +56,7 @@ import { reportOption } from '../options/report-option.ts';
 import { requestOptions, toRequestOptions } from '../options/request-options.ts';
 import { senseOption } from '../options/sense-option.ts';
 import { warmUpOption } from '../options/warm-up-option.ts';
+import { formatComparison } from '../output/comparison-text.ts';
 import {
   type DriveSettings,
   formatDriveOutcome,
@@ -196,6 +199,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .option('--json', 'print the summary as a final JSON line')
   .document({
     notes: [
+      'A single run is followed by one of the existing program with the same seed, and the ' +
+        'summary begins with both delays. A light that sensors should not control stays with SUMO.',
       '`--red-clearance 0` is meant for comparisons with published benchmarks. With vehicle ' +
         'detection, the next green is then delayed until the intersection is clear.',
     ],
@@ -284,6 +289,7 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   const diagramFiles = diagrams
     ? await drawDiagrams(outcome.recording, setup.district, diagrams)
     : [];
+  const comparison = await compareWithExisting({ file, options: toRunOptions(options) }, outcome);
   const print = createPrinter();
   const settings = { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) };
   if (options.json)
@@ -293,9 +299,13 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
         ...settings,
         warmUpS: options.warmUp,
         ...toJsonResults(outcome, diagramFiles),
+        ...roundNumbers(comparison),
       }),
     );
-  else print(formatDriveOutcome(outcome, settings, diagramFiles));
+  else {
+    print(`${formatComparison(outcome, comparison)}\n`);
+    print(formatDriveOutcome(outcome, settings, diagramFiles));
+  }
   for (const finding of outcome.findings) process.stderr.write(`safety violation: ${finding}\n`);
   if (outcome.vehicles === 0) {
     process.stderr.write(

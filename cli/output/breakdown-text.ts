@@ -55,7 +55,7 @@ const formatIntersections = ({ intersections }: RunFigures): string[] => {
   const table = alignColumns([
     ['intersection, approach', 'vehicles', 'delay (s)', 'queue (vehicles): mean', '95 %', 'max'],
     ...shown.flatMap(({ id, vehicles, meanDelayS, approaches }) => [
-      [shorten(id), `${vehicles}`, meanDelayS.toFixed(1)],
+      [shortenId(id), `${vehicles}`, meanDelayS.toFixed(1)],
       ...approaches.map((approach) => [
         withStreet(`  from ${approach.name}`, approach.street),
         `${approach.vehicles}`,
@@ -73,7 +73,7 @@ const formatIntersections = ({ intersections }: RunFigures): string[] => {
 /** SUMO names a cluster of junctions after all its members. */
 const ID_CHARACTERS_MAX = 36;
 
-const shorten = (id: string): string =>
+export const shortenId = (id: string): string =>
   id.length > ID_CHARACTERS_MAX ? `${id.slice(0, ID_CHARACTERS_MAX - 1)}…` : id;
 
 /** Aligns the first column to the left and all others to the right. */

@@ -101,7 +101,8 @@ export const formatDriveOutcome = (
   const { meanDelayS, meanTripS, meanWaitingS, meanStops, vehicles, arrived } = outcome;
   const { control, sense, seed, amberS, redClearanceS, minGreenS } = settings;
   const forecastNote = settings.forecasts ? '' : ', without forecasts from neighbours';
-  const controlName = settings.controllerCommand ? 'own controller' : control;
+  const requested = settings.controllerCommand ? 'own controller' : control;
+  const controlName = outcome.controlledLights.length > 0 ? requested : 'existing program';
   const weighing =
     (settings.weigh === 'people' ? ', weighing people' : '') +
     (settings.pedestrianPriority ? ', pedestrian priority' : '') +
@@ -186,7 +187,7 @@ const formatFaults = ({
     const districtSuffix = district === undefined ? '' : ` of ${district}`;
     return `${leader}${districtSuffix} from ${s(atS)} s (term ${term})`;
   });
-  const showsLeaders = faults.length > 0 || leaders.length !== 1 || leaderlessS > 0;
+  const showsLeaders = faults.length > 0 || leaders.length > 1 || leaderlessS > 0;
   return [
     ...faults.map(({ atS, what }) => `at ${s(atS)} s: ${what}`),
     ...(showsLeaders

@@ -1,5 +1,6 @@
 /** Summarises the runs of a traffic study by scenario and configuration, over their seeds. */
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
+import { findInvalidReason } from './invalid-run.ts';
 import { computeMean, estimateChangePercent, estimateMean } from './statistics.ts';
 import type { StudyFigures } from './study-run.ts';
 
@@ -29,6 +30,11 @@ export interface StudyMean extends ConfigurationName {
   /** The change of the delay against the reference baseline, paired by seed. */
   readonly changePercent?: number;
   readonly changeMarginPercent?: number;
+  /** Why there is no change, if a run failed or a signal flashed without an injected fault. */
+  readonly notCompared?: string;
+  /** The number of traffic lights that Greenwave controlled, and of all. Baselines have neither. */
+  readonly controlledLightCount?: number;
+  readonly lightCount?: number;
   /** The mean delay of each vehicle class. */
   readonly classDelaysS: Readonly<Record<string, number>>;
   readonly meanStops: number;
@@ -62,9 +68,12 @@ export const computeMeans = (rows: readonly StudyRow[]): StudyMean[] => {
   return [...groups.values()].map((group) => {
     const [{ scenario, control }] = group;
     const before = groups.get(JSON.stringify([scenario, reference, undefined]));
+    const notCompared = findInvalidReason(group);
     return {
       ...summariseGroup(group),
-      ...(before && control !== reference && compare(before, group)),
+      ...(notCompared
+        ? { notCompared }
+        : before && control !== reference && compare(before, group)),
     };
   });
 };
@@ -72,7 +81,7 @@ export const computeMeans = (rows: readonly StudyRow[]): StudyMean[] => {
 const delayOf = ({ meanDelayS }: { readonly meanDelayS: number }): number => meanDelayS;
 
 const summariseGroup = (rows: readonly [StudyRow, ...StudyRow[]]): StudyMean => {
-  const [{ scenario, control, sense, notRetimed }] = rows;
+  const [{ scenario, control, sense, notRetimed, controlledLights, lightCount }] = rows;
   const delays = rows.map(delayOf);
   const { n, mean, margin } = estimateMean(delays);
   const max = (select: (row: StudyRow) => number) => Math.max(...rows.map(select));
@@ -98,6 +107,8 @@ const summariseGroup = (rows: readonly [StudyRow, ...StudyRow[]]): StudyMean => 
     }),
     ...(peopleDelays.length > 0 && { meanPeopleDelayS: computeMean(peopleDelays) }),
     ...(fallbacks.length > 0 && { fallbackPercent: computeMean(fallbacks) }),
+    ...(controlledLights &&
+      lightCount !== undefined && { controlledLightCount: controlledLights.length, lightCount }),
     ...(notRetimed && { notRetimed }),
     co2Kg: computeMean(rows.map(({ co2Kg }) => co2Kg)),
     teleports: max(({ teleports }) => teleports),

@@ -35,6 +35,8 @@ export interface StudyOptions
   > {
   readonly control?: AnyControl | undefined;
   readonly controller?: string | undefined;
+  /** The lights at which `filed` gets `amberS` and `redClearanceS`. Default: all. */
+  readonly timedLights?: readonly string[] | undefined;
 }
 
 export interface StudyRun {
@@ -99,6 +101,7 @@ export const toBaselineOptions = (
 ) => ({
   control,
   amberS,
+  timedLights: options.timedLights,
   redClearanceS: typeof redClearanceS === 'number' ? redClearanceS : 0,
   seed: options.seed ?? DRIVE_DEFAULTS.seed,
   teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),

@@ -1,5 +1,6 @@
 /** Lists what the mean delay hides, and what could change a reader's mind about a result. */
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import { compare, type Figure, formatNumber, levelOfServiceOf, type Pair } from './comparison.ts';
 import { type Content, html } from './html.ts';
@@ -11,6 +12,7 @@ const APPROACHES_MAX = 10;
 
 export const listFindingCaveats = (pair: Pair): Content[] =>
   [
+    describeControlledLights(pair),
     describeFallback(pair),
     ...describeNotRetimed(pair),
     describeFailingApproaches(pair),
@@ -24,6 +26,14 @@ export const listFindingCaveats = (pair: Pair): Content[] =>
     ),
     describeCount(pair, 'Collisions', (run) => run.collisions),
   ].filter(Boolean);
+
+const describeControlledLights = ({ after: { runs } }: Pair): Content => {
+  const { controlledLights = [], lightCount = 0 } = runs[0] ?? {};
+  return (
+    controlledLights.length < lightCount &&
+    `Greenwave controlled ${controlledLights.length} of ${pluralise(lightCount, 'traffic light')}. SUMO ran the rest on the existing program.`
+  );
+};
 
 const describeFallback = ({ after: { runs } }: Pair): Content => {
   const unanswered = computeMean(runs.map(({ controller }) => controller?.fallbackPercent ?? 0));

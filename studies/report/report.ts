@@ -5,6 +5,7 @@
 import { APPROACH_REACH_M } from '../../integrations/sumo/network/approach-zones.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
+import { findInvalidReason } from '../comparison/invalid-run.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
 import { renderTimeSpaceElement, type TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import { listFindingCaveats } from './caveats.ts';
@@ -24,6 +25,7 @@ import {
   countViolations,
   delayOf,
   renderFinding,
+  renderRefusal,
   renderResults,
   stopsOf,
 } from './results-section.ts';
@@ -62,15 +64,15 @@ const renderOverview = (chapters: readonly Chapter[]): Markup => {
     const { study, after, id } = chapter;
     const [delay, stops] = [compare(chapter, delayOf), compare(chapter, stopsOf)];
     if (!delay || !stops) return [];
-    const isUnsafe = countViolations(chapter) > 0;
+    const failure = countViolations(chapter) > 0 ? 'unsafe' : 'not compared';
     const heading = html`<tr class="total"><th scope="row" colspan="6">${study.name}, compared with: ${study.before.name}</th></tr>`;
     const cells = [
       html`<a href="#${id}">${after.name}</a>${listFindingCaveats(chapter).length > 0 && ' (with caveats)'}`,
       formatEstimate(delay.before),
       formatEstimate(delay.after),
-      formatChange(delay.percent),
-      formatChange(stops.percent),
-      isUnsafe ? html`<span class="worse">unsafe</span>` : formatVerdict(delay.change),
+      ...(findInvalidReason(after.runs)
+        ? ['–', '–', html`<span class="worse">${failure}</span>`]
+        : [formatChange(delay.percent), formatChange(stops.percent), formatVerdict(delay.change)]),
     ];
     return [...(after === study.after[0] ? [heading] : []), row(cells, 'part')];
   });
@@ -87,24 +89,27 @@ const renderOverview = (chapters: readonly Chapter[]): Markup => {
 
 const renderChapter = (chapter: Chapter, hasSeveral: boolean): Markup => {
   const { study, after, id } = chapter;
+  const invalidReason = findInvalidReason(after.runs);
   return html`<section id="${id}" class="${hasSeveral && 'new-page'}">
 <h2>${hasSeveral ? `${study.name}: ${after.name}` : 'Results'}</h2>
-${renderFinding(chapter, listFindingCaveats(chapter))}
+${invalidReason ? renderRefusal(chapter, invalidReason) : renderFinding(chapter, listFindingCaveats(chapter))}
 ${[...(study.notes ?? []), ...(after.notes ?? [])].map((note) => html`<p class="remark">${note}</p>`)}
 <h3>Conditions</h3>
 <dl>${listConditions(chapter).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
-<h3>Delay and stops</h3>
-${renderResults(chapter)}
-<h3>Who loses</h3>
-${renderLosers(chapter)}
-<h3>Level of service</h3>
-<p class="note lead">The level of service (LOS) grades the simulated time loss per vehicle on the approaches, with the thresholds of the Highway Capacity Manual; see <a href="#method">Method</a>.</p>
-${renderServiceLevels(chapter)}
+${!invalidReason && renderComparisons(chapter)}
 ${study.sections}
 <div class="diagrams"><h3>Time-space diagrams</h3>
 ${renderDiagrams(chapter)}</div>
 </section>\n`;
 };
+
+const renderComparisons = (pair: Pair): Markup => html`<h3>Delay and stops</h3>
+${renderResults(pair)}
+<h3>Who loses</h3>
+${renderLosers(pair)}
+<h3>Level of service</h3>
+<p class="note lead">The level of service (LOS) grades the simulated time loss per vehicle on the approaches, with the thresholds of the Highway Capacity Manual; see <a href="#method">Method</a>.</p>
+${renderServiceLevels(pair)}`;
 
 const listConditions = (chapter: Chapter): Condition[] => {
   const { study, before, after } = chapter;

@@ -136,14 +136,21 @@ const describeSafety = (pair: Pair): string => {
     .join(' ');
 };
 
+/** Takes the place of the finding if the runs cannot be compared. */
+export const renderRefusal = (pair: Pair, reason: string): Markup => {
+  const violations = countViolations(pair);
+  return html`<div class="finding">
+${violations > 0 && html`<p class="worse">The signals violated a safety rule ${violations} times. Do not use this control.</p>`}
+<p><strong>This report gives no change in delay, because ${reason}.</strong>
+The delay of such a run says nothing about its control.</p></div>`;
+};
+
 /** States the result in words, and claims no change that the seeds do not support. */
 export const renderFinding = (pair: Pair, caveats: readonly Content[]): Content => {
   const [delay, stops] = [compare(pair, delayOf), compare(pair, stopsOf)];
   if (!delay || !stops) return undefined;
-  const violations = countViolations(pair);
   const losers = listSignificantLosers(pair);
   return html`<div class="finding">
-${violations > 0 && html`<p class="worse">The signals violated a safety rule ${violations} times. Do not use this control.</p>`}
 <p><strong>${describeChange('Delay per vehicle', delay, { digits: 1, unit: ' s' })}</strong>
 ${describeChange('The number of stops per vehicle', stops, { digits: 2, unit: '' })}</p>
 ${caveats.map((caveat) => html`<p><strong>${caveat}</strong></p>`)}

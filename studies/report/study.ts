@@ -1,12 +1,14 @@
 /** The input of a report: traffic studies that compare signal controls on the same seeds. */
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
+import type { CheckedRun } from '../comparison/invalid-run.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import type { Markup } from './html.ts';
 
 /** The figures of one run. Only runs under Greenwave's control have the additional fields. */
-export interface ReportRun extends RunFigures {
-  readonly unsafe?: number;
+export interface ReportRun extends RunFigures, CheckedRun {
+  readonly controlledLights?: readonly string[];
+  readonly lightCount?: number;
   readonly longestRedS?: number;
   readonly fallbackPercent?: number;
   readonly notRetimed?: readonly RetimingExclusion[];

@@ -2,6 +2,7 @@
 import { basename } from 'node:path';
 import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
 import { listRelaxableIntersections } from '../../integrations/sumo/drive/assumptions.ts';
+import { selectControlled } from '../../integrations/sumo/drive/drive-run.ts';
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';
@@ -106,7 +107,7 @@ const prepare = async (
       sumo: await asOperatorError(describeSimulator),
     }),
     period: { beginS: scenario.beginS, ...(endS !== undefined && { endS }) },
-    notes: control === 'fixed' ? [] : describeFixedSignals(setup.district),
+    notes: control === 'fixed' ? [] : describeFixedSignals(selectControlled(setup)),
     relaxable:
       options.districtFile === undefined
         ? listRelaxableIntersections(setup.district, scenario.roads)
@@ -136,6 +137,9 @@ const toStudy = (
       timeSpace: runs[0]?.timeSpace,
       conditions: describeControl(configuration, configuration.options, district),
       notes: [
+        ...(runs[0]?.keptPrograms ?? []).map(
+          ({ light, reason }) => `${light} keeps its program, because it ${reason}.`,
+        ),
         ...listCaveats(configuration, configuration.options, district),
         ...describeAssumptions(relaxable, configuration, configuration.options),
       ],

@@ -10,6 +10,7 @@ import type { ConfigurationName, StudyRow } from '../comparison/means.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
 import { roundNumbers } from '../comparison/rounded-figures.ts';
 import type { StudyOptions, StudyResult } from '../comparison/study-run.ts';
+import { findTimedLights } from '../comparison/timed-lights.ts';
 import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
 import { planPeriod } from './study-period.ts';
 import { formatConfiguration } from './study-table.ts';
@@ -49,8 +50,11 @@ export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
     const { warmUpS, warnings } = await planPeriod(file, configurations[0]?.options);
     for (const warning of warnings)
       process.stderr.write(`warning: ${nameScenario(file, files)}: ${warning}\n`);
-    for (const configuration of configurations)
-      runs.push(...seeds.map((seed) => ({ file, seed, warmUpS, ...configuration })));
+    const timedLights = await findTimedLights(file, configurations);
+    for (const configuration of configurations) {
+      const options = { ...configuration.options, timedLights };
+      runs.push(...seeds.map((seed) => ({ file, seed, warmUpS, ...configuration, options })));
+    }
   }
   const pool = new WorkerPool();
   const warn = createWarningPrinter();

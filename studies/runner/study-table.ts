@@ -31,6 +31,11 @@ const COLUMNS: readonly Column[] = [
         : withMargin(withSign(changePercent), changeMarginPercent),
   },
   {
+    head: 'controlled lights',
+    format: ({ controlledLightCount, lightCount }) =>
+      controlledLightCount === lightCount ? undefined : `${controlledLightCount} of ${lightCount}`,
+  },
+  {
     head: 'end to end (s, stops)',
     format: ({ endToEnd }) =>
       endToEnd && `${endToEnd.meanTripS.toFixed(1)}, ${endToEnd.meanStops.toFixed(2)}`,
@@ -84,14 +89,19 @@ const formatScenario = (scenario: string, means: readonly StudyMean[]): string =
   }
   const exclusions = means.flatMap(({ notRetimed = [] }) => notRetimed.map(formatExclusion));
   const notes = [...new Set(exclusions)].map((text) => `the leader does not retime ${text}`);
-  return [table.toString(), ...notes].join('\n');
+  const refusals = means.flatMap((mean) =>
+    mean.notCompared
+      ? `${formatConfiguration(mean)} gets no percentage, because ${mean.notCompared}`
+      : [],
+  );
+  return [table.toString(), ...refusals, ...notes].join('\n');
 };
 
 const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {
   const table = createTable(['all scenarios', `below ${reference}`, 'worst change (%)', 'in']);
   for (const name of new Set(means.map(formatConfiguration))) {
-    const changes = means
-      .filter((mean) => formatConfiguration(mean) === name)
+    const own = means.filter((mean) => formatConfiguration(mean) === name);
+    const changes = own
       .flatMap(({ scenario, changePercent: percent }) =>
         percent === undefined ? [] : [{ scenario, percent }],
       )
@@ -99,7 +109,7 @@ const formatComparison = (means: readonly StudyMean[], reference: string): strin
     const [worst] = changes;
     if (!worst) continue;
     const below = changes.filter(({ percent }) => percent < 0).length;
-    table.push([name, `${below} of ${changes.length}`, withSign(worst.percent), worst.scenario]);
+    table.push([name, `${below} of ${own.length}`, withSign(worst.percent), worst.scenario]);
   }
   return table.length > 0 ? [table.toString()] : [];
 };

@@ -1,0 +1,38 @@
+/** Formats the first lines of `greenwave drive`, which compare the run with the existing program. */
+import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
+import type { SingleComparison } from '../../studies/comparison/single-comparison.ts';
+import { shortenId } from './breakdown-text.ts';
+
+const LIGHTS_SHOWN_MAX = 5;
+
+const formatLights = (lights: readonly string[]): string => {
+  const more = lights.length - LIGHTS_SHOWN_MAX;
+  return lights.slice(0, LIGHTS_SHOWN_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
+};
+
+export const formatComparison = (
+  { meanDelayS, controlledLights, lightCount }: DriveOutcome,
+  { existingDelayS, changePercent, notCompared, worseLights = [] }: SingleComparison,
+): string => {
+  const existing =
+    existingDelayS === undefined
+      ? ''
+      : `, ${existingDelayS.toFixed(1)} s with the existing program`;
+  const percent = changePercent === undefined ? undefined : Math.round(changePercent);
+  const change = percent === undefined ? '' : ` (${percent > 0 ? '+' : ''}${percent} %)`;
+  const others = lightCount - controlledLights.length;
+  const worse = worseLights.map(
+    (one) =>
+      `${shortenId(one.id)} (${one.existingDelayS.toFixed(1)} → ${one.meanDelayS.toFixed(1)} s)`,
+  );
+  return [
+    `delay per vehicle: ${meanDelayS.toFixed(1)} s with Greenwave${existing}${change}`,
+    `Greenwave controlled ${controlledLights.length} of ${pluralise(lightCount, 'traffic light')}` +
+      (others > 0 ? `; ${others} stayed with SUMO` : ''),
+    notCompared === undefined
+      ? `lights that got clearly worse: ${formatLights(worse) || 'none'}`
+      : `there is no percentage, because ${notCompared}`,
+    'this is one seed; --seeds 1..5 shows whether a difference is chance',
+  ].join('\n');
+};

@@ -1,0 +1,60 @@
+/** Compares a single run under Greenwave's control with the existing program, for the same seed. */
+import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { findInvalidReason } from './invalid-run.ts';
+import { performRun, type StudyFigures, type StudyRun } from './study-run.ts';
+
+export interface WorseLight {
+  readonly id: string;
+  readonly existingDelayS: number;
+  readonly meanDelayS: number;
+}
+
+export interface SingleComparison {
+  /** Absent if the existing program could not be run. */
+  readonly existingDelayS?: number;
+  readonly changePercent?: number;
+  /** Why there is no percentage. */
+  readonly notCompared?: string;
+  /** The largest loss comes first. */
+  readonly worseLights?: readonly WorseLight[];
+}
+
+/** One seed has no confidence interval, so a light is clearly worse only beyond all these limits. */
+const CLEAR_LOSS = { seconds: 5, factor: 1.2, vehicles: 10 };
+
+export const compareRuns = (existing: RunFigures, own: StudyFigures): SingleComparison => {
+  const existingDelayS = existing.meanDelayS;
+  const notCompared =
+    findInvalidReason([own]) ??
+    (existingDelayS > 0 ? undefined : 'the existing program has no delay');
+  if (notCompared !== undefined) return { existingDelayS, notCompared };
+  const delaysS = new Map(existing.intersections.map(({ id, meanDelayS }) => [id, meanDelayS]));
+  const lossOf = (one: WorseLight) => one.meanDelayS - one.existingDelayS;
+  const worseLights = own.intersections
+    .filter(({ vehicles }) => vehicles >= CLEAR_LOSS.vehicles)
+    .map(({ id, meanDelayS }) => ({ id, existingDelayS: delaysS.get(id) ?? 0, meanDelayS }))
+    .filter(
+      (one) =>
+        lossOf(one) >= CLEAR_LOSS.seconds &&
+        one.meanDelayS >= CLEAR_LOSS.factor * one.existingDelayS,
+    )
+    .sort((a, b) => lossOf(b) - lossOf(a));
+  return {
+    existingDelayS,
+    changePercent: 100 * (own.meanDelayS / existingDelayS - 1),
+    worseLights,
+  };
+};
+
+/** Never rejects, because the user's own run has already succeeded. */
+export const compareWithExisting = (
+  { file, options }: StudyRun,
+  own: StudyFigures,
+): Promise<SingleComparison> =>
+  performRun({
+    file,
+    options: { ...options, control: 'filed', timedLights: own.controlledLights },
+  }).then(
+    ({ figures }) => compareRuns(figures, own),
+    (error: Error) => ({ notCompared: `the existing program could not be run: ${error.message}` }),
+  );

@@ -1,0 +1,25 @@
+/**
+ * Keeps the conditions of a comparison equal under `--amber` and `--red-clearance`. A light that stays
+ * with SUMO keeps its own times, so it must keep them in the existing program too.
+ */
+import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
+import { listControlledLights } from '../../integrations/sumo/drive/drive-run.ts';
+import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
+import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import type { StudyOptions } from './study-run.ts';
+
+/** Returns the lights of the last configuration that sensors control, if it sets such a time. */
+export const findTimedLights = async (
+  file: string,
+  configurations: readonly { readonly options: StudyOptions }[],
+): Promise<string[] | undefined> => {
+  for (const { options } of configurations.toReversed()) {
+    const { control, amberS, redClearanceS } = options;
+    if (control === 'fixed' || (control !== undefined && isBaselineControl(control))) continue;
+    if (amberS === undefined && typeof redClearanceS !== 'number') continue;
+    return listControlledLights(
+      await asOperatorError(() => prepareDrive(file, { ...options, control }, () => {})),
+    );
+  }
+  return undefined;
+};
