@@ -10,6 +10,7 @@ import { withCrossingMinimums } from './programs/crossing-minimums.ts';
 import { flattenRings, unrollRings } from './programs/nema.ts';
 import { listRuns, measureRunS } from './programs/phase-runs.ts';
 import { formatProgramFile } from './programs/program-file.ts';
+import { withRedAmber } from './programs/red-amber.ts';
 import {
   ACTUATED_TYPES,
   isYellow,
@@ -64,10 +65,11 @@ export const formatBaselinePrograms = (
   const baselinePrograms = [...lights.values()].map((program): SumoProgram => {
     const { light, offsetS, phases, params } = program;
     const keepsActuation = control === 'filed' && ACTUATED_TYPES.includes(program.type);
+    const isAmber = withRedAmber(program).phases.map(hasYellow);
     const timedPhases = phases.flatMap((phase, k) => {
       const previous = phases.at(k - 1) as SumoPhase;
       const { clearance, adjusted } = applyChangeIntervals(previous, phase, {
-        amberS,
+        amberS: isAmber[k] ? amberS : undefined,
         redClearanceS,
       });
       const isActuatedGreen =

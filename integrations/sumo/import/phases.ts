@@ -10,6 +10,7 @@
  */
 
 import type { Warning } from '../../../runtime/import/imported-district.ts';
+import { withRedAmber } from '../programs/red-amber.ts';
 import {
   isYellow,
   type SumoPhase,
@@ -51,7 +52,8 @@ export interface CheckedProgram {
  * conflicts, the programs are repaired, and the last program that still serves every link
  * is used.
  */
-export const selectSafePhases = (filed: Light): CheckedProgram => {
+export const selectSafePhases = (source: Light): CheckedProgram => {
+  const filed = { ...source, programs: source.programs.map(withRedAmber) };
   const warnings: Warning[] = [];
   const repaired: CheckedProgram[] = [];
   for (const program of filed.programs.toReversed()) {
@@ -216,14 +218,14 @@ const analysePhase = ({ signals }: Light, { program, turns }: PermissiveTurns, n
 };
 
 /**
- * Returns the state character of a link in a phase. For a yellow link, returns the preceding green
- * state (protected or permissive) instead.
+ * Returns the state character of a link in a phase. For a yellow link, returns the state before the
+ * yellow instead, because a yellow after red releases no traffic.
  */
 const effectiveStateAt = ({ phases }: SumoProgram, number: number, link: number): string => {
   for (let back = 0; back < phases.length; back++) {
     const phase = phases[(number - back + phases.length) % phases.length];
     const state = withOffAsGreen(phase?.state[link] ?? 'r');
-    if (!isYellow(state)) return back > 0 && state !== 'g' ? 'G' : state;
+    if (!isYellow(state)) return state;
   }
   return 'G';
 };
