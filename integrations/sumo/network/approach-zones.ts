@@ -21,6 +21,8 @@ export interface ApproachZone {
   readonly upstream: readonly string[];
   /** The edges further upstream that lead nowhere else. */
   readonly feeders: readonly string[];
+  /** For each street of `upstream` and `feeders`, the edges by which its traffic stays on them. */
+  readonly onward: ReadonlyMap<string, readonly string[]>;
   /** The internal edges after the stop line. */
   readonly inside: readonly string[];
   /** True if all its traffic has already passed another stop line of the same traffic light. */
@@ -76,18 +78,30 @@ export const findApproachZones = (network: SumoNetwork): ApproachZone[] => {
     return [...found].slice(upstream.length);
   };
 
+  const mapOnwardEdges = (streets: readonly string[]) =>
+    new Map(
+      streets.map((id) => {
+        const next = (outgoing.get(id) ?? [])
+          .filter((turn) => !turn.signal && streets.includes(turn.to))
+          .map((turn) => internalEdgesOf(turn)[0] ?? turn.to);
+        return [id, [...new Set(next)]];
+      }),
+    );
+
   return [...groupBy(stopLines, ({ light }) => light)].flatMap(([light, lines]) =>
     [...nameApproaches(lines.map(({ edge }) => bearingOf(edge)))].map(([edge, name]) => {
       const entries = incoming.get(edge) ?? [];
       const exits = (outgoing.get(edge) ?? []).filter(({ signal }) => signal);
       const upstream = [...new Set(traceUpstream(edge, 0))];
+      const feeders = listFeeders(upstream);
       return {
         light,
         name,
         edge,
         street: upstream.map((id) => edges.get(id)?.name).find(Boolean),
         upstream,
-        feeders: listFeeders(upstream),
+        feeders,
+        onward: mapOnwardEdges([...upstream, ...feeders].filter(isStreet)),
         inside: [...new Set(exits.flatMap(internalEdgesOf))],
         isInner: entries.length > 0 && entries.every(({ signal }) => signal?.light === light),
       };

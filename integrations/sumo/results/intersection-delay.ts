@@ -2,6 +2,9 @@
  * Computes delay and queues by intersection and approach from SUMO's edge-based measurements
  * (`edgeData`). SUMO accumulates them itself, so they cost little and do not depend on who controls
  * the signals. It excludes planned stops from both time loss and waiting time.
+ *
+ * An edge's time loss is that of all its vehicles. A mean delay therefore counts them all, including
+ * those that end their trip or turn off before the stop line.
  */
 
 import { sumOf } from '../../../protocol/arithmetic.ts';
@@ -14,26 +17,39 @@ import type { EntryWait } from './entry-waits.ts';
 
 const QUEUE_PERIOD_S = 5;
 
-/** Formats the additional file that makes SUMO write the measurements to `output`. */
+/** Formats the additional file that makes SUMO write the measurements to `output`, beside it. */
 export const formatEdgeDataRequest = (
   zones: readonly ApproachZone[],
-  { output, beginS }: { output: string; beginS: number },
+  { output, warmUpFromS, beginS }: { output: string; warmUpFromS: number; beginS: number },
 ): string => {
-  const common = `file="${escapeXml(output)}" begin="${beginS}" excludeEmpty="true" withInternal="true"`;
+  const common = `file="${escapeXml(output)}" excludeEmpty="true" withInternal="true"`;
   const streets = zones.flatMap(({ upstream }) => upstream).filter((id) => !id.startsWith(':'));
+  const warmUp = `<edgeData id="greenwave-warm-up" ${common} begin="${warmUpFromS}" end="${beginS}" writeAttributes="departed arrived entered left"/>`;
   return `<additional>
-  <edgeData id="greenwave-delay" ${common} writeAttributes="timeLoss departed arrived entered left"/>
-  <edgeData id="greenwave-queue" ${common} writeAttributes="waitingTime" period="${QUEUE_PERIOD_S}" edges="${escapeXml(streets.join(' '))}"/>
+  ${warmUpFromS < beginS ? warmUp : ''}
+  <edgeData id="greenwave-delay" ${common} begin="${beginS}" writeAttributes="timeLoss departed arrived entered left"/>
+  <edgeData id="greenwave-queue" ${common} begin="${beginS}" writeAttributes="waitingTime" period="${QUEUE_PERIOD_S}" edges="${escapeXml(streets.join(' '))}"/>
 </additional>
 `;
 };
 
+/** The totals of one edge. `initial` counts the vehicles that the warm-up left on it. */
+const NO_TRAFFIC = { lossS: 0, initial: 0, departed: 0, entered: 0, arrived: 0, left: 0 };
+type EdgeTotals = typeof NO_TRAFFIC;
+
+interface Measurements {
+  readonly edges: Map<string, EdgeTotals>;
+  /** Vehicle-seconds of waiting on each approach, by period. */
+  readonly waitingS: Map<ApproachZone, Map<number, number>>;
+  readonly periods: number;
+}
+
 interface Tally {
   readonly zone: ApproachZone;
-  lossS: number;
-  vehicles: number;
-  /** Vehicle-seconds of waiting in each period. */
-  readonly waitingS: Map<number, number>;
+  readonly lossS: number;
+  readonly vehicles: number;
+  /** The vehicles that no other approach of the traffic light has counted. */
+  readonly newVehicles: number;
 }
 
 /** Parses the output that `formatEdgeDataRequest` requested. */
@@ -42,45 +58,56 @@ export const readIntersectionDelays = async (
   chunks: AsyncIterable<string> | Iterable<string>,
   entryWaits: ReadonlyMap<string, EntryWait>,
 ): Promise<IntersectionDelay[]> => {
-  const tallies = zones.map((zone): Tally => {
-    const waits = [...zone.upstream, ...zone.feeders].flatMap((edge) => entryWaits.get(edge) ?? []);
-    const lossS = sumOf(waits.map(({ delayS }) => delayS));
+  const measurements = await readMeasurements(zones, chunks);
+  const tallies = zones.map((zone) => tallyApproach(zone, measurements, entryWaits));
+  return [...new Set(zones.map(({ light }) => light))].map((id) => {
+    const own = tallies.filter(({ zone }) => zone.light === id);
+    const vehicles = sumOf(own.map(({ newVehicles }) => newVehicles));
     return {
-      zone,
-      lossS,
-      vehicles: sumOf(waits.map(({ vehicles }) => vehicles)),
-      waitingS: new Map(),
+      id,
+      vehicles,
+      meanDelayS: divide(sumOf(own.map(({ lossS }) => lossS)), vehicles),
+      approaches: own.map((tally) => summariseApproach(tally, measurements)),
     };
   });
-  const places = new Map(
-    tallies.flatMap(
-      (tally) =>
-        [
-          ...tally.zone.upstream.map((edge) => [edge, { tally, isUpstream: true }] as const),
-          ...tally.zone.inside.map((edge) => [edge, { tally, isUpstream: false }] as const),
-        ] as (readonly [string, { tally: Tally; isUpstream: boolean }])[],
-    ),
+};
+
+const readMeasurements = async (
+  zones: readonly ApproachZone[],
+  chunks: AsyncIterable<string> | Iterable<string>,
+): Promise<Measurements> => {
+  const edges = new Map<string, EdgeTotals>();
+  const waitingS = new Map(zones.map((zone) => [zone, new Map<number, number>()]));
+  const queues = new Map(
+    zones.flatMap((zone) => zone.upstream.map((edge) => [edge, waitingS.get(zone)] as const)),
   );
-  let [periods, isQueue] = [0, false];
+  let [periods, interval] = [0, ''];
   const reader = createXmlReader({
     open: (name, attributes) => {
       const { id = '' } = attributes;
       if (name === 'interval') {
-        isQueue = id === 'greenwave-queue';
-        if (isQueue) periods += 1;
+        interval = id;
+        if (interval === 'greenwave-queue') periods += 1;
       }
-      const place = name === 'edge' ? places.get(id) : undefined;
-      if (!place) return;
-      const { tally, isUpstream } = place;
+      if (name !== 'edge') return;
       const read = (key: string) => Number(attributes[key] ?? 0);
-      if (isQueue) {
-        tally.waitingS.set(periods, (tally.waitingS.get(periods) ?? 0) + read('waitingTime'));
+      if (interval === 'greenwave-queue') {
+        const queue = queues.get(id);
+        queue?.set(periods, (queue.get(periods) ?? 0) + read('waitingTime'));
         return;
       }
-      tally.lossS += read('timeLoss');
-      const remaining = read('entered') + read('departed') - read('left') - read('arrived');
-      if (isUpstream) tally.vehicles += Math.max(0, remaining);
-      if (id === tally.zone.edge) tally.vehicles += read('left');
+      const totals = edges.get(id) ?? { ...NO_TRAFFIC };
+      edges.set(id, totals);
+      if (interval === 'greenwave-warm-up') {
+        totals.initial = Math.max(
+          0,
+          read('departed') + read('entered') - read('arrived') - read('left'),
+        );
+        return;
+      }
+      totals.lossS += read('timeLoss');
+      for (const key of ['departed', 'entered', 'arrived', 'left'] as const)
+        totals[key] += read(key);
     },
     fail: (message) => {
       throw new SumoError(message);
@@ -88,23 +115,46 @@ export const readIntersectionDelays = async (
   });
   for await (const chunk of chunks) reader.write(chunk);
   reader.end();
-  return [...new Set(zones.map(({ light }) => light))].map((id) => {
-    const own = tallies.filter(({ zone }) => zone.light === id);
-    const vehicles = sumOf(own.map((tally) => (tally.zone.isInner ? 0 : tally.vehicles)));
-    return {
-      id,
-      vehicles,
-      meanDelayS: divide(sumOf(own.map(({ lossS }) => lossS)), vehicles),
-      approaches: own.map((tally) => summariseApproach(tally, periods)),
-    };
-  });
+  return { edges, waitingS, periods };
+};
+
+/** Counts each vehicle once, on the last edge of the approach that it used. */
+const tallyApproach = (
+  zone: ApproachZone,
+  { edges }: Measurements,
+  entryWaits: ReadonlyMap<string, EntryWait>,
+): Tally => {
+  const { upstream, feeders, inside, onward } = zone;
+  const total = (ids: readonly string[], key: keyof EdgeTotals) =>
+    sumOf(ids.map((id) => edges.get(id)?.[key] ?? 0));
+  const countLastUses = (id: string) => {
+    const { initial, departed, entered, arrived, left } = edges.get(id) ?? NO_TRAFFIC;
+    const remaining = Math.max(0, initial + departed + entered - arrived - left);
+    const next = onward.get(id);
+    return arrived + remaining + (next ? Math.max(0, left - total(next, 'entered')) : 0);
+  };
+  const waits = [...upstream, ...feeders].flatMap((edge) => entryWaits.get(edge) ?? []);
+  // On a feeder, only the wait to enter is summed, so only vehicles that departed there count.
+  const onFeeders = Math.min(sumOf(feeders.map(countLastUses)), total(feeders, 'departed'));
+  const outside = sumOf(waits.map((wait) => wait.vehicles)) + onFeeders + total(inside, 'initial');
+  const vehicles = outside + sumOf(upstream.map(countLastUses));
+  return {
+    zone,
+    lossS: sumOf(waits.map(({ delayS }) => delayS)) + total([...upstream, ...inside], 'lossS'),
+    vehicles,
+    newVehicles: zone.isInner
+      ? outside + total(upstream, 'initial') + total(upstream, 'departed')
+      : vehicles,
+  };
 };
 
 const summariseApproach = (
-  { zone, lossS, vehicles, waitingS }: Tally,
-  periods: number,
+  { zone, lossS, vehicles }: Tally,
+  { waitingS, periods }: Measurements,
 ): ApproachDelay => {
-  const queues = [...waitingS.values()].map((s) => s / QUEUE_PERIOD_S).sort((a, b) => b - a);
+  const queues = [...(waitingS.get(zone)?.values() ?? [])]
+    .map((s) => s / QUEUE_PERIOD_S)
+    .sort((a, b) => b - a);
   return {
     name: zone.name,
     ...(zone.street !== undefined && { street: zone.street }),

@@ -192,11 +192,11 @@ export class Results {
     if (this.#options.byIntersection) this.#zones = findApproachZones(scenario.roads);
     if (this.#zones.length > 0) {
       const request = join(this.#folder, 'greenwave-request.add.xml');
-      const output = join(this.#folder, EDGES_FILE);
       const { measuredFromS = scenario.beginS } = this.#options;
       // SUMO measures nothing in an interval that begins between two steps.
       const beginS = scenario.beginS + Math.floor(measuredFromS - scenario.beginS);
-      await writeFile(request, formatEdgeDataRequest(this.#zones, { beginS, output }));
+      const options = { output: EDGES_FILE, warmUpFromS: scenario.beginS, beginS };
+      await writeFile(request, formatEdgeDataRequest(this.#zones, options));
       additional.push(request);
     }
     this.#scenario = { ...scenario, routes, additional };
