@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createRandom } from '../../simulation/district/random.ts';
 import { findSumo } from './io/executables.ts';
+import { FolderLinks } from './io/folder-links.ts';
 
 const LEG_M = 300;
 const MPS_PER_MPH = 0.44704;
@@ -110,9 +111,12 @@ export const writeJunction = <Movement extends JunctionMovement>(
     ['-x', writeXml(join(folder, 'junction.con.xml'), 'connections', connections)],
   ];
   const options = ['--no-turnarounds', '--xml-validation', 'never', '-o', network];
-  execFileSync(findSumo('netconvert', process.env), [...inputs.flat(), ...options], {
-    stdio: 'pipe',
-  });
+  const links = new FolderLinks([...inputs.flat(), ...options]);
+  try {
+    execFileSync(findSumo('netconvert', process.env), links.args, { stdio: 'pipe' });
+  } finally {
+    links.remove();
+  }
   const laneMovements = uses.map(({ movement, fromLane }) => ({
     movement,
     lane: `in${movement.upNode}_${fromLane}`,

@@ -19,6 +19,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import { WITHOUT_CTRL_C } from '../../runtime/io/child-processes.ts';
 import { SumoError } from './io/error.ts';
 import { type Environment, findSumo, type SumoExecutable } from './io/executables.ts';
+import { FolderLinks } from './io/folder-links.ts';
 import { TraciClient } from './traci/client.ts';
 import type { Version } from './traci/commands.ts';
 import { TraciError } from './traci/error.ts';
@@ -127,7 +128,8 @@ class SumoProcess {
 
   constructor(file: string, options: SumoOptions, port: number) {
     this.#port = port;
-    const child = spawn(file, [...options.args, ...buildClientArguments(options, port)], {
+    const links = new FolderLinks(options.args);
+    const child = spawn(file, [...links.args, ...buildClientArguments(options, port)], {
       env: options.environment as NodeJS.ProcessEnv,
       stdio: ['ignore', 'ignore', 'pipe'],
       // SUMO must keep running until this process closes it.
@@ -135,15 +137,20 @@ class SumoProcess {
       windowsHide: options.program !== 'sumo-gui',
     });
     this.#child = child;
-    child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    child.stderr?.setEncoding('utf8').on('data', (chunk: string) => {
+      const text = links.restorePaths(chunk);
       this.#errors = (this.#errors + text.replaceAll('\r', '')).slice(-STDERR_CHARACTERS_MAX);
       this.#warnings.write(text);
     });
-    const killNow = () => void child.kill('SIGKILL');
+    const killNow = () => {
+      child.kill('SIGKILL');
+      links.remove();
+    };
     process.prependListener('exit', killNow);
     this.ended = new Promise((resolve) => {
       const end = (code: number | null, signal: NodeJS.Signals | null) => {
         process.off('exit', killNow);
+        links.remove();
         this.#exit ??= { code, signal, errors: this.#errors, warnings: this.#warnings.list() };
         resolve(this.#exit);
       };
