@@ -22,7 +22,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { WaitingPedestrian } from '../../simulation/traffic/pedestrian-waits.ts';
 import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
 import { SumoError } from './io/error.ts';
-import { explainNewerNetwork, explainUnknownOption } from './io/executables.ts';
+import { explainFailure } from './io/executables.ts';
 import { createPedestrianSensor, type PedestrianSensor } from './pedestrian-sensor.ts';
 import type { SumoScenario } from './scenario.ts';
 import { createSensors, type Sensors } from './sensors.ts';
@@ -122,11 +122,7 @@ export const startScenario = async (options: RunningScenarioOptions): Promise<Ru
   const spotter = sights ? createSightingSensor(sensing, () => lights) : undefined;
   const sumo = await launchSumo(options, sensors).catch(async (error) => {
     if (!(error instanceof SumoError)) throw error;
-    const { environment } = options;
-    const cause =
-      (await explainNewerNetwork(scenario.roads.version, environment)) ??
-      (await explainUnknownOption(error.message, environment));
-    throw cause ? new SumoError(`${error.message}\n${cause}`) : error;
+    throw await explainFailure(error.message, scenario, options.environment);
   });
   try {
     lights = await queryLights(sumo, options);

@@ -1,9 +1,11 @@
 /** Locates SUMO's executables on this host, and provides installation and version hints. */
 import { execFile } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { basename, delimiter, dirname, join, relative } from 'node:path';
 import { promisify } from 'node:util';
+import { quotePath } from '../../../runtime/import/map-format.ts';
 import { SumoError } from './error.ts';
+import { isPlainPath } from './folder-links.ts';
 
 /** The command-line simulator, the GUI simulator, and the tools that build networks. */
 export type SumoExecutable = 'sumo' | 'sumo-gui' | 'netconvert' | 'netgenerate';
@@ -53,20 +55,52 @@ export const readInstalledVersion = async (
   return / (?:Version|sumo) v?(\d+(?:\.\d+)*)/.exec(stdout)?.[1];
 };
 
+/** The path of a scenario's network, and the version that the network states. */
+interface NetworkSource {
+  readonly network: string;
+  readonly roads: { readonly version?: string | undefined };
+}
+
+/** Returns the error for a scenario on which SUMO failed, with every remedy that may apply. */
+export const explainFailure = async (
+  message: string,
+  scenario: NetworkSource,
+  environment: Environment,
+): Promise<SumoError> => {
+  const hints = [
+    await explainUnknownOption(message, environment),
+    await explainNewerNetwork(scenario, environment),
+  ];
+  return new SumoError([message, ...hints].filter(Boolean).join('\n'));
+};
+
 /**
  * Returns a hint if the network version is newer than the installed SUMO, which may fail to load
  * it.
  */
 export const explainNewerNetwork = async (
-  version: string | undefined,
+  { network, roads: { version } }: NetworkSource,
   environment: Environment,
 ): Promise<string | undefined> => {
   const installed = await readInstalledVersion(environment).catch(() => undefined);
   if (version === undefined || installed === undefined) return undefined;
   const isNewer = version.localeCompare(installed, 'en', { numeric: true }) > 0;
-  return isNewer
-    ? `the network was built for SUMO ${version}, but SUMO ${installed} is installed; upgrade SUMO`
-    : undefined;
+  if (!isNewer) return undefined;
+  const converted = `converted-${basename(network)}`;
+  return (
+    `the network was built for SUMO ${version}, but SUMO ${installed} is installed; upgrade SUMO, ` +
+    `or run this command and name ${converted} in the scenario's net-file:\n` +
+    `  ${formatConversion(network, converted)}`
+  );
+};
+
+/** `--ignore-errors` makes netconvert drop the vehicle classes that it does not know. */
+const formatConversion = (network: string, converted: string): string => {
+  const format = (folder: string) =>
+    `netconvert -s ${quotePath(join(folder, basename(network)))} ` +
+    `-o ${quotePath(join(folder, converted))} --ignore-errors --xml-validation never`;
+  const folder = relative('', dirname(network));
+  return isPlainPath(folder) ? format(folder) : `(cd ${quotePath(folder)} && ${format('')})`;
 };
 
 /** Returns a hint if SUMO's error message reports an unknown option in the scenario. */

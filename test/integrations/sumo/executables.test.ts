@@ -17,13 +17,16 @@ test('versions are compared numerically, and an unknown option is reported with 
   writeFileSync(join(folder, 'sumo'), '#!/bin/sh\necho "Eclipse SUMO sumo Version 1.15.0"\n');
   chmodSync(join(folder, 'sumo'), 0o755);
   const environment = { PATH: folder };
-  expect(await explainNewerNetwork('1.20', environment)).toBe(
-    'the network was built for SUMO 1.20, but SUMO 1.15.0 is installed; upgrade SUMO',
+  const builtFor = (version?: string) => ({ network: 'town.net.xml', roads: { version } });
+  expect(await explainNewerNetwork(builtFor('1.20'), environment)).toBe(
+    'the network was built for SUMO 1.20, but SUMO 1.15.0 is installed; upgrade SUMO, ' +
+      "or run this command and name converted-town.net.xml in the scenario's net-file:\n" +
+      '  netconvert -s town.net.xml -o converted-town.net.xml --ignore-errors --xml-validation never',
   );
   for (const version of ['1.9', '1.15', undefined]) {
-    expect(await explainNewerNetwork(version, environment)).toBeUndefined();
+    expect(await explainNewerNetwork(builtFor(version), environment)).toBeUndefined();
   }
-  expect(await explainNewerNetwork('1.20', { PATH: '' })).toBeUndefined();
+  expect(await explainNewerNetwork(builtFor('1.20'), { PATH: '' })).toBeUndefined();
   expect(
     await explainUnknownOption("No option with the name 'output.format' exists.", environment),
   ).toBe('SUMO 1.15.0 is installed; remove the option, or install a version that supports it');
