@@ -10,8 +10,8 @@ import {
   type BaselineTiming,
   formatBaselinePrograms,
 } from '../../integrations/sumo/baseline-programs.ts';
-import { SumoError } from '../../integrations/sumo/io/error.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { explainFailure, findSumo } from '../../integrations/sumo/io/executables.ts';
+import { FolderLinks } from '../../integrations/sumo/io/folder-links.ts';
 import { Results } from '../../integrations/sumo/results/results.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 
@@ -29,6 +29,7 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-own-'));
   const programs = join(folder, 'programs.add.xml');
   const { beginS, endS, file } = scenario;
+  let links: FolderLinks | undefined;
   try {
     const results = await Results.in(folder, scenario, {
       byIntersection: true,
@@ -36,7 +37,7 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
       discardsOutputs: !options.keepsOutputs,
     });
     await writeFile(programs, formatBaselinePrograms(scenario.roads, options));
-    await promisify(execFile)(findSumo('sumo', process.env), [
+    links = new FolderLinks([
       '-c',
       file,
       '--additional-files',
@@ -56,11 +57,15 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
       'never',
       ...results.args,
     ]);
+    await promisify(execFile)(findSumo('sumo', process.env), links.args);
     return await results.read();
   } catch (error) {
     const { stderr } = error as { stderr?: string };
-    throw stderr === undefined ? error : new SumoError(`SUMO failed on ${file}:\n${stderr.trim()}`);
+    if (stderr === undefined || !links) throw error;
+    const message = `SUMO failed on ${file}:\n${links.restorePaths(stderr.trim())}`;
+    throw await explainFailure(message, scenario, process.env);
   } finally {
+    links?.remove();
     await rm(folder, { recursive: true, force: true });
   }
 };

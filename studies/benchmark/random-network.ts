@@ -1,5 +1,6 @@
 /** Generates random street networks with SUMO's `netgenerate`. */
 import { execFile } from 'node:child_process';
+import { basename, dirname } from 'node:path';
 import { promisify } from 'node:util';
 import { SumoError } from '../../integrations/sumo/io/error.ts';
 import { findSumo } from '../../integrations/sumo/io/executables.ts';
@@ -36,7 +37,9 @@ export const generateNetwork = async (
   ];
   const program = findSumo('netgenerate', process.env);
   try {
-    await promisify(execFile)(program, [...options, '--output-file', file]);
+    await promisify(execFile)(program, [...options, '--output-file', basename(file)], {
+      cwd: dirname(file),
+    });
   } catch (error) {
     throw new SumoError(`netgenerate failed:\n${(error as { stderr?: string }).stderr?.trim()}`);
   }

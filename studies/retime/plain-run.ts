@@ -6,8 +6,8 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SumoError } from '../../integrations/sumo/io/error.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { explainFailure, findSumo } from '../../integrations/sumo/io/executables.ts';
+import { FolderLinks } from '../../integrations/sumo/io/folder-links.ts';
 import { findOutput } from '../../integrations/sumo/io/output-files.ts';
 import { Results } from '../../integrations/sumo/results/results.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
@@ -119,9 +119,9 @@ const runSumo = async (scenario: SumoScenario, launch: Launch): Promise<Results>
   };
   const flags = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`]);
   signal?.throwIfAborted();
-  const child = spawn(findSumo('sumo', process.env), [...flags, ...results.args, ...args], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-  });
+  const sumo = findSumo('sumo', process.env);
+  const links = new FolderLinks([...flags, ...results.args, ...args]);
+  const child = spawn(sumo, links.args, { stdio: ['ignore', 'ignore', 'pipe'] });
   let errors = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     errors = (errors + text).slice(-STDERR_CHARACTERS_MAX);
@@ -135,9 +135,11 @@ const runSumo = async (scenario: SumoScenario, launch: Launch): Promise<Results>
     child.once('error', ({ message }) => resolve(message));
   });
   signal?.removeEventListener('abort', kill);
+  links.remove();
   running.delete(child);
   if (running.size === 0) process.off('exit', killAll);
   signal?.throwIfAborted();
-  if (status !== 0) throw new SumoError(`SUMO failed on ${file} (${status}):\n${errors.trim()}`);
-  return results;
+  if (status === 0) return results;
+  const message = `SUMO failed on ${file} (${status}):\n${links.restorePaths(errors.trim())}`;
+  throw await explainFailure(message, scenario, process.env);
 };

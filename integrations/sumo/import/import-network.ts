@@ -21,7 +21,7 @@ import {
 } from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoNetwork } from '../network/sumo-network.ts';
 import { findCloseLights } from './close-lights.ts';
-import { convertLight, indexLanes } from './convert-light.ts';
+import { indexLanes } from './convert-light.ts';
 import { buildFiledPlan } from './filed-plan.ts';
 import { toUniqueIds } from './ids.ts';
 import { indexPredecessors } from './internal-links.ts';
@@ -29,6 +29,7 @@ import { findIntersectionLinks, type ImportedLight } from './intersection-links.
 import { findReasonToKeep, type KeptProgram } from './kept-programs.ts';
 import { extractLights } from './lights.ts';
 import { checkCoordinateUnits } from './network-in-degrees.ts';
+import { convertWithoutPlaceholders, describeLongPhases } from './placeholder-durations.ts';
 import type { Coordination } from './ring-controller.ts';
 import { createRoadSearch } from './road-search.ts';
 import { assignSignalNumbers } from './signal-numbers.ts';
@@ -89,7 +90,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
   const intersections = lights.flatMap((light, k) => {
     const id = ids[k] ?? light.id;
     if (id !== light.id) warnings.push({ place: light.id, message: `is renamed to ${id}` });
-    const converted = convertLight(light, roads, options);
+    const converted = convertWithoutPlaceholders(light, roads, options);
     const { groups } = converted;
     const { description, changes } = options.trustsGeometry
       ? applyGeometry(converted, search, options)
@@ -105,7 +106,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     if (excess !== undefined) {
       skipped.push({
         place: light.id,
-        message: `${excess}; SUMO keeps control of this traffic light`,
+        message: `${describeLongPhases(converted) ?? excess}; SUMO keeps control of this traffic light`,
       });
       return [];
     }

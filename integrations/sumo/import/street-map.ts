@@ -10,7 +10,7 @@ import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { DrivingSide } from '../../../protocol/district/district.ts';
 import type { ImportedDistrict } from '../../../runtime/import/imported-district.ts';
@@ -40,7 +40,7 @@ export const convertStreetMap = async (
       '--no-warnings',
       ...listNetconvertOptions(decision.side),
     ];
-    const files = ['--osm-files', map, '--output-file', network];
+    const files = ['--osm-files', basename(map), '--output-file', basename(network)];
     await promisify(execFile)(program, [...options, ...files], { cwd: folder }).catch(
       ({ stderr = '', message }: { stderr?: string; message: string }) => {
         throw new SumoError(`netconvert failed: ${stderr.trim() || message}`);

@@ -82,7 +82,7 @@ export interface ApproachDelay {
   readonly street?: string;
   /** The SUMO edge that ends at the stop line. */
   readonly edge: string;
-  /** Vehicles that crossed the stop line, or were still on the approach or waiting to enter it. */
+  /** Vehicles that used the approach or waited to enter it, even if they never crossed the stop line. */
   readonly vehicles: number;
   /** Time loss on the approach and inside the junction, plus the wait to enter, per vehicle. */
   readonly meanDelayS: number;

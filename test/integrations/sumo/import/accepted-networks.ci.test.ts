@@ -35,10 +35,10 @@ test.each([
 
 test('a light that exceeds a limit of district files stays with SUMO, and the others are imported', async () => {
   const { district, warnings } = await importText(
-    NETWORK.replace(FIRST_DURATION, 'duration="99999"'),
+    NETWORK.replace('"2"  state="rrrrsrr"', '"99999" state="rrrrsrr"'),
   );
   expect(district.intersections).toHaveLength(1);
-  expect(JSON.stringify(warnings)).toMatch(/exceeds a limit.*SUMO keeps control/);
+  expect(JSON.stringify(warnings)).toMatch(/for 99999 s.*shorten.*SUMO keeps control/);
 });
 
 test.each([
