@@ -8,6 +8,7 @@ import {
   convertLight,
   indexLanes,
 } from '../../integrations/sumo/import/convert-light.ts';
+import { findExceededLimit } from '../../integrations/sumo/import/import-network.ts';
 import { relaxIntergreens } from '../../integrations/sumo/import/inferred-intergreens.ts';
 import { indexPredecessors } from '../../integrations/sumo/import/internal-links.ts';
 import { extractLights, type Light, turnOf } from '../../integrations/sumo/import/lights.ts';
@@ -63,7 +64,7 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
   const search = createRoadSearch(network);
   const zones = findApproachZones(network);
   const describe = (light: Light) => convertLight(light, roads, { asFiled: true });
-  return extractLights(network).lights.map((extracted) => {
+  return extractLights(network).lights.flatMap((extracted): FiledLight | [] => {
     const source = network.programs.findLast((one) => one.light === extracted.id) as SumoProgram;
     const rings = source.type === 'NEMA' ? readDualRing(source) : undefined;
     const ringTiming =
@@ -72,6 +73,7 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
     const { program, filed, toFixedTime } = variables;
     const light = rings ? { ...extracted, programs: [toFixedTime(filed)] } : extracted;
     const imported = describe(light);
+    if (findExceededLimit(imported.description) !== undefined) return [];
     const reason = findReasonToKeep(light, source, imported);
     const rules = rings || reason ? imported.description : relaxIntergreens(imported, search);
     const convert: FiledLight['convert'] = (timing) => {

@@ -21,7 +21,7 @@ import {
 } from '../../../runtime/import/imported-district.ts';
 import { NetworkError, type SumoNetwork } from '../network/sumo-network.ts';
 import { findCloseLights } from './close-lights.ts';
-import { indexLanes } from './convert-light.ts';
+import { type ConvertedLight, indexLanes } from './convert-light.ts';
 import { buildFiledPlan } from './filed-plan.ts';
 import { toUniqueIds } from './ids.ts';
 import { indexPredecessors } from './internal-links.ts';
@@ -102,7 +102,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
       ...description,
       groups: description.groups.map((group, g) => withGroupNumber(group, numbers[g])),
     };
-    const excess = findExceededLimit({ ...intersection, groups: description.groups });
+    const excess = findExceededLimit(description);
     if (excess !== undefined) {
       skipped.push({
         place: light.id,
@@ -153,7 +153,10 @@ const NOTHING_RELAXED: Warning = {
 };
 
 /** SUMO has no limits, such as on the length of a cycle, whereas a district file does. */
-const findExceededLimit = (intersection: unknown): string | undefined => {
+export const findExceededLimit = (
+  description: ConvertedLight['description'],
+): string | undefined => {
+  const intersection = { id: 'x1', node: 'n1', ...description };
   if (intersectionValidator.isValid(intersection)) return undefined;
   const error = intersectionValidator
     .errors(intersection)

@@ -192,3 +192,7 @@ describe('outputs', () => {
     expect(formatRetimedPrograms(roads, [light], [shifted])).toContain('programID="retimed-2"');
   });
 });
+
+test('a light that the import skips is not listed, so that no other light gets its timing', async () => {
+  expect((await read('9000 GrG, 4 yry, 9000 rGr, 3 ryr')).light).toBeUndefined();
+});
