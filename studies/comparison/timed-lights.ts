@@ -3,7 +3,7 @@
  * with SUMO keeps its own times, so it must keep them in the existing program too.
  */
 import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
-import { listControlledLights } from '../../integrations/sumo/drive/drive-run.ts';
+import { summariseLights } from '../../integrations/sumo/drive/controlled-lights.ts';
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import type { StudyOptions } from './study-run.ts';
@@ -12,14 +12,15 @@ import type { StudyOptions } from './study-run.ts';
 export const findTimedLights = async (
   file: string,
   configurations: readonly { readonly options: StudyOptions }[],
-): Promise<string[] | undefined> => {
+): Promise<readonly string[] | undefined> => {
   for (const { options } of configurations.toReversed()) {
     const { control, amberS, redClearanceS } = options;
     if (control === 'fixed' || (control !== undefined && isBaselineControl(control))) continue;
     if (amberS === undefined && typeof redClearanceS !== 'number') continue;
-    return listControlledLights(
-      await asOperatorError(() => prepareDrive(file, { ...options, control }, () => {})),
+    const setup = await asOperatorError(() =>
+      prepareDrive(file, { ...options, control }, () => {}),
     );
+    return summariseLights(setup).controlledLights;
   }
   return undefined;
 };

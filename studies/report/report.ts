@@ -167,7 +167,8 @@ removed, counts as delayed until the end of the run. Planned stops are not delay
 <strong>stop</strong> is a drop below 0.1 m/s. Pedestrian delay covers completed walks.</p>
 <p><strong>Delay at an intersection</strong> is the time lost inside the junction and on its
 approaches, back to the previous signal or about ${APPROACH_REACH_M} m, plus the wait to enter the
-network there, divided by the number of vehicles, including those that could not enter.
+network there, divided by the number of vehicles, including those that could not enter or
+never reached the stop line.
  It approximates the control delay of the Highway Capacity Manual (HCM): it includes time
 lost to other traffic on the approach, and omits acceleration beyond the junction.
  The <strong>level of service</strong> uses the HCM's limits for signalised

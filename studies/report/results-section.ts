@@ -142,7 +142,7 @@ export const renderRefusal = (pair: Pair, reason: string): Markup => {
   return html`<div class="finding">
 ${violations > 0 && html`<p class="worse">The signals violated a safety rule ${violations} times. Do not use this control.</p>`}
 <p><strong>This report gives no change in delay, because ${reason}.</strong>
-The delay of such a run says nothing about its control.</p></div>`;
+A comparison of these runs would say nothing about the control.</p></div>`;
 };
 
 /** States the result in words, and claims no change that the seeds do not support. */

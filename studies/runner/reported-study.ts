@@ -2,7 +2,7 @@
 import { basename } from 'node:path';
 import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
 import { listRelaxableIntersections } from '../../integrations/sumo/drive/assumptions.ts';
-import { selectControlled } from '../../integrations/sumo/drive/drive-run.ts';
+import { selectControlled } from '../../integrations/sumo/drive/controlled-lights.ts';
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';

@@ -22,14 +22,13 @@ import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts
 import type { Detection } from '../detection/detection-spec.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { prepareDetection, type SimulatedDetection } from '../detection/simulated-detection.ts';
-import type { KeptProgram } from '../import/kept-programs.ts';
 import { findSumo } from '../io/executables.ts';
 import { Results } from '../results/results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import type { RunFigures } from '../summary/run-figures.ts';
 import type { SumoWarning } from '../warnings.ts';
-import { findLight, indexSignals } from './district-match.ts';
+import { type LightSummary, selectControlled, summariseLights } from './controlled-lights.ts';
 import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
@@ -80,13 +79,7 @@ export interface DriveSetup extends RequestSetup {
   readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
 }
 
-export interface DriveOutcome extends FaultOutcome, RequestOutcome, RunFigures {
-  /** The ids of the traffic lights that Greenwave controlled. */
-  readonly controlledLights: readonly string[];
-  /** The number of traffic lights for road traffic in the network. */
-  readonly lightCount: number;
-  /** The lights that stayed with SUMO, because sensors should not control them. */
-  readonly keptPrograms: readonly KeptProgram[];
+export interface DriveOutcome extends FaultOutcome, LightSummary, RequestOutcome, RunFigures {
   /**
    * Mean waiting time per pedestrian at signalised crossings. `longestPeopleWaitingS` is the
    * longest single wait.
@@ -135,24 +128,6 @@ export interface DriveOutcome extends FaultOutcome, RequestOutcome, RunFigures {
 const WARM_UP_EXTRA_MS_MAX = 150_000;
 const WARM_UP_POLL_MS = 1000;
 const FINDINGS_MAX = 10;
-
-/** Returns the district without the intersections that stay with SUMO. */
-export const selectControlled = ({ district, keptPrograms }: DriveSetup): District => ({
-  ...district,
-  intersections: district.intersections.filter(({ id }) => !keptPrograms?.has(id)),
-  links: district.links.filter(
-    ({ from, to }) => !keptPrograms?.has(from) && !keptPrograms?.has(to),
-  ),
-});
-
-export const listControlledLights = (setup: DriveSetup): string[] => {
-  const signals = indexSignals(setup.scenario.roads);
-  return selectControlled(setup).intersections.flatMap((one) => findLight(one, signals) ?? []);
-};
-
-const countLights = ({ roads }: SumoScenario): number =>
-  new Set(roads.programs.flatMap(({ type, light }) => (type.startsWith('rail_') ? [] : light)))
-    .size;
 
 /** Runs the scenario to its end and removes all temporary files. Rejects with `SumoError`. */
 export const drive = async (options: DriveSetup): Promise<DriveOutcome> => {
@@ -249,9 +224,7 @@ const driveInDirectory = async (
   const violations = districts.violations.map(({ node, message }) => `${node}: ${message}`);
   return {
     ...trips,
-    controlledLights: listControlledLights(options),
-    lightCount: countLights(scenario),
-    keptPrograms: [...(options.keptPrograms?.values() ?? [])],
+    ...summariseLights(options),
     meanPeopleWaitingS: trips.people > 0 ? pedestrianWaits.totalS / trips.people : 0,
     longestPeopleWaitingS: pedestrianWaits.longestS,
     ...faultEffects.end(),

@@ -119,11 +119,11 @@ const addPermissiveTurns = (
   return { program, turns };
 };
 
-/** Returns a warning for each phase that gives green to foes at the same time. */
+/** Returns a warning if any phase gives green to foes at the same time. */
 const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warning[] => {
   const { program } = permissiveTurns;
   const reported = new Set<string>();
-  return program.phases.flatMap(({ state }, number) => {
+  const places = program.phases.flatMap(({ state }, number) => {
     const { lit, isTransition } = analysePhase(light, permissiveTurns, number);
     const conflicts = findUnsafePairs(light, lit).map((pair) => describePair(light, pair));
     // Do not report a yellow phase if all its conflicts have already been reported for an earlier
@@ -131,11 +131,15 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
     if (conflicts.length === 0 || (isTransition && conflicts.every((f) => reported.has(f))))
       return [];
     for (const conflict of conflicts) reported.add(conflict);
-    return {
-      place: `${light.id} program ${program.id} phase ${number} (${state})`,
-      message: `gives green to conflicting links, neither of which yields: ${formatList(conflicts)}`,
-    };
+    return `phase ${number} (${state})`;
   });
+  if (places.length === 0) return [];
+  return [
+    {
+      place: `${light.id} program ${program.id} ${formatList(places)}`,
+      message: `gives green to conflicting links, neither of which yields: ${formatList([...reported])}`,
+    },
+  ];
 };
 
 /**
@@ -256,7 +260,9 @@ const findUnsafePairs = (light: Light, lit: CheckedPhase['lit']): Foes[] => {
 };
 
 const describePair = (light: Light, { a, b }: Foes): string =>
-  `${describeLink(light, a)} with ${describeLink(light, b)}`;
+  a === b
+    ? `the movements of link ${a} with each other`
+    : `${describeLink(light, a)} with ${describeLink(light, b)}`;
 
 const formatList = (items: readonly string[]): string => {
   const more = items.length - CONFLICTS_SHOWN_MAX;

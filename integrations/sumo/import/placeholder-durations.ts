@@ -3,6 +3,7 @@
  * Control by sensors needs their stages but not their green times, so these are replaced. A yellow,
  * a red or a minimum green is a safety time, which only the user may change.
  */
+import type { SumoNetwork } from '../network/sumo-network.ts';
 import { measureRunS } from '../programs/phase-runs.ts';
 import { type ConvertedLight, convertLight } from './convert-light.ts';
 import { classifyPhases } from './phase-classes.ts';
@@ -54,6 +55,22 @@ export const describeLongPhases = (converted: ConvertedLight): string | undefine
     `has a cycle of ${measureRunS(phases, [...phases.keys()])} s; ` +
     `shorten the phases in its <tlLogic> to at most ${CYCLE_S_MAX} s in total`
   );
+};
+
+/** Lists those of the lights at which SUMO would run placeholders. */
+export const listPlaceholderLights = (
+  { programs }: Pick<SumoNetwork, 'programs'>,
+  lights: readonly string[],
+): string[] => {
+  const running = new Map(programs.map((program) => [program.light, program]));
+  return lights.filter((light) => {
+    const { type, phases = [] } = running.get(light) ?? {};
+    return (
+      type === 'static' &&
+      phases.length > 1 &&
+      measureRunS(phases, [...phases.keys()]) > CYCLE_S_MAX
+    );
+  });
 };
 
 const hasLongCycle = ({ description: { programs = [] } }: ConvertedLight): boolean =>

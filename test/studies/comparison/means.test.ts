@@ -1,6 +1,7 @@
 /** The means and tables of a traffic study, from fixed results. */
 import { describe, expect, it } from 'vitest';
 import { computeMeans, type StudyRow } from '../../../studies/comparison/means.ts';
+import { compareRuns, compareWithExisting } from '../../../studies/comparison/single-comparison.ts';
 import { formatStudyTables } from '../../../studies/runner/study-table.ts';
 
 const createRows = (scenario: string, name: Partial<StudyRow>, delaysS: readonly number[]) =>
@@ -44,4 +45,51 @@ describe('the means of a study', () => {
     expect(text).toMatch(/adaptive \(loops\) +│ +1 of 2 │ +\+10\.0 │ +a │/);
     expect(text).not.toContain('pedestrians');
   });
+});
+
+const flashing = [{ intersection: 'A0', atS: 100, forS: 60 }];
+
+it.each<[Partial<StudyRow>, string | undefined]>([
+  [{ flashing }, 'A0 flashed without an injected fault'],
+  [{ flashing, deeds: [{ atS: 200, what: 'kill n1' }] }, 'A0 flashed without an injected fault'],
+  [{ flashing, deeds: [{ atS: 90, what: 'kill n1' }] }, undefined],
+  [{ unsafe: 2 }, 'a run failed with a safety violation'],
+  [{ placeholderLights: ['A0'] }, 'the existing program of A0 has placeholder durations'],
+])('a run with %j loses its percentage for the reason %s', (fault, reason) => {
+  const [existing, own] = [
+    ...createRows('a', { control: 'filed', intersections: [] }, [100]),
+    ...createRows('a', { control: 'adaptive', intersections: [], ...fault }, [25]),
+  ] as [StudyRow, StudyRow];
+  const means = computeMeans([existing, own]);
+  for (const result of [means[1], compareRuns(existing, own)])
+    expect([result?.notCompared, result?.changePercent]).toEqual([
+      reason,
+      reason ? undefined : -75,
+    ]);
+  expect(formatStudyTables(means)).toContain(reason ?? '-75.0');
+});
+
+it('a single run names a light only for a large loss of enough vehicles', () => {
+  const createRun = (delaysS: readonly number[]) => {
+    const intersections = delaysS.map((meanDelayS, k) => ({
+      id: `x${k}`,
+      vehicles: k === 0 ? 3 : 50,
+      meanDelayS,
+      approaches: [],
+    }));
+    return createRows('a', { intersections }, [30])[0] as StudyRow;
+  };
+  const { worseLights } = compareRuns(
+    createRun([10, 2, 100, 10, 50]),
+    createRun([90, 6, 110, 16, 90]),
+  );
+  expect(worseLights?.map(({ id }) => id)).toEqual(['x4', 'x3']);
+});
+
+it('a baseline that cannot run is reported, and throws nothing', async () => {
+  const comparison = await compareWithExisting(
+    { file: 'missing.sumocfg', options: {} },
+    rows[0] as StudyRow,
+  );
+  expect(comparison).toEqual({ notCompared: expect.stringMatching(/could not be run.*missing/) });
 });

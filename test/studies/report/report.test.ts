@@ -84,9 +84,9 @@ test('approaches, classes and pedestrians that lose are listed despite an overal
   expect(text).toMatch(/A0 100 61.0 ± 12.7 E 20.5 ± 6.4 C/);
 });
 
-test('a safety violation is stated before the gain', () => {
+test('a safety violation is stated first', () => {
   const text = renderText(createRuns([60, 61]), createRuns([20, 21], { unsafe: 1 }));
-  expect(text).toMatch(/violated a safety rule 2 times.*Delay per vehicle falls/);
+  expect(text).toMatch(/violated a safety rule 2 times.*no change in delay/);
 });
 
 test.each([
@@ -138,4 +138,17 @@ test('a corridor has its travel time and stops from end to end', () => {
   const text = renderText(along(100, 1), along(90, 1.5));
   expect(text).toMatch(/Travel time \(s\) 100.0 90.0 .* Stops per trip 1.00 1.50 .* signals a, b/);
   expect(renderText(createRuns([20]), createRuns([20]))).not.toContain('end to end');
+});
+
+test.each([
+  [
+    { flashing: [{ intersection: 'A0', atS: 0, forS: 600 }] },
+    'A0 flashed without an injected fault',
+  ],
+  [{ unsafe: 1 }, 'a run failed with a safety violation'],
+])('a report on runs with %j gives the reason, and no gain', (fault, reason) => {
+  const study = createStudy(createRuns([100, 100]), [createRun(25), createRun(25, fault)]);
+  const text = toText(renderReport({ title: '', command: [], studies: [study, study] }));
+  expect(text).toContain(`no change in delay, because ${reason}`);
+  expect(text).not.toMatch(/75\.0| better |falls from/);
 });

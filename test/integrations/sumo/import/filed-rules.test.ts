@@ -138,7 +138,7 @@ describe('clearance times', () => {
     const { intersections } = importScenarioDistrict(
       { roads, network: 'test', beginS: 0 },
       { control, redClearance, minGreen, forecasts: true },
-    );
+    ).district;
     const times = intersections[0]?.groups.map((one) => [one.redClearanceS, one.redAmberS]);
     expect(times).toEqual([
       [2, 1],
@@ -223,7 +223,7 @@ describe('a light that meters traffic', () => {
     expect(control).toBe('fixed');
     const [green] = Object.values(programs?.[0]?.timetable?.greens ?? {}).at(-1) ?? [];
     expect((green?.untilS ?? 0) - (green?.fromS ?? 0)).toBe(Number.parseInt(sketch.program, 10));
-    expect(messages[0]).toContain('the program is kept under every control');
+    expect(messages[0]).toContain('as a ramp meter does; sensors should not control it');
   });
 });
 
@@ -291,7 +291,7 @@ describe('stated rules', () => {
     const { yellowTraps, messages } = await importSketch({ ...CROSSROADS, program: lagging });
     expect(yellowTraps).toEqual([['W-l', 'E-s']]);
     expect(messages).toEqual([
-      'has a yellow trap: the permissive green of W-l ends while E-s stays green',
+      'has a yellow trap: the permissive green of W-l ends while E-s stays green; to remove it, end both in the same phase',
     ]);
   });
 

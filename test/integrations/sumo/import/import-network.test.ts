@@ -197,7 +197,7 @@ describe('edge cases in networks', () => {
     const { west, warnings } = await importTwoLights(twoLights.replaceAll('rrGG', 'rrGr'));
     expect(west.stages.at(-1)).toEqual({ id: 's4', green: ['S-l', 'S-r', 'W-r'] });
     expect(warnings.map(({ message }) => message)).toContain(
-      'no safe stage of the network gives green to S-l; generated stage s4 for it',
+      'no safe phase gives green to S-l, so the import adds 1 stage',
     );
   });
 

@@ -71,7 +71,7 @@ describe('a crossing that needs 21 s beside a minimum green of 8 s', () => {
   const prepareRun = async (utdf: string) => {
     const roads = await buildRoads(utdf);
     const messages: string[] = [];
-    const district = importScenarioDistrict(
+    const { district } = importScenarioDistrict(
       { roads, network: 'main', beginS: 0 },
       { control: 'adaptive', redClearance: 'network', minGreen: 5, forecasts: true },
       (warnings) => messages.push(...warnings.map(({ message }) => message)),

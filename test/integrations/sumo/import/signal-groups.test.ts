@@ -104,9 +104,7 @@ test('a link index that controls conflicting movements is never green', async ()
   const dark = west?.groups.find(({ movements = [] }) => movements.some(({ link }) => link === 5));
   const lit = west?.stages.flatMap(({ green, permissive = [] }) => [...green, ...permissive]);
   expect(lit).not.toContain(dark?.id);
-  expect(warnings.map(({ message }) => message)).toContain(
-    `${dark?.id} controls conflicting movements and stays red`,
-  );
+  expect(warnings[0]?.message).toMatch(/stays red.* linkIndex: link 5 \(\S+ → \S+ and \S+ → \S+\)/);
   expect(checkDistrict(district)).toHaveProperty('district');
 });
 
