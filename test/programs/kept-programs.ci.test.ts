@@ -42,6 +42,8 @@ const writeStreet = (name: string, positionsM: readonly number[]) => {
   write('sumocfg', 'configuration', [
     `<net-file value="${name}.net.xml"/><route-files value="${name}.rou.xml"/>`,
     '<end value="90"/><tripinfo-output value="trips.xml"/>',
+    '<tripinfo-output.write-unfinished value="true"/>',
+    '<tripinfo-output.write-undeparted value="true"/>',
   ]);
   const words = `-n ${name}.nod.xml -e ${name}.edg.xml -o ${name}.net.xml --xml-validation never`;
   execFileSync(findSumo('netconvert', process.env), words.split(' '), { cwd: sandbox.folder });

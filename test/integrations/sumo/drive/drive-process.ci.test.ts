@@ -53,7 +53,7 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
     const scenario = await readScenario(config);
     const settings = { redClearance: 0, minGreen: 5, forecasts: true } as const;
     const filed = importScenarioDistrict(scenario, { ...settings, control: 'coordinated' });
-    const parts = splitCity(filed, 2).districts.map((part) =>
+    const parts = splitCity(filed.district, 2).districts.map((part) =>
       validateScenarioDistrict(part, scenario),
     );
     expect(parts).toHaveLength(2);
