@@ -2,7 +2,8 @@
  * Searches each system of signals, and decides whether its new timing is required or worth proposing.
  * The search for the least delay runs first, because its result is the measure of what progression
  * costs. A second search follows if that result loses progression, or if the user named a street.
- * Systems that share a protected band are joined for that second search.
+ * Systems that share a protected band are joined for that second search. A result that is worth
+ * proposing is repaired if it lets a lane group fall to level of service F, and is then judged again.
  */
 import type { Controller } from '../../integrations/synchro/utdf/controllers.ts';
 import type { CycleRange } from '../retime/timing.ts';
@@ -20,6 +21,8 @@ import {
 } from './search/progression.ts';
 import { compareViolations, countViolations, listUnmetLimits } from './search/requirements.ts';
 import { measureCycleS, splitsOf } from './search/rings.ts';
+import { findGuardedGroups } from './search/service-level.ts';
+import { repairServiceLevels } from './search/service-repair.ts';
 import { buildSignalTrees, type SignalTree } from './search/signal-tree.ts';
 import { SplitSearch } from './search/split-search.ts';
 import { type KeptReason, type SignalStudy, serveTiming } from './signal-study.ts';
@@ -70,6 +73,17 @@ export const proposeTimings = (
   const systems = buildSignalTrees(signals).map((tree) =>
     buildSystem(tree, listMembers(tree), arterials),
   );
+  const guarded = findGuardedGroups(computeTraffic(timings));
+  const decide = (system: SignalSystem, found: Timings): Decisions => {
+    const members = listMembers(system.tree);
+    const decided = decideSystem(system, members, { found, timings });
+    if (decided.every(([, { kept }]) => kept)) return decided;
+    const guarding = { ...system, guarded, surroundings: computeTraffic(timings) };
+    const repaired = repairServiceLevels(guarding, found, cycles);
+    return repaired === found
+      ? decided
+      : decideSystem(guarding, members, { found: repaired, timings });
+  };
   // A band needs a common cycle, also where no platoon is followed from one signal to the next.
   const decisions = buildSignalTrees(signals, listBandSignals(goals)).flatMap((tree) => {
     const members = listMembers(tree);
@@ -77,7 +91,7 @@ export const proposeTimings = (
     const results = parts.map((part) => {
       if (part.searches.size === 0) return { found: part.existing, decided: [] };
       const found = searchSystem(part, cycles);
-      return { found, decided: decideSystem(part, listMembers(part.tree), { found, timings }) };
+      return { found, decided: decide(part, found) };
     });
     let decided: Decisions = results.flatMap((one) => one.decided);
     if (decided.length === 0) return [];
@@ -92,10 +106,10 @@ export const proposeTimings = (
       surroundings: computeTraffic(timings),
     };
     if (favoursStreet(bound) || addsLosses(bound, timings, decided))
-      decided = decideSystem(bound, members, {
-        found: searchSystem(bound, cycles, [joinMaps(results.map(({ found }) => found))]),
-        timings,
-      });
+      decided = decide(
+        bound,
+        searchSystem(bound, cycles, [joinMaps(results.map(({ found }) => found))]),
+      );
     timings = applyDecisions(timings, decided);
     return decided;
   });
@@ -219,7 +233,8 @@ const checkDelayGain = (
     ? 'but has more stops or longer queues'
     : `and a change must save ${GAIN_MIN_PERCENT} %`;
   const subject = system.goals.length > 0 ? 'that keeps the progression' : 'found';
-  return `the best timing ${subject} ${effect}, ${objection}`;
+  const condition = system.guarded ? 'with more time for lane groups that would fall to F, ' : '';
+  return `${condition}the best timing ${subject} ${effect}, ${objection}`;
 };
 
 const computeDelayS = (signals: readonly Signal[], timings: Timings): number => {

@@ -33,7 +33,7 @@ const REFINEMENTS = [
 /** A half cycle cuts every other platoon, so it must save this share with even arrivals. */
 const HALF_CYCLE_SAVING_MIN = 0.1;
 /** Results within this share of the best one count as equally good. */
-const TIE_SHARE = 0.02;
+export const TIE_SHARE = 0.02;
 
 /**
  * The strictness of the rule on progression in successive climbs. A new start is climbed leniently at
@@ -74,7 +74,7 @@ export const searchSystem = (
     results.push(result);
     open = others;
     // The rule is harder to meet than assumed, so the starts that come closer to it move up.
-    if (result.broken > 0)
+    if (countMissedGoals(result) > 0)
       strictness = FROM_NEW_START.find((one) => one > strictness) ?? strictness;
   }
   return chooseResult(system, results)?.timings ?? system.existing;
@@ -86,11 +86,17 @@ const keepFewest = <T>(all: readonly T[], count: (one: T) => Violations): T[] =>
   return all.filter((_, k) => compareViolations(counts[k] ?? [], fewest) === 0);
 };
 
-/** Counts the signals that break the rule on capacity, and the goals that break that on progression. */
-const countBrokenRules = ({ searches }: SignalSystem, { timings, broken }: Settled): Violations => [
+/** Counts what breaks the rules on capacity, progression and level of service, in that order. */
+export const countBrokenRules = (
+  { searches }: SignalSystem,
+  { timings, broken, failing }: Settled,
+): Violations => [
   [...timings].filter(([signal, timing]) => searches.get(signal)?.overloads(timing)).length,
   broken,
+  failing.length,
 ];
+
+const countMissedGoals = ({ broken, failing }: Settled): number => broken + failing.length;
 
 /** True if a result keeps the rules, and refining `start` is unlikely to beat it in any respect. */
 const outclasses = (system: SignalSystem, result: Settled, start: Settled): boolean =>
@@ -124,7 +130,11 @@ const chooseResult = (system: SignalSystem, results: readonly Settled[]): Settle
   )[0];
 };
 
-/** Climbs again, more strictly each time, while the rule on progression is broken. */
+/** Returns the results of a lenient and a strict climb from `start`, which keep its cycles. */
+export const listRefinements = (system: SignalSystem, start: Timings): Timings[] =>
+  [FROM_NEW_START, FROM_EXISTING].map((steps) => refine(system, start, steps).timings);
+
+/** Climbs again, more strictly each time, while a goal is broken or a guarded lane group fails. */
 const refine = (
   system: SignalSystem,
   start: Timings,
@@ -139,11 +149,12 @@ const refine = (
     climb.improveOffsets(shiftsS);
   }
   const climbed = climb.settle();
-  if (climbed.broken > 0 && stricter.length > 0) return refine(system, climbed.timings, stricter);
+  if (countMissedGoals(climbed) > 0 && stricter.length > 0)
+    return refine(system, climbed.timings, stricter);
   const last = new HillClimb(system, climbed.timings, STRICTNESS.strict);
   last.releaseSpareTime();
   const released = last.settle();
-  return released.broken > climbed.broken ? climbed : released;
+  return countMissedGoals(released) > countMissedGoals(climbed) ? climbed : released;
 };
 
 /** Widens the usual range to the existing cycles, and to those that the minimum splits need. */

@@ -7,7 +7,7 @@ import { assert } from '../../../protocol/assert.ts';
 import type { Arterial } from '../analysis/arterials.ts';
 import type { ServedTiming } from '../analysis/capacity-profiles.ts';
 import type { Approach, Signal } from '../analysis/network.ts';
-import { assessApproach } from '../analysis/performance.ts';
+import { assessApproach, type GroupPerformance } from '../analysis/performance.ts';
 import { computeTraffic, dischargeApproach, type Traffic } from '../analysis/platoons.ts';
 import { computeApproachCost, missesTarget } from './objective.ts';
 import {
@@ -17,6 +17,7 @@ import {
   type ProgressionGoal,
 } from './progression.ts';
 import type { SignalRequirements } from './requirements.ts';
+import { assessGuarded, computeFailureCost, type GuardedGroups } from './service-level.ts';
 import { findBranch, type SignalTree } from './signal-tree.ts';
 import type { SplitSearch } from './split-search.ts';
 import { listBandTimings } from './street-bands.ts';
@@ -33,20 +34,26 @@ export interface SignalSystem {
   readonly arterials: readonly Arterial[];
   /** Empty if only delay counts. */
   readonly goals: readonly ProgressionGoal[];
+  /** Absent if the level of service does not count. */
+  readonly guarded?: GuardedGroups;
   /** The traffic of the whole study, because a street may lead out of the system. */
   readonly surroundings?: Traffic;
 }
 
 export interface Settled {
   readonly timings: Timings;
-  /** The cost of the approaches and of the named directions. Like the next two, in veh-s/h. */
+  /** The cost of the approaches and of the named directions. Like the next three, in veh-s/h. */
   readonly cost: number;
-  /** The cost of missing the targets of the rule on progression, at a strictness of 1. */
+  /** The part of the cost that is that of the named directions. */
+  readonly favouredCost: number;
+  /** The cost of missing the targets for progression and level of service, at a strictness of 1. */
   readonly ruleCost: number;
   /** The control delay that the report states. */
   readonly delay: number;
   /** The number of goals that break the rule on progression. */
   readonly broken: number;
+  /** The guarded lane groups that are at level of service F. */
+  readonly failing: readonly GroupPerformance[];
 }
 
 /** A branch is shifted as a whole only if few approaches cross its boundary. */
@@ -79,7 +86,7 @@ export class HillClimb {
 
   /**
    * A signal that has its existing timing object in `start` stays as it is. `strictness` scales the
-   * cost of breaking the rule on progression: low values let the climb pass such timings.
+   * `ruleCost`: low values let the climb pass timings that break a rule.
    */
   constructor(system: SignalSystem, start: Timings, strictness = 1) {
     this.#strictness = strictness;
@@ -92,16 +99,20 @@ export class HillClimb {
 
   /** Follows all platoons anew, and returns the timings with their total cost. */
   settle(): Settled {
-    const { existing, goals, surroundings } = this.#system;
+    const { existing, goals, guarded, surroundings } = this.#system;
     const timings = new Map([...existing.keys()].map((one) => [one, this.#timingOf(one)]));
     this.#traffic = computeTraffic(timings, surroundings);
     const approaches = [...timings.keys()].flatMap((signal) => signal.approaches);
+    const favouredCost = computeFavouredCost(goals, this.#traffic);
+    const groups = assessGuarded(guarded, approaches, this.#traffic);
     return {
       timings,
-      cost: this.#computeCost(approaches) + computeFavouredCost(goals, this.#traffic),
-      ruleCost: computeRuleCost(goals, this.#traffic),
+      cost: this.#computeCost(approaches) + favouredCost,
+      favouredCost,
+      ruleCost: computeRuleCost(goals, this.#traffic) + computeFailureCost(groups),
       delay: this.#computeDelay(approaches),
       broken: countBrokenGoals(goals, this.#traffic),
+      failing: groups.filter(({ levelOfService }) => levelOfService === 'F'),
     };
   }
 
@@ -162,7 +173,7 @@ export class HillClimb {
     for (const [signal, search] of this.#system.searches) {
       const nearby = withDownstream(signal.approaches);
       const attempt = this.#prepareSteps(nearby);
-      const isGoalAtStake = this.#computeGoalCost(this.#findGoals(nearby)) !== 0;
+      const isGoalAtStake = this.#computeGoalCost(this.#findGoals(nearby), nearby) !== 0;
       const lossMax = isGoalAtStake ? Number.POSITIVE_INFINITY : ISOLATED_LOSS_MAX;
       for (const transfer of search.transfers) {
         repeat(() => {
@@ -257,7 +268,7 @@ export class HillClimb {
       for (const approach of affected)
         discharges.set(approach, dischargeApproach(approach, this.#traffic));
       const cost = measure(affected);
-      return cost >= limit && isRuleOnly ? cost : cost + this.#computeGoalCost(goals);
+      return cost >= limit && isRuleOnly ? cost : cost + this.#computeGoalCost(goals, affected);
     };
     let lowest = update();
     return (
@@ -287,10 +298,11 @@ export class HillClimb {
     );
   }
 
-  #computeGoalCost(goals: readonly ProgressionGoal[]): number {
+  #computeGoalCost(goals: readonly ProgressionGoal[], approaches: readonly Approach[]): number {
+    const groups = assessGuarded(this.#system.guarded, approaches, this.#traffic);
     return (
       computeFavouredCost(goals, this.#traffic) +
-      this.#strictness * computeRuleCost(goals, this.#traffic)
+      this.#strictness * (computeRuleCost(goals, this.#traffic) + computeFailureCost(groups))
     );
   }
 

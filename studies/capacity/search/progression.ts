@@ -33,8 +33,8 @@ interface FavouredDirection {
 }
 
 /**
- * Neither figure should rise by more than 10 % in the street. The predicted change in stops is
- * uncertain by several percentage points, so its limit leaves room for that.
+ * The aim is that neither figure rises by more than 10 % in the street. The limit on stops leaves
+ * room for the usual error of their prediction, but not for the largest.
  */
 const RISE_PERCENT_MAX = { stops: 3, travelTimeS: 10 };
 /** The search judges a step only on the approaches near it, so it aims this far inside the rule. */

@@ -18,9 +18,10 @@ export const street = (signals: number, ...rows: readonly string[]): string =>
       : lines.with(at, row).join('\n');
   }, generateUtdfStreet(signals));
 
-/** Reads an invented street of two signals. */
-export const readStreet = (name: 'turning-in' | 'light-traffic' | 'light-left-turn'): string =>
-  readFileSync(new URL(`fixtures/${name}.csv`, import.meta.url), 'utf8');
+/** Reads an invented street of one or two signals. */
+export const readStreet = (
+  name: 'turning-in' | 'light-traffic' | 'light-left-turn' | 'long-cycle',
+): string => readFileSync(new URL(`fixtures/${name}.csv`, import.meta.url), 'utf8');
 
 export const lock = (text: string): string => text.replace(/^(Lock Timings,\d+),0/gm, '$1,1');
 
