@@ -14,14 +14,14 @@ test('a merge loses no committed order, and two clusters never yield to each oth
 test.each([
   {
     fault: 'a node moves although its log has changed since its state transfer',
-    file: 'machines/merge/merge.ts',
+    file: 'machines/merge/merge-setup.ts',
     replace: ' && covers(event.confirmed.version, version)',
     by: '',
     found: /was committed, but is in no store/,
   },
   {
     fault: 'a state transfer is confirmed before it is committed',
-    file: 'machines/merge/merge.ts',
+    file: 'machines/merge/merge-setup.ts',
     replace: "store = '', committed } = context;",
     by: "store = '' } = context, committed = { ...context.committed, merges: mergesOf(readSource(context).state) };",
     found: /was committed, but is in no store/,

@@ -29,6 +29,7 @@ const ELECTION_SETUP = 'machines/consensus/election-setup.ts';
 const LEASE = 'machines/consensus/lease.ts';
 const ELECTORATE = 'machines/consensus/electorate.ts';
 const GENESIS = 'machines/membership/genesis.ts';
+const GENESIS_SETUP = 'machines/membership/genesis-setup.ts';
 const RIGHTS = 'machines/replicated-state/right-of-way.ts';
 
 const TWO_GREENS = /west and north are lit at the same time/;
@@ -218,7 +219,7 @@ const cases: Readonly<Record<string, Case>> = {
     found: /only 2 voters would be left/,
   },
   'the model checker finds a violation if a proposer ignores previously accepted proposals': {
-    file: GENESIS,
+    file: GENESIS_SETUP,
     replace: '!isVoid(highestAccepted, promises)',
     by: 'isVoid(highestAccepted, promises)',
     check: 'two consecutive ballots',
@@ -239,7 +240,7 @@ const cases: Readonly<Record<string, Case>> = {
     found: /sends genesis.accept before persisting its acceptance of that ballot/,
   },
   'the model checker finds a violation if a ballot lower than the promised ballot is accepted': {
-    file: GENESIS,
+    file: GENESIS_SETUP,
     replace: 'compareBallots(event.ballot, context.promised) >= 0 &&',
     by: '',
     check: 'two consecutive ballots',
@@ -317,7 +318,7 @@ const cases: Readonly<Record<string, Case>> = {
     },
   'the model checker finds a violation if a restarted node relies on its stored state without registering again':
     {
-      file: 'machines/shared-intersection/holder.ts',
+      file: 'machines/shared-intersection/holder-setup.ts',
       replace: 'registeredIncarnationOf(state, id) === incarnation,',
       by: 'registeredIncarnationOf(state, id) <= incarnation,',
       check: 'rights of way released before a crash',

@@ -91,7 +91,7 @@ test.each([
   {
     fault: 'a node forgets its orders when it moves',
     invariant: 'orders survive merges',
-    file: 'machines/merge/merge.ts',
+    file: 'machines/merge/merge-setup.ts',
     replace: '{ ...own, index, term }',
     by: '{ ...own, orders: [], index, term }',
   },
