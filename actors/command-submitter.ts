@@ -6,8 +6,10 @@
  * so in all other cases the outcome is unknown. Retries carry the same request id, and the leader
  * appends the command only once.
  */
-import type { AppendRequest, Emitted } from '../protocol/cluster/event.ts';
+
+import type { Emitted } from '../protocol/cluster/event.ts';
 import { type Command, requestIdOf } from '../protocol/cluster/log-commands.ts';
+import type { AppendRequest } from '../protocol/cluster/requests.ts';
 import type { Clock } from './bus/clock.ts';
 
 const RETRY_INTERVAL_MS = 1_000;

@@ -18,8 +18,9 @@ import {
 } from '../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { DriverSchedule, FallbackCycle } from '../protocol/cabinet/lamp-driver-lines.ts';
-import type { BusEvent, Fact, Flash, Only, ShowLampsRequest } from '../protocol/cluster/event.ts';
+import type { BusEvent, Fact, Only } from '../protocol/cluster/event.ts';
 import type { RecordSet } from '../protocol/cluster/key-records.ts';
+import type { Flash, ShowLampsRequest } from '../protocol/cluster/requests.ts';
 import type { Deliver } from './bus/bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
 import { DriverKeyReporter } from './driver-key-reporter.ts';

@@ -16,13 +16,8 @@ import {
   nodeMachine,
 } from '../machines/node.ts';
 import { decode } from '../protocol/cluster/codec.ts';
-import {
-  ALL,
-  type BusEvent,
-  type Emitted,
-  type Message,
-  type Send,
-} from '../protocol/cluster/event.ts';
+import type { BusEvent, Emitted, Message } from '../protocol/cluster/event.ts';
+import { ALL, type Send } from '../protocol/cluster/requests.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';

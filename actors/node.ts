@@ -5,7 +5,7 @@
 import type { Replica } from '../machines/consensus/replica-state.ts';
 import { concerns, type NodeMachines } from '../machines/node.ts';
 import { ConfigError, type Problem } from '../protocol/assert.ts';
-import { ALL } from '../protocol/cluster/event.ts';
+import { ALL } from '../protocol/cluster/requests.ts';
 import { formatRetiredRejection } from '../protocol/cluster/roster.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
 import { attachActivityJournal } from './activity-journal.ts';

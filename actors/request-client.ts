@@ -2,13 +2,9 @@
  * Sends external requests to a node's machines. Responses are matched to requests by request id
  * (`ticket`), because they may arrive late and out of order.
  */
-import type {
-  AppendRequest,
-  Emitted,
-  Fact,
-  LeaseReadRequest,
-  Only,
-} from '../protocol/cluster/event.ts';
+
+import type { Emitted, Fact, Only } from '../protocol/cluster/event.ts';
+import type { AppendRequest, LeaseReadRequest } from '../protocol/cluster/requests.ts';
 
 /**
  * The response to a proposal. On success, `problems` is empty and `index` is the position of the

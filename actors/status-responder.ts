@@ -6,7 +6,8 @@
 import type { Replica } from '../machines/consensus/replica-state.ts';
 import { type Subscriber, withSubscriber } from '../machines/signal-control/status-subscribers.ts';
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
-import { type BusEvent, REPORTED_ORDERS_MAX } from '../protocol/cluster/event.ts';
+import type { BusEvent } from '../protocol/cluster/event.ts';
+import { REPORTED_ORDERS_MAX } from '../protocol/cluster/messages.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
 import { isWaiting } from '../protocol/startup-status.ts';
 import { watchClocks } from './clock-alarms.ts';

@@ -62,6 +62,8 @@ export const EVENT_SCHEMAS = [
   'protocol/cluster/event.ts',
   'protocol/cluster/key-records.ts',
   'protocol/cluster/log-commands.ts',
+  'protocol/cluster/messages.ts',
+  'protocol/cluster/requests.ts',
 ];
 
 /**
@@ -69,4 +71,4 @@ export const EVENT_SCHEMAS = [
  * holds the cluster's timeouts.
  */
 export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|consensus|keys|membership)\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|reason-codes|timing-change))\.ts$)/;
+  /^(machines\/(collections|consensus|keys|membership)\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|messages|reason-codes|requests|timing-change))\.ts$)/;

@@ -9,7 +9,8 @@ import { lampsEvents } from '../actors/lamps.ts';
 import { storageEvents } from '../actors/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { concerns } from '../machines/node.ts';
-import { facts, messages } from '../protocol/cluster/event.ts';
+import { facts } from '../protocol/cluster/local-events.ts';
+import { messages } from '../protocol/cluster/messages.ts';
 import {
   CLUSTER_IMPORTS,
   CLUSTER_MACHINES,

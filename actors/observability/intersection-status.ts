@@ -4,11 +4,8 @@
 import { INITIAL_REPORT } from '../../machines/signal-control/mode.ts';
 import type { SensorState } from '../../machines/vehicle-detection/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import {
-  type BusEvent,
-  REPORTED_SENSORS_MAX,
-  SENSOR_CHARS_MAX,
-} from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { REPORTED_SENSORS_MAX, SENSOR_CHARS_MAX } from '../../protocol/cluster/messages.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { ModeReport } from '../../protocol/control-mode.ts';
 

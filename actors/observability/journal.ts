@@ -5,15 +5,9 @@
  */
 import type { AnyActorRef } from 'xstate';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import {
-  ALL,
-  type Fact,
-  type InboundMessage,
-  isRequest,
-  messages,
-  type Send,
-  withoutState,
-} from '../../protocol/cluster/event.ts';
+import { type Fact, type InboundMessage, withoutState } from '../../protocol/cluster/event.ts';
+import { messages } from '../../protocol/cluster/messages.ts';
+import { ALL, isRequest, type Send } from '../../protocol/cluster/requests.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { messageId, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import type { Trace } from '../bus/causality.ts';

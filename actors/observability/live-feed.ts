@@ -12,7 +12,9 @@
 import type { AnyActorRef, InspectionEvent } from 'xstate';
 import { concerns } from '../../machines/node.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import { type BusEvent, facts, messages } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { facts } from '../../protocol/cluster/local-events.ts';
+import { messages } from '../../protocol/cluster/messages.ts';
 import { type JournalLine, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import type { Clock } from '../bus/clock.ts';
 import { listCurrentLines } from './current-lines.ts';

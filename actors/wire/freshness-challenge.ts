@@ -8,7 +8,8 @@
  * wall clocks may be wrong. Persisting the counters of all senders costs one disk write per
  * message.
  */
-import { type Message, NONCES_MAX } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/event.ts';
+import { NONCES_MAX } from '../../protocol/cluster/messages.ts';
 import type { Clock } from '../bus/clock.ts';
 
 /**

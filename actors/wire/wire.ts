@@ -11,18 +11,13 @@
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node.ts';
 import { type decode, encode } from '../../protocol/cluster/codec.ts';
-import {
-  ALL,
-  type BusEvent,
-  type InboundMessage,
-  type Message,
-  type Send,
-} from '../../protocol/cluster/event.ts';
+import type { BusEvent, InboundMessage, Message } from '../../protocol/cluster/event.ts';
 import { isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
 import type {
   Authorship,
   MessageAuthenticator,
 } from '../../protocol/cluster/message-authentication.ts';
+import { ALL, type Send } from '../../protocol/cluster/requests.ts';
 import { formatRetiredRejection } from '../../protocol/cluster/roster.ts';
 import {
   type Address,

@@ -12,7 +12,7 @@
  * neighbouring district.
  */
 import type { Forecast } from '../../machines/vehicle-detection/platoon-forecast.ts';
-import { messages } from '../../protocol/cluster/event.ts';
+import { messages } from '../../protocol/cluster/messages.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';

@@ -2,8 +2,11 @@
  * Follower catch-up: the leader retransmits lost entries, and sends a snapshot to a follower that
  * is too far behind. Pure helper functions for `replica.ts`.
  */
-import { ALL, CHUNK_CHARS_MAX, type InboundMessageOf } from '../../protocol/cluster/event.ts';
+
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { type Entry, needsRegisters } from '../../protocol/cluster/log-commands.ts';
+import { CHUNK_CHARS_MAX } from '../../protocol/cluster/messages.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import { listOrdersInForce, mayChangeOrders } from '../orders/missed-orders.ts';
 import { lastIndexOf, termAt } from './log.ts';
 import { buildAppendMessage, followerOf } from './replica-leader.ts';

@@ -1,13 +1,9 @@
 /** The events, delays, guards and actions of the statechart in `election.ts`. */
 import { and, assertEvent, assign, enqueueActions, setup } from 'xstate';
-import {
-  ALL,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { LeaderLossCode, VoteRefusalCode } from '../../protocol/cluster/reason-codes.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { assertVote } from './invariants.ts';
 import {

@@ -17,13 +17,9 @@
  * voters are checked: the heartbeats of the others use TCP, so the failure detector covers them.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import {
-  ALL_TO_ALL_MAX,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import { ALL_TO_ALL_MAX } from '../../protocol/cluster/messages.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
 import { isMajority } from './quorum.ts';

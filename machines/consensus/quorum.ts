@@ -3,9 +3,9 @@
  * `election.ts`.
  */
 
-import type { Send, Write } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { VoteRefusalCode } from '../../protocol/cluster/reason-codes.ts';
+import type { Send, Write } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 

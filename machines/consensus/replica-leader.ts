@@ -7,12 +7,7 @@
  */
 
 import { checkCommandFormat } from '../../protocol/cluster/command-format.ts';
-import {
-  ALL,
-  CHUNK_CHARS_MAX,
-  type InboundMessageOf,
-  PREPARE_ENTRIES_MAX,
-} from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import {
   findUnreadableDescriptions,
   findUnreadableEntries,
@@ -25,7 +20,9 @@ import {
   VOTERS_MAX,
   type Voter,
 } from '../../protocol/cluster/log-commands.ts';
+import { CHUNK_CHARS_MAX, PREPARE_ENTRIES_MAX } from '../../protocol/cluster/messages.ts';
 import type { Origin } from '../../protocol/cluster/registers.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import { findUnknownPlans } from '../../protocol/cluster/timetable.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { lookUp, withKey } from '../collections/immutable-map.ts';

@@ -1,13 +1,8 @@
 /** The events, delays, guards and actions of the statechart in `replica.ts`. */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { checkCommandFormat } from '../../protocol/cluster/command-format.ts';
-import type {
-  AppendRequest,
-  Emitted,
-  FactOf,
-  InboundMessageOf,
-  Stamped,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf, Stamped } from '../../protocol/cluster/event.ts';
+import type { AppendRequest } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { initialState } from '../replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';

@@ -1,6 +1,7 @@
 /** Evaluates the log in a store, of which a single node cannot know how much is committed. */
-import type { Write } from '../../protocol/cluster/event.ts';
+
 import type { Entry, Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Write } from '../../protocol/cluster/requests.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
 import { LOG_END, logKey } from './log.ts';
 import type { Snapshot, StoredLog } from './replica-state.ts';

@@ -3,8 +3,9 @@
  * `startup.ts`. Within a cluster, the most up-to-date log counts. Between clusters nothing is
  * decided here: the overrides of all of them apply, and one other description stops the greens.
  */
-import { type InboundMessageOf, VIEW_MAX } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { VIEW_MAX } from '../../protocol/cluster/messages.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

@@ -1,14 +1,10 @@
 /** The events, delays, guards and actions of the statechart in `startup.ts`. */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
-import {
-  ALL,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-  VIEW_MAX,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { VIEW_MAX } from '../../protocol/cluster/messages.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import { keyOf } from '../orders/countdowns.ts';

@@ -3,7 +3,7 @@
  * the store is derived once for each incarnation, so a node that records or accepts a loss restarts.
  * The reported status is a function of it and of the state of `startup.ts`.
  */
-import type { Write } from '../../protocol/cluster/event.ts';
+import type { Write } from '../../protocol/cluster/requests.ts';
 import type { StartupStatus } from '../../protocol/startup-status.ts';
 import type { StoredLog } from '../consensus/replica-state.ts';
 import type { AgreedDescription } from './description-choice.ts';

@@ -3,7 +3,7 @@
  * flashing green, amber and red again, for each signal group.
  */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { RED_S_MIN } from '../../protocol/district/timetable.ts';
 import type { GreenTime, GreenTimes } from './green-times.ts';

@@ -8,13 +8,9 @@
  * report, so a district at rest sends one report per interval, whatever its size.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import {
-  ALL,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { KeyStatus } from '../../protocol/cluster/key-records.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import { digestOf } from '../../protocol/digest.ts';
 
 /** A process that has missed a record gets it within this interval and the spread below. */

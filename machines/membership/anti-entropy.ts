@@ -10,7 +10,8 @@
  *
  * Rejected alternative: sending the whole view on every mismatch.
  */
-import { type Emitted, type InboundMessageOf, VIEW_MAX } from '../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { VIEW_MAX } from '../../protocol/cluster/messages.ts';
 import { valueAt } from '../collections/immutable-map.ts';
 import { type Context, isSelf, type Step, sizeOf } from './membership-state.ts';
 import { addToView, checkDeparture, checksumWithout } from './membership-view.ts';

@@ -1,14 +1,9 @@
 /** The events, delays, guards and actions of the statechart in `detector.ts`. */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
-import {
-  ALL,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-  type Send,
-  VIEW_MAX,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import { VIEW_MAX } from '../../protocol/cluster/messages.ts';
+import { ALL, type Send } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import {
   lookUp,

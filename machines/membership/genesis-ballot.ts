@@ -3,8 +3,8 @@
  * acceptances. Pure helper functions for `genesis.ts`.
  */
 
-import type { Ballot, Proposal } from '../../protocol/cluster/event.ts';
 import { VOTERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Ballot, Proposal } from '../../protocol/cluster/messages.ts';
 
 /** The Paxos acceptor state that a node must persist while the bootstrap is in progress. */
 export interface StoredBallot {

@@ -1,16 +1,10 @@
 /** The events, delays, guards and actions of the statechart in `genesis.ts`. */
 import { and, assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';
-import {
-  ALL,
-  type Ballot,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-  type Message,
-  type Proposal,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Ballot, Proposal } from '../../protocol/cluster/messages.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
 import { isPreferred, type Sighting } from './cluster-preference.ts';

@@ -1,15 +1,11 @@
 /** The events, delays, guards and actions of the statechart in `membership.ts`. */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
-import {
-  ALL_TO_ALL_MAX,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import {
   INCARNATION_BUMPS_MAX,
   INCARNATION_STABLE_MS,
 } from '../../protocol/cluster/incarnation.ts';
+import { ALL_TO_ALL_MAX } from '../../protocol/cluster/messages.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
 import { valueAt } from '../collections/immutable-map.ts';
 import {

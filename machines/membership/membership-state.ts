@@ -1,13 +1,8 @@
 /** The membership machine's context, and the messages that describe this node. */
-import {
-  ALL,
-  ALL_TO_ALL_MAX,
-  type Emitted,
-  type InboundMessageOf,
-  type Message,
-  type Only,
-  type Send,
-} from '../../protocol/cluster/event.ts';
+
+import type { Emitted, InboundMessageOf, Message, Only } from '../../protocol/cluster/event.ts';
+import { ALL_TO_ALL_MAX } from '../../protocol/cluster/messages.ts';
+import { ALL, type Send } from '../../protocol/cluster/requests.ts';
 import type { ContractState } from '../../protocol/cluster/timing-change.ts';
 import type { Contract, Timing } from '../../protocol/district/timing.ts';
 import type { Pairs } from '../collections/immutable-map.ts';

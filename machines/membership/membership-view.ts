@@ -2,13 +2,8 @@
  * Admits peers to the membership view, rejects incompatible ones, and removes those that have left.
  * Pure helper functions for `membership.ts`.
  */
-import {
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-  type Only,
-  VIEW_MAX,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf, Only } from '../../protocol/cluster/event.ts';
+import { VIEW_MAX } from '../../protocol/cluster/messages.ts';
 import { contractDifferences, contractDigest } from '../../protocol/district/timing.ts';
 import {
   lookUp,

@@ -2,7 +2,9 @@
  * Determines which peers a node monitors, which peers relay its indirect probes, and which nodes it
  * notifies of a failure. Pure helper functions for `detector.ts`.
  */
-import { ALL, type Emitted, type Only, type Send } from '../../protocol/cluster/event.ts';
+
+import type { Emitted, Only } from '../../protocol/cluster/event.ts';
+import { ALL, type Send } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys } from '../collections/immutable-map.ts';
 import {

@@ -1,15 +1,14 @@
 /** The events, delays, guards and actions of the statechart in `merge.ts`. */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import { compareGenerations, ranksAbove } from '../../protocol/cluster/cluster-name.ts';
-import {
-  ALL,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-  type Message,
-  type Stamped,
-  type Write,
+import type {
+  Emitted,
+  FactOf,
+  InboundMessageOf,
+  Message,
+  Stamped,
 } from '../../protocol/cluster/event.ts';
+import { ALL, type Write } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { buildOfferedState, exceedsOffer } from '../compatibility/state-offer.ts';
 import type { StoredLog } from '../consensus/replica-state.ts';

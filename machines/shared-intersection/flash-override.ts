@@ -7,8 +7,9 @@
  * signal operation. The requested mode ends early enough for traffic to clear the intersection
  * before the interval ends.
  */
-import type { Flash } from '../../protocol/cluster/event.ts';
+
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
+import type { Flash } from '../../protocol/cluster/requests.ts';
 
 import { findFlashOrder } from '../replicated-state/flash-intervals.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';

@@ -8,8 +8,8 @@
  * loses clock synchronisation, the affected greens end as soon as the lamp driver allows.
  */
 
-import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { hasPair, opposingPairsOf } from '../../protocol/district/signal-rules.ts';

@@ -1,7 +1,8 @@
 /** The events, delays, guards and actions of the statechart in `holder.ts`. */
 import { assertEvent, assign, emit, enqueueActions, not, setup, stateIn } from 'xstate';
-import type { Emitted, FactOf, Flash, ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { Flash, ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';

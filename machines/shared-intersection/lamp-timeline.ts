@@ -4,7 +4,7 @@
  * functions for `node-timelines.ts`.
  */
 
-import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { flashingMs, tailMs } from './grant.ts';
 

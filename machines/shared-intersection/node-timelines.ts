@@ -4,7 +4,7 @@
  * ends greens early when its clock error grows, and starts them late when a lease arrives late.
  * Pure helper functions for `granted-greens.ts`.
  */
-import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { hasPair } from '../../protocol/district/signal-rules.ts';
 import { guardedPairsOf } from '../intersection-model/ending-groups.ts';

@@ -1,7 +1,7 @@
 /** Lists the successive lamp states of each signal group, as receivers of SPaT distinguish them. */
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { ForecastState } from '../../protocol/cabinet/state-forecast.ts';
-import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { mapGreenTimes } from '../intersection-model/green-times.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';

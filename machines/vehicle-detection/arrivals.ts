@@ -24,12 +24,8 @@
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import {
-  ALL,
-  type Emitted,
-  type FactOf,
-  type InboundMessageOf,
-} from '../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { ALL } from '../../protocol/cluster/requests.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import { listSilenceEvents } from './blind-approaches.ts';
 import { missesVehicles } from './detection-rate.ts';

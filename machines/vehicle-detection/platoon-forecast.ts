@@ -21,7 +21,8 @@
 
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import { SENSOR_RANGE_M, type SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
-import { FORECAST_S_MAX, type Message } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/event.ts';
+import { FORECAST_S_MAX } from '../../protocol/cluster/messages.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import {

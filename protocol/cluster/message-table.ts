@@ -4,7 +4,8 @@
  * entry for every message and every field, so the documentation is always complete.
  */
 import type { Static } from '../schema.ts';
-import type { MessageType, messages } from './event.ts';
+import type { MessageType } from './event.ts';
+import type { messages } from './messages.ts';
 
 type FieldsOf<K extends MessageType> = {
   readonly [F in keyof Required<Static<(typeof messages)[K]['payload']>>]: string;

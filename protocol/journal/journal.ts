@@ -5,7 +5,8 @@
 
 import { type AlarmChange, alarmFields } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
-import { type Fact, facts } from '../cluster/event.ts';
+import type { Fact } from '../cluster/event.ts';
+import { facts } from '../cluster/local-events.ts';
 import { type VoteRefusalCode, voteRefusalCodeSchema } from '../cluster/reason-codes.ts';
 import { type ModeReport, modeReportSchema } from '../control-mode.ts';
 import { recordOf, type Static, Type } from '../schema.ts';

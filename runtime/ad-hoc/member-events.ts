@@ -2,7 +2,8 @@
  * Passes the events of a member's successive incarnations on to the application. An incarnation that
  * ends reports nothing more, so what it has begun is ended here: its leadership and its peers.
  */
-import { type Emitted, type Fact, facts } from '../../protocol/cluster/event.ts';
+import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
+import { facts } from '../../protocol/cluster/local-events.ts';
 import { UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 
 interface Listeners {

@@ -28,13 +28,9 @@ import {
 } from '../../machines/collections/immutable-map.ts';
 import { lastIndexOf, lastTermOf } from '../../machines/consensus/log.ts';
 import { isUpToDate, type LogEnd } from '../../machines/consensus/quorum.ts';
-import {
-  type BusEvent,
-  type FactOf,
-  type InboundMessageOf,
-  VIEW_MAX,
-} from '../../protocol/cluster/event.ts';
+import type { BusEvent, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
+import { VIEW_MAX } from '../../protocol/cluster/messages.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { isRemoved, readReplica } from './cluster-view.ts';

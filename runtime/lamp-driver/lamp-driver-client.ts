@@ -8,8 +8,8 @@ import type { SocketAddress } from '../../cabinet/host/local-socket.ts';
 import { describeMissingFeatures } from '../../protocol/cabinet/driver-features.ts';
 import type { FallbackCycle, LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../../protocol/cabinet/latch-refusal.ts';
-import type { ShowLampsRequest } from '../../protocol/cluster/event.ts';
 import { isNewerSequence, type LastSequence } from '../../protocol/cluster/incarnation.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 
 /**
  * Safety margin added to the measured error bound between the node's clock and the lamp driver's

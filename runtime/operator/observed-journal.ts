@@ -6,7 +6,9 @@
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
 import type { Alarm, AlarmChange } from '../../protocol/alarms.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
-import { facts, messages, withoutState } from '../../protocol/cluster/event.ts';
+import { withoutState } from '../../protocol/cluster/event.ts';
+import { facts } from '../../protocol/cluster/local-events.ts';
+import { messages } from '../../protocol/cluster/messages.ts';
 import { isCycling } from '../../protocol/journal/activity-lines.ts';
 import type { JournalLine, ObservedNodeStatus } from '../../protocol/journal/journal.ts';
 import { messageId, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';

@@ -9,7 +9,8 @@ import { createBusQueue, createRoutingTable, type TimestampedEvent } from '../..
 import { emptyStoredState } from '../../actors/storage.ts';
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import { concerns } from '../../machines/node.ts';
-import type { BusEvent, Emitted, Message, Send } from '../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted, Message } from '../../protocol/cluster/event.ts';
+import type { Send } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 
 export interface ReferenceNodeOptions {

@@ -3,7 +3,8 @@
  * test, the reference node and the results. Test scripts use the session to send messages and to
  * wait for responses.
  */
-import type { Message, Send } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/event.ts';
+import type { Send } from '../../protocol/cluster/requests.ts';
 import type { Address, Transport } from '../../transport/transport.ts';
 import { FakeCluster, type FakeClusterOptions } from './fake-cluster.ts';
 import type { FakePeer, MessageOverride } from './fake-peer.ts';

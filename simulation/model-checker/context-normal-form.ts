@@ -37,7 +37,7 @@ import type { Context as Election } from '../../machines/consensus/election.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Context as Genesis } from '../../machines/membership/genesis.ts';
 import { compareBallots } from '../../machines/membership/genesis-ballot.ts';
-import type { Write } from '../../protocol/cluster/event.ts';
+import type { Write } from '../../protocol/cluster/requests.ts';
 
 export type Normalise = (context: unknown, options: NormaliseOptions) => object;
 

@@ -5,7 +5,8 @@
  * incarnations. This over-approximates the real network layer, which drops some of these messages.
  */
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import { ALL, type InboundMessage, type Send } from '../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import { ALL, type Send } from '../../protocol/cluster/requests.ts';
 import { canonicalText } from '../canonical-text.ts';
 
 /** A message in flight to one node. */

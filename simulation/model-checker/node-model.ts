@@ -21,7 +21,8 @@ import {
   receiversOf,
 } from '../../actors/bus/bus.ts';
 import { hasOpenScope } from '../../protocol/cluster/codec.ts';
-import type { BusEvent, Emitted, Send, Write } from '../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
+import type { Send, Write } from '../../protocol/cluster/requests.ts';
 import { canonicalText } from '../canonical-text.ts';
 import { computeTicketOffset, normalForms } from './context-normal-form.ts';
 import {

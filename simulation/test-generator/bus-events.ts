@@ -5,7 +5,8 @@
  * previous term.
  */
 import type { AnyStateMachine } from 'xstate';
-import { facts, messages } from '../../protocol/cluster/event.ts';
+import { facts } from '../../protocol/cluster/local-events.ts';
+import { messages } from '../../protocol/cluster/messages.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import {
   type Context,

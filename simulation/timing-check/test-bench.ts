@@ -13,7 +13,8 @@ import {
 } from '../../machines/vehicle-detection/arrivals.ts';
 import type { FallbackCycle } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Emitted, Fact, ShowLampsRequest } from '../../protocol/cluster/event.ts';
+import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';

@@ -12,9 +12,10 @@ import { readKeys } from '../../actors/verifier-wiring.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
 import { findAssignment } from '../../machines/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
-import type { BusEvent, Write } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Write } from '../../protocol/cluster/requests.ts';
 import { crossing } from '../cabinet/crossing.ts';
 import { TestRoot } from '../runtime/keys/test-root.ts';
 

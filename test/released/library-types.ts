@@ -9,16 +9,11 @@ import type { concerns } from '../../machines/node.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { LampsInput, LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
-import type {
-  Ballot,
-  Fact,
-  facts,
-  Message,
-  messages,
-  Proposal,
-  ShowLampsRequest,
-} from '../../protocol/cluster/event.ts';
+import type { Fact, Message } from '../../protocol/cluster/event.ts';
+import type { facts } from '../../protocol/cluster/local-events.ts';
 import type { Command, Entry, State, Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Ballot, messages, Proposal } from '../../protocol/cluster/messages.ts';
+import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { ContractState } from '../../protocol/cluster/timing-change.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';

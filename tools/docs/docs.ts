@@ -10,8 +10,8 @@ import { corridorMachine } from '../../integrations/nats/corridor/corridor.ts';
 import { outboxMachine } from '../../integrations/nats/outbox.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
 import { GREEN_RULES } from '../../machines/signal-control/adaptive/green-rules.ts';
-import { messages } from '../../protocol/cluster/event.ts';
 import { messageTable } from '../../protocol/cluster/message-table.ts';
+import { messages } from '../../protocol/cluster/messages.ts';
 import {
   districtSchema,
   greenSchema,

@@ -6,7 +6,7 @@
 
 import { readFileSync } from 'node:fs';
 import { concerns } from '../../machines/node.ts';
-import { facts } from '../../protocol/cluster/event.ts';
+import { facts } from '../../protocol/cluster/local-events.ts';
 import { commandTable } from '../../protocol/cluster/log-commands.ts';
 import { appendTo } from '../../protocol/collections.ts';
 import { journalTable, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
@@ -125,7 +125,7 @@ export const journalFields = (): string => {
 };
 
 export const factTables = (): string => {
-  const descriptionOf = createDescriptionLookup('protocol/cluster/event.ts', 'facts');
+  const descriptionOf = createDescriptionLookup('protocol/cluster/local-events.ts', 'facts');
   const journaled = Object.entries(facts).filter(([type]) => !UNJOURNALED_FACTS.has(type));
   return groupByTopic(journaled)
     .map(([topic, entries]) =>

@@ -2,7 +2,8 @@
 import { uptime } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { type BusEvent, type Fact, facts } from '../../../protocol/cluster/event.ts';
+import type { BusEvent, Fact } from '../../../protocol/cluster/event.ts';
+import { facts } from '../../../protocol/cluster/local-events.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   createPlanNumberLookup,

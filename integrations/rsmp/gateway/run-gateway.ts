@@ -4,7 +4,8 @@
  */
 
 import { realClock } from '../../../actors/bus/clock.ts';
-import { type Emitted, type InboundMessage, messages } from '../../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
+import { messages } from '../../../protocol/cluster/messages.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

@@ -9,7 +9,8 @@
 
 import { type Context as Genesis, genesisMachine } from '../../../machines/membership/genesis.ts';
 import { compareBallots, isSameBallot } from '../../../machines/membership/genesis-ballot.ts';
-import type { Ballot, Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/cluster/event.ts';
+import type { Ballot } from '../../../protocol/cluster/messages.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';

@@ -7,7 +7,8 @@ import { expect, test } from 'vitest';
 import { Trace } from '../../../actors/bus/causality.ts';
 import { createJournal } from '../../../actors/observability/journal.ts';
 import type { Pairs } from '../../../machines/collections/immutable-map.ts';
-import { type Fact, facts } from '../../../protocol/cluster/event.ts';
+import type { Fact } from '../../../protocol/cluster/event.ts';
+import { facts } from '../../../protocol/cluster/local-events.ts';
 import {
   type JournalLine,
   journalSchema,

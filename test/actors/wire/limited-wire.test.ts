@@ -3,8 +3,9 @@
  */
 import { expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
-import { ALL, type Message } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/event.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/compatibility/preempt-clear.ts';
 import {
   buildLimitedKeyFile,

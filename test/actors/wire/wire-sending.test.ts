@@ -3,7 +3,8 @@
  * it drops.
  */
 import { describe, expect, test } from 'vitest';
-import { ALL, type Message } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 
 import { announce, beat, createWireInCluster } from './wire-fixture.ts';
 

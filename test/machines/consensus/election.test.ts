@@ -3,7 +3,7 @@
  * (Ongaro and Ousterhout 2014); "thesis" refers to Ongaro's dissertation.
  */
 import { describe, expect, test } from 'vitest';
-import { ALL } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { receivedFrom } from '../machine-runner.ts';
 import { isPlain, runStep, runSteps, sends } from '../table.ts';
 import {

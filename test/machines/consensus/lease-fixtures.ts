@@ -4,7 +4,7 @@
  */
 import { expect } from 'vitest';
 import { formerLeaseMs, leaseMachine } from '../../../machines/consensus/lease.ts';
-import { ALL } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { MachineRunner, receivedFrom } from '../machine-runner.ts';
 import { runSteps, type Step, sends } from '../table.ts';

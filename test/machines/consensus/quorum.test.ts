@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { candidateRank } from '../../../machines/consensus/quorum.ts';
-import { ALL } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { runStep, runSteps, sends } from '../table.ts';
 import {
   appended,

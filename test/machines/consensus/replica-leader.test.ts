@@ -5,7 +5,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../machines/consensus/replica.ts';
-import { ALL } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
 import { only, receivedFrom, sent } from '../machine-runner.ts';
 import { isPlain, prove, runStep, runSteps, sends } from '../table.ts';

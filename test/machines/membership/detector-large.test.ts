@@ -11,7 +11,8 @@ import {
   type Ring,
   withEntry,
 } from '../../../machines/membership/monitor-ring.ts';
-import { ALL, type Emitted } from '../../../protocol/cluster/event.ts';
+import type { Emitted } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 

@@ -1,6 +1,6 @@
 /** Inputs and messages for tests of the cluster bootstrap (`genesis.ts`). */
 import { type GenesisInput, genesisMachine } from '../../../machines/membership/genesis.ts';
-import type { Ballot, Proposal } from '../../../protocol/cluster/event.ts';
+import type { Ballot, Proposal } from '../../../protocol/cluster/messages.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { voter } from '../consensus/replica-fixtures.ts';
 import { MachineRunner, receivedFrom } from '../machine-runner.ts';

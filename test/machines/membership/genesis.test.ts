@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { genesisMachine } from '../../../machines/membership/genesis.ts';
-import { ALL } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { voter } from '../consensus/replica-fixtures.ts';
 import { only } from '../machine-runner.ts';
 import { prove, type Row, runStep, runSteps, sends } from '../table.ts';

@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../machines/membership/membership.ts';
-import { ALL } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Contract } from '../../../protocol/district/timing.ts';
 import { contract, MachineRunner, only, receivedFrom, sent, typesOf } from '../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';

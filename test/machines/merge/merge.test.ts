@@ -9,7 +9,7 @@ import {
   parseClusterRank,
   ranksAbove,
 } from '../../../protocol/cluster/cluster-name.ts';
-import { ALL } from '../../../protocol/cluster/event.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { MachineRunner, receivedFrom } from '../machine-runner.ts';
 import { isPlain, prove, type Row, runStep, sends } from '../table.ts';

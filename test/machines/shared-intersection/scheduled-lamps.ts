@@ -16,8 +16,8 @@ import {
 } from '../../../machines/shared-intersection/waiting-limit.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
-import type { ShowLampsRequest } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';

@@ -4,7 +4,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { decode, encode, hasOpenScope, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
-import { type Message, type MessageType, messages } from '../../../protocol/cluster/event.ts';
+import type { Message, MessageType } from '../../../protocol/cluster/event.ts';
+import { messages } from '../../../protocol/cluster/messages.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { example, mutated, type Random } from '../fuzz-values.ts';

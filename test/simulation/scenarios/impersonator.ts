@@ -6,14 +6,14 @@
  * still accepted, so no test passes merely because a node was silenced.
  */
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import {
-  ALL,
-  type InboundMessage,
-  type InboundMessageOf,
-  type Message,
-  type MessageType,
+import type {
+  InboundMessage,
+  InboundMessageOf,
+  Message,
+  MessageType,
 } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Address, Port } from '../../../transport/transport.ts';
 
