@@ -1,7 +1,7 @@
 /** `greenwave status` does not mistake a lost alarm report for the absence of alarms. */
 import { expect, onTestFinished, test } from 'vitest';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { Message } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';
@@ -24,7 +24,8 @@ const runStatus = async (lostReports: number): Promise<string> => {
     heard: (bytes) => {
       const decoded = decode(bytes);
       if ('refused' in decoded || decoded.message.type !== 'membership.announce') return;
-      const { from, type, district, versions, contract } = decoded.message;
+      const { from, type, district, versions, contract } =
+        decoded.message as InboundMessageOf<'membership.announce'>;
       if (from === 'n1') return;
       const own = { ...port.address, store: 's1', asks: false, term: 0, features: [] };
       send({ ...own, type, district, versions, contract, phase: 'joining' });

@@ -48,7 +48,7 @@ const rows = await runStudy({
     })),
 });
 const headings = ['Scenario', 'Controlled lights', 'Delay (s)', 'Change (%)', 'Teleports', 'Harm'];
-const table = [headings, headings.map(() => '---')];
+const table: string[][] = [];
 for (const own of groupBy(rows, ({ scenario }) => scenario).values()) {
   const [existing, adaptive] = computeMeans(own);
   assert(existing && adaptive, 'each scenario has two configurations');
@@ -65,4 +65,4 @@ for (const own of groupBy(rows, ({ scenario }) => scenario).values()) {
     harm ?? 'none',
   ]);
 }
-console.log(table.map(formatCells).join('\n'));
+console.log(formatCells(headings, table));
