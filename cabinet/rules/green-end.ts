@@ -20,7 +20,7 @@ export const computeEarliestGreenEndMs = (
   const { minGreenMs, flashingGreenMs } = durationsOf(group);
   const minGreenEndMs = greenLitMs + minGreenMs;
   if (lamp === 'flashingGreen') return Math.max(minGreenEndMs, sinceMs + flashingGreenMs);
-  // If a host suspension forces a green to end early, the minimum green time is not enforced.
+  // An accepted schedule may end the green sooner, but a late start postpones that end.
   return Math.min(minGreenEndMs, (target?.fromMs ?? minGreenEndMs) + greenLitMs - greenSinceMs);
 };
 

@@ -289,6 +289,7 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   const diagramFiles = diagrams
     ? await drawDiagrams(outcome.recording, setup.district, diagrams)
     : [];
+  if (process.stderr.isTTY) process.stderr.write('running the existing program\n');
   const comparison = await compareWithExisting({ file, options: toRunOptions(options) }, outcome);
   const print = createPrinter();
   const settings = { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) };

@@ -12,8 +12,14 @@ const formatLights = (lights: readonly string[]): string => {
 };
 
 export const formatComparison = (
-  { meanDelayS, controlledLights, lightCount }: DriveOutcome,
-  { existingDelayS, changePercent, notCompared, worseLights = [] }: SingleComparison,
+  { meanDelayS, controlledLights, lightCount, teleports }: DriveOutcome,
+  {
+    existingDelayS,
+    existingTeleports = 0,
+    changePercent,
+    notCompared,
+    worseLights = [],
+  }: SingleComparison,
 ): string => {
   const existing =
     existingDelayS === undefined
@@ -29,10 +35,15 @@ export const formatComparison = (
   return [
     `delay per vehicle: ${meanDelayS.toFixed(1)} s with Greenwave${existing}${change}`,
     `Greenwave controlled ${controlledLights.length} of ${pluralise(lightCount, 'traffic light')}` +
-      (others > 0 ? `; ${others} stayed with SUMO` : ''),
+      (others > 0 ? `; ${others} stayed with SUMO, with unchanged programs and times` : ''),
     notCompared === undefined
       ? `lights that got clearly worse: ${formatLights(worse) || 'none'}`
       : `there is no percentage, because ${notCompared}`,
+    ...(existingDelayS !== undefined && teleports + existingTeleports > 0
+      ? [
+          `jams distort these delays: ${pluralise(teleports, 'teleport')} with Greenwave, ${existingTeleports} with the existing program`,
+        ]
+      : []),
     'this is one seed; --seeds 1..5 shows whether a difference is chance',
   ].join('\n');
 };

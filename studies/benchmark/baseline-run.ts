@@ -1,7 +1,7 @@
 /**
  * Runs a scenario with SUMO's own signal programs and no Greenwave nodes, as a benchmark baseline.
  */
-import { execFile } from 'node:child_process';
+import { type ExecFileException, execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,6 +22,8 @@ export interface BaselineOptions extends BaselineTiming {
   readonly measuredFromS?: number | undefined;
   /** Writes the output files that the scenario specifies. Default: false, for concurrent runs. */
   readonly keepsOutputs?: boolean;
+  /** The wall-clock time after which SUMO is killed. Default: none. */
+  readonly timeoutS?: number | undefined;
 }
 
 /** Runs a baseline and removes its temporary files. Rejects with `SumoError` if SUMO fails. */
@@ -57,12 +59,21 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
       'never',
       ...results.args,
     ]);
-    await promisify(execFile)(findSumo('sumo', process.env), links.args);
+    await promisify(execFile)(findSumo('sumo', process.env), links.args, {
+      timeout: 1000 * (options.timeoutS ?? 0),
+      killSignal: 'SIGKILL',
+    });
     return await results.read();
   } catch (error) {
-    const { stderr } = error as { stderr?: string };
+    const { stderr, killed, signal, code } = error as ExecFileException;
     if (stderr === undefined || !links) throw error;
-    const message = `SUMO failed on ${file}:\n${links.restorePaths(stderr.trim())}`;
+    if (killed) {
+      throw new SumoError(
+        `SUMO had not finished after ${options.timeoutS} s, perhaps because of a jam; set an end with --until`,
+      );
+    }
+    const cause = links.restorePaths(stderr.trim()) || `it ended with ${signal ?? `code ${code}`}`;
+    const message = `SUMO failed on ${file}:\n${cause}`;
     throw await explainFailure(message, scenario, process.env);
   } finally {
     links?.remove();

@@ -12,6 +12,7 @@ export interface WorseLight {
 export interface SingleComparison {
   /** Absent if the existing program could not be run. */
   readonly existingDelayS?: number;
+  readonly existingTeleports?: number;
   readonly changePercent?: number;
   /** Why there is no percentage. */
   readonly notCompared?: string;
@@ -22,12 +23,15 @@ export interface SingleComparison {
 /** One seed has no confidence interval, so a light is clearly worse only beyond all these limits. */
 const CLEAR_LOSS = { seconds: 5, factor: 1.2, vehicles: 10 };
 
+/** SUMO alone is much faster than the first run, unless a scenario without an end jams for ever. */
+const TIMEOUT_S_MIN = 30;
+
 export const compareRuns = (existing: RunFigures, own: StudyFigures): SingleComparison => {
-  const existingDelayS = existing.meanDelayS;
+  const { meanDelayS: existingDelayS, teleports: existingTeleports } = existing;
   const notCompared =
     findInvalidReason([own]) ??
     (existingDelayS > 0 ? undefined : 'the existing program has no delay');
-  if (notCompared !== undefined) return { existingDelayS, notCompared };
+  if (notCompared !== undefined) return { existingDelayS, existingTeleports, notCompared };
   const delaysS = new Map(existing.intersections.map(({ id, meanDelayS }) => [id, meanDelayS]));
   const lossOf = (one: WorseLight) => one.meanDelayS - one.existingDelayS;
   const worseLights = own.intersections
@@ -41,6 +45,7 @@ export const compareRuns = (existing: RunFigures, own: StudyFigures): SingleComp
     .sort((a, b) => lossOf(b) - lossOf(a));
   return {
     existingDelayS,
+    existingTeleports,
     changePercent: 100 * (own.meanDelayS / existingDelayS - 1),
     worseLights,
   };
@@ -53,7 +58,12 @@ export const compareWithExisting = (
 ): Promise<SingleComparison> =>
   performRun({
     file,
-    options: { ...options, control: 'filed', timedLights: own.controlledLights },
+    options: {
+      ...options,
+      control: 'filed',
+      timedLights: own.controlledLights,
+      timeoutS: Math.ceil(TIMEOUT_S_MIN + 3 * (own.wallS ?? 0)),
+    },
   }).then(
     ({ figures }) => compareRuns(figures, own),
     (error: Error) => ({ notCompared: `the existing program could not be run: ${error.message}` }),

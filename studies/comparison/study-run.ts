@@ -37,6 +37,8 @@ export interface StudyOptions
   readonly controller?: string | undefined;
   /** The lights at which `filed` gets `amberS` and `redClearanceS`. Default: all. */
   readonly timedLights?: readonly string[] | undefined;
+  /** The wall-clock time that a baseline may take. Default: no limit. */
+  readonly timeoutS?: number | undefined;
 }
 
 export interface StudyRun {
@@ -91,7 +93,7 @@ const runBaseline = async (file: string, control: BaselineControl, options: Stud
   const { endS, measuredFromS } = resolvePeriod(scenario, options);
   return runBaselinePrograms(
     { ...scenario, ...(endS !== undefined && { endS }) },
-    { ...toBaselineOptions(control, options), measuredFromS },
+    { ...toBaselineOptions(control, options), measuredFromS, timeoutS: options.timeoutS },
   );
 };
 

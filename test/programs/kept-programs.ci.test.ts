@@ -3,6 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { performRun } from '../../studies/comparison/study-run.ts';
 import { Sandbox } from '../e2e/processes.ts';
 import { canRun } from '../integrations/sumo/summary/crossroads.ts';
 
@@ -60,7 +61,7 @@ const drive = async (words: string) =>
 describe.skipIf(!canRun)('two lights with no room between them', () => {
   beforeAll(() => {
     writeStreet('pair', [0, 14]);
-    writeStreet('street', [0, 14, 200]);
+    writeStreet('street', [0, 40, 100]);
   });
 
   test('stay with SUMO, and the summary begins with the comparison', async () => {
@@ -123,4 +124,16 @@ describe.skipIf(!canRun)('two lights with no room between them', () => {
     const { controlledLights } = await drive('pair.sumocfg --district pair.json --until 5');
     expect(controlledLights).toEqual(['x0', 'x1']);
   });
+});
+
+test.skipIf(!canRun)('a baseline that never clears its traffic ends at its timeout', async () => {
+  writeStreet('stuck', [0]);
+  const edit = (name: string, from: RegExp, to: string) =>
+    writeFileSync(sandbox.path(name), readFileSync(sandbox.path(name), 'utf8').replace(from, to));
+  edit('stuck.sumocfg', /<end .*?>/, '');
+  edit('stuck.net.xml', /(?<=<phase [^>]*state="\w*)\w/g, 'r');
+  const options = { control: 'filed', teleportAfterS: 0, timeoutS: 1 } as const;
+  await expect(performRun({ file: sandbox.path('stuck.sumocfg'), options })).rejects.toThrow(
+    /not finished after 1 s.*--until/,
+  );
 });

@@ -108,10 +108,14 @@ export const importScenarioDistrict = (
   }));
   const suggestsGeometry =
     settings.control === 'adaptive' && !settings.trustsGeometry && districtFile === undefined;
+  const unlogged =
+    options.eventLogDirectory === undefined
+      ? ''
+      : ', so it logs no events unless --lights names it';
   onWarnings?.([
     ...[...left.values()].map(({ light, reason }) => ({
       place: light,
-      message: `${reason}; SUMO keeps control of this traffic light`,
+      message: `${reason}; SUMO keeps control of this traffic light${unlogged}`,
     })),
     ...(suggestsGeometry ? warnAboutAssumptions(district, scenario.roads) : []),
     ...unfavoured,

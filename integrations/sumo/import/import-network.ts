@@ -116,7 +116,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     // A run prints only the first warnings.
     if (reason !== undefined) {
       keptPrograms.set(id, { light: light.id, reason });
-      warnings.unshift({ place: light.id, message: `${reason}; sensors should not control it` });
+      warnings.unshift({ place: light.id, message: `${reason}; ${describeUse(description)}` });
     }
     warnings.unshift(...converted.crossingWarnings);
     warnings.push(...converted.warnings);
@@ -144,6 +144,11 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     keptPrograms,
   };
 };
+
+/** A run replaces this warning for the lights that it leaves to SUMO. */
+const describeUse = ({ control }: ConvertedLight['description']): string =>
+  `Greenwave ${control === 'fixed' ? 'runs it on fixed times' : 'controls it all the same'}, ` +
+  'whereas a study with default options leaves it to SUMO';
 
 const NOTHING_RELAXED: Warning = {
   place: 'network',

@@ -28,7 +28,7 @@ export const findReasonToKeep = (
   const endlessRed = describeEndlessRed(converted);
   if (endlessRed !== undefined) return endlessRed;
   if (converted.isMeter)
-    return 'stops traffic for a reason that the network does not show, as a ramp meter does';
+    return 'shows red without conflicting traffic, or only greens below 5 s, as a ramp meter does';
   if (converted.description.control === 'fixed')
     return 'gives time to a crossing that the network lacks, so no sensor could call it';
   if (neighbour !== undefined)

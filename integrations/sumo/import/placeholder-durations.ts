@@ -68,7 +68,7 @@ export const listPlaceholderLights = (
     return (
       type === 'static' &&
       phases.length > 1 &&
-      measureRunS(phases, [...phases.keys()]) > CYCLE_S_MAX
+      phases.some(({ durationS }) => durationS > GREEN_S_MAX)
     );
   });
 };

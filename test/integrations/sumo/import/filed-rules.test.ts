@@ -223,7 +223,7 @@ describe('a light that meters traffic', () => {
     expect(control).toBe('fixed');
     const [green] = Object.values(programs?.[0]?.timetable?.greens ?? {}).at(-1) ?? [];
     expect((green?.untilS ?? 0) - (green?.fromS ?? 0)).toBe(Number.parseInt(sketch.program, 10));
-    expect(messages[0]).toContain('as a ramp meter does; sensors should not control it');
+    expect(messages[0]).toContain('as a ramp meter does; Greenwave runs it on fixed times');
   });
 });
 
