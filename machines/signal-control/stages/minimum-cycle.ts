@@ -13,7 +13,7 @@ import {
   lampIn,
   lastGreenOf,
 } from '../../intersection-model/green-times.ts';
-import { timingTableOf } from '../../intersection-model/timing-table.ts';
+import { type GroupTiming, timingTableOf } from '../../intersection-model/timing-table.ts';
 import { endWalksAtMinimum } from '../../intersection-model/walks.ts';
 import {
   type ChangeOptions,
@@ -32,6 +32,8 @@ const SETTLING_CYCLES = 2;
 export interface MinimumCycle {
   /** The longest wait of a signal group that any stage serves, if every group is called. */
   readonly waitMs: number;
+  /** From any state, the cycle starts all its groups within this time of the last scheduled change. */
+  readonly boundMs: number;
   readonly endsTogether: boolean;
   /** The groups that every stage contains. Such a crossing repeats its walk in the first stage. */
   readonly permanent: readonly string[];
@@ -61,7 +63,9 @@ export const timeCycleChange = (
   intersection: Intersection,
   from: StartedGreen,
   { stage, atMs }: { readonly stage: Stage; readonly atMs: number },
-  { endsTogether, permanent }: Omit<MinimumCycle, 'waitMs'> = minimumCycleOf(intersection),
+  { endsTogether, permanent }: Omit<MinimumCycle, 'waitMs' | 'boundMs'> = minimumCycleOf(
+    intersection,
+  ),
 ): StageChange => {
   const calls = stage.id === intersection.stages[0]?.id ? permanent : [];
   if (!endsTogether) return timeShortestChange(intersection, from, stage, { atMs, calls });
@@ -107,10 +111,29 @@ const chooseCycle = (intersection: Intersection): MinimumCycle => {
       }, from);
     const settled = runCycles(startStage(intersection, first, 0));
     const { times } = runCycles(settled);
-    return { ...rules, waitMs: findLongestWaitMs(intersection, times, settled.fromMs) };
+    const waitMs = findLongestWaitMs(intersection, times, settled.fromMs);
+    return { ...rules, waitMs, boundMs: computeBoundMs(intersection) };
   };
   const [usual, together] = [measure(false), measure(true)];
   return together.waitMs < usual.waitMs ? together : usual;
+};
+
+/**
+ * Gives every change the longest minimum green, intergreen and hold of any group. A crossing that has
+ * just had its walk can need one change more than the cycle has.
+ */
+const computeBoundMs = (intersection: Intersection): number => {
+  const timings = [...timingTableOf(intersection).groups.values()];
+  const maxOf = (select: (timing: GroupTiming) => number) => Math.max(...timings.map(select));
+  const changeMs =
+    DECISION_MS +
+    TIMER_SLACK_MS +
+    maxOf(({ minGreenMs }) => minGreenMs) +
+    maxOf(({ flashingMs }) => flashingMs) +
+    maxOf(({ longestMs }) => longestMs) +
+    maxOf(({ redAmberMs }) => redAmberMs) +
+    maxOf(({ group }) => (group.leadingIntervalS ?? 0) * 1000);
+  return (intersection.stages.length + 1) * changeMs;
 };
 
 /** Returns the longest wait that ends after `afterMs`, or infinity if a group gets no green then. */

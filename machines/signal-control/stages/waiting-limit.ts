@@ -241,6 +241,19 @@ const findBestRecovery = (
 const findLatenessMs = (state: ControllerState, start: Recovery): number =>
   findBestRecovery(state, serveByDeadline(state, start))?.latenessMs ?? 0;
 
+/** True if the minimum cycle is on time even at its slowest. That spares most checks the search. */
+const isFarFromDeadlines = (
+  state: ControllerState,
+  { green, untilMs, waiting }: Recovery,
+): boolean => {
+  const scheduledMs = Object.values(green.times).flatMap((greens) =>
+    greens.map((one) => (one.untilMs ?? one.fromMs) + (one.amberMs ?? 0)),
+  );
+  const servedMs = Math.max(untilMs, ...scheduledMs) + minimumCycleOf(state.intersection).boundMs;
+  const laterMs = untilMs + limitMsOf(state) - DEADLINE_MARGIN_MS;
+  return isGuaranteed(state) && servedMs <= Math.min(laterMs, waiting[0]?.atMs ?? laterMs);
+};
+
 const spareTimeCache = new WeakMap<GreenTimes, { key: string; isOnTime: boolean }>();
 
 /**
@@ -288,6 +301,7 @@ export const computeLatenessMs = (
   const lateStartMs = computeLateStartMs(state, green, period.atMs);
   if (lateStartMs > 0) return lateStartMs;
   const start = beginRecovery(state, green, period);
+  if (isFarFromDeadlines(state, start)) return 0;
   const isRunning = green.times === state.current?.times;
   return isRunning && hasSpareTime(state, start) ? 0 : findLatenessMs(state, start);
 };
