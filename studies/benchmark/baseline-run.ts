@@ -10,6 +10,7 @@ import {
   type BaselineTiming,
   formatBaselinePrograms,
 } from '../../integrations/sumo/baseline-programs.ts';
+import { SumoError } from '../../integrations/sumo/io/error.ts';
 import { explainFailure, findSumo } from '../../integrations/sumo/io/executables.ts';
 import { FolderLinks } from '../../integrations/sumo/io/folder-links.ts';
 import { Results } from '../../integrations/sumo/results/results.ts';
@@ -22,7 +23,7 @@ export interface BaselineOptions extends BaselineTiming {
   readonly measuredFromS?: number | undefined;
   /** Writes the output files that the scenario specifies. Default: false, for concurrent runs. */
   readonly keepsOutputs?: boolean;
-  /** The wall-clock time after which SUMO is killed. Default: none. */
+  /** The wall-clock time after which SUMO is killed if the scenario has no end. Default: none. */
   readonly timeoutS?: number | undefined;
 }
 
@@ -60,7 +61,7 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
       ...results.args,
     ]);
     await promisify(execFile)(findSumo('sumo', process.env), links.args, {
-      timeout: 1000 * (options.timeoutS ?? 0),
+      timeout: endS === undefined ? 1000 * (options.timeoutS ?? 0) : 0,
       killSignal: 'SIGKILL',
     });
     return await results.read();

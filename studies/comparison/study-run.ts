@@ -37,7 +37,7 @@ export interface StudyOptions
   readonly controller?: string | undefined;
   /** The lights at which `filed` gets `amberS` and `redClearanceS`. Default: all. */
   readonly timedLights?: readonly string[] | undefined;
-  /** The wall-clock time that a baseline may take. Default: no limit. */
+  /** The wall-clock time that a baseline without an end may take. Default: no limit. */
   readonly timeoutS?: number | undefined;
 }
 
