@@ -1,4 +1,5 @@
 /** Tests the entry point `greenwave/cluster` over real sockets. */
+
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,10 +13,14 @@ import {
   type Fact,
   joinCluster,
 } from '../../cluster.ts';
+import { firstNodePort } from '../ports.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { discoveryPort } from './processes.ts';
 
-const common = (cluster: string) => ({ cluster, discovery: { port: discoveryPort(0) } });
+const common = (cluster: string) => ({
+  cluster,
+  discovery: { port: discoveryPort(0), tcpPort: firstNodePort },
+});
 
 /** Starts a machine that is a member in its state `on`. */
 const invoke = (input: ClusterMemberInput) => {

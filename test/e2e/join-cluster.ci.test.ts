@@ -1,6 +1,8 @@
 /** Tests `joinCluster` over real sockets: three members without a district or lamps. */
+
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
 import { type Fact, joinCluster } from '../../index.ts';
+import { firstNodePort } from '../ports.ts';
 import { discoveryPort } from './processes.ts';
 
 const WAIT = { timeout: 40_000 };
@@ -11,7 +13,7 @@ const join = async (id: string) => {
   const member = await joinCluster({
     cluster: 'workers',
     id,
-    discovery: { port: discoveryPort(0) },
+    discovery: { port: discoveryPort(0), tcpPort: firstNodePort },
     onEvent: (event) => events.push(event),
     onError: (message) => errors.push(message),
   });

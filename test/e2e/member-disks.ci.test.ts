@@ -1,10 +1,12 @@
 /** Tests members of an application's cluster whose `data` directory is unusable. */
+
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type Fact, joinCluster } from '../../cluster.ts';
+import { firstNodePort } from '../ports.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { discoveryPort } from './processes.ts';
 
@@ -23,7 +25,7 @@ const start = async (cluster: string, id: string, data: string) => {
     cluster,
     id,
     data,
-    discovery: { port: discoveryPort(0) },
+    discovery: { port: discoveryPort(0), tcpPort: firstNodePort },
     onEvent: (event) => events.push(event),
     onError: (message) => errors.push(message),
   });

@@ -1,4 +1,5 @@
 /** Tests the keys and the network warnings of an application's members, over real sockets. */
+
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { keyCommand } from '../../cli/commands/key.ts';
 import { type JoinClusterOptions, joinCluster } from '../../cluster.ts';
 import { createKeys } from '../../runtime/compatibility/shared-key-creation.ts';
 import { rotateKeys } from '../../runtime/compatibility/shared-key-rotation.ts';
+import { firstNodePort } from '../ports.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { discoveryPort } from './processes.ts';
 
@@ -28,7 +30,7 @@ const start = async (options: Partial<JoinClusterOptions> & { id: string }) => {
   const errors: string[] = [];
   const member = await joinCluster({
     cluster: 'jobs',
-    discovery: { port: discoveryPort(0) },
+    discovery: { port: discoveryPort(0), tcpPort: firstNodePort },
     onError: (message) => errors.push(message),
     ...options,
   });
