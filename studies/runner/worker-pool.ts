@@ -8,15 +8,24 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
 
-export type WorkerReply = RecordedResult | { readonly refusal: string };
+export type WorkerReply<Result = RecordedResult> = Result | { readonly refusal: string };
 
-export class WorkerPool {
+export class WorkerPool<
+  Run extends { readonly file: string } = RecordedRun,
+  Result extends object = RecordedResult,
+> {
   readonly #idle: ChildProcess[] = [];
+  readonly #program: string;
+
+  /** `program` answers each run that it receives with one `WorkerReply`. */
+  constructor(program = resolvePackagePath('dist/bin/study-worker.cjs')) {
+    this.#program = program;
+  }
 
   /** Starts a further worker if none is idle. Throws `OperatorError` if the run is refused. */
-  async perform(run: RecordedRun): Promise<RecordedResult> {
-    const worker = this.#idle.pop() ?? startWorker();
-    const reply = await request(worker, run);
+  async perform(run: Run): Promise<Result> {
+    const worker = this.#idle.pop() ?? startWorker(this.#program);
+    const reply = await request<WorkerReply<Result>>(worker, run);
     this.#idle.push(worker);
     if ('refusal' in reply) throw new OperatorError(reply.refusal);
     return reply;
@@ -28,21 +37,21 @@ export class WorkerPool {
   }
 }
 
-const startWorker = (): ChildProcess =>
-  fork(resolvePackagePath('dist/bin/study-worker.cjs'), {
+const startWorker = (program: string): ChildProcess =>
+  fork(program, {
     execArgv: [...SIMULATION_V8_FLAGS],
     serialization: 'advanced',
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
   });
 
-const request = (worker: ChildProcess, run: RecordedRun): Promise<WorkerReply> =>
+const request = <Reply>(worker: ChildProcess, run: { readonly file: string }): Promise<Reply> =>
   new Promise((resolve, reject) => {
     const onExit = (code: number | null, signal: string | null) => {
       const cause = signal ?? `exit code ${code}`;
       const remedy = 'if memory is short, reduce --jobs';
       reject(new OperatorError(`${run.file}: a worker process ended with ${cause}; ${remedy}`));
     };
-    worker.once('exit', onExit).once('message', (reply: WorkerReply) => {
+    worker.once('exit', onExit).once('message', (reply: Reply) => {
       worker.off('exit', onExit);
       resolve(reply);
     });
