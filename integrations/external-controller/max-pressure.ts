@@ -13,7 +13,7 @@
  */
 import type { ControllerLayout, ControllerStep, CreateController } from './controller-protocol.ts';
 
-/** Of 5, 10 and 15 s, this period gave the least delay (`docs/study/own-controller.md`). */
+/** Of 5, 10 and 15 s, this period gave the least delay. */
 const PERIOD_S = 10;
 /** Saturation flow of a movement that must yield, relative to a protected one. */
 const PERMISSIVE_FLOW = 0.5;
