@@ -76,8 +76,10 @@ interface RunningGreen {
 
 /** What the higher rules leave to a rule. */
 interface Limits extends GreenLimits {
-  /** The signal groups whose stages no lower rule may end at a maximum, exclude or delay. */
+  /** The signal groups whose stages are free of the stage order, maxima and dilemma zones. */
   readonly favoured: readonly string[];
+  /** Whether a change may cut off the queue that the running green serves. */
+  readonly mayCutQueue: boolean;
 }
 
 /** `askBelow` returns the decision of the lower rules, within limits that it may narrow. */
@@ -137,14 +139,19 @@ export const GREEN_RULES: readonly Rule[] = [
   },
   {
     name: 'longWait',
-    text: 'Serves a group whose first vehicle has waited 120 s, or a crossing or recall after 90 s',
+    text: 'Gives the next green to a group after a wait of 120 s, or 90 s at a crossing or on recall',
     isNodeOnly: false,
-    decide: ({ view: { stage, expected }, update }, _, askBelow) => {
+    decide: ({ view: { intersection, stage, expected }, update }, _, askBelow) => {
       if (expected.overdue.length === 0) return askBelow();
       if (update && isOwnGroupOverdue(update))
         return { rule: 'longWait', stage, change: timeRecycle(update) };
+      // Cutting off one queue for another only moves the long wait there. At a saturated signal, the
+      // greens would get ever shorter.
+      const mayCutQueue = intersection.groups.some(
+        ({ id, kind }) => kind === 'pedestrian' && expected.overdue.includes(id),
+      );
       // The planner finds the way to that green, which may lead through another stage.
-      const decision = askBelow({ favoured: expected.overdue.slice(0, 1) });
+      const decision = askBelow({ favoured: expected.overdue.slice(0, 1), mayCutQueue });
       return decision.rule === 'planner' ? { ...decision, rule: 'longWait' } : decision;
     },
   },
@@ -154,7 +161,8 @@ export const GREEN_RULES: readonly Rule[] = [
     isNodeOnly: false,
     decide: ({ view }, { favoured }, askBelow) => {
       const called = (view.transit ?? []).map(({ group }) => group);
-      const decision = askBelow({ favoured: [...favoured, ...called] });
+      if (called.length === 0) return askBelow();
+      const decision = askBelow({ favoured: [...favoured, ...called], mayCutQueue: true });
       const isOwn = favoured.length === 0 && decision.rule === 'planner';
       return isOwn && serves(decision.stage ?? view.stage, called)
         ? { ...decision, rule: 'transitPriority' }
@@ -209,12 +217,12 @@ export const GREEN_RULES: readonly Rule[] = [
   },
   {
     name: 'gatedService',
-    text: 'Holds a protected green until the queue that stood at its start has left',
+    text: "Holds a protected green until the queue that stood at its start has left, but not against a pedestrian's long wait",
     isNodeOnly: false,
-    decide: ({ view }, { holdS, favoured }, askBelow) => {
+    decide: ({ view }, { holdS, mayCutQueue }, askBelow) => {
       const decision = askBelow();
       const { stage } = decision;
-      if (!stage || holdS === 0 || favoured.length > 0 || findRequestedStage(view)) return decision;
+      if (!stage || holdS === 0 || mayCutQueue || findRequestedStage(view)) return decision;
       return countGatedVehicles(view, stage) > 0 ? hold('gatedService') : decision;
     },
   },
@@ -268,7 +276,7 @@ const askRules = (green: RunningGreen): Decision => {
     return green.update ? rule.decide(green.update, limits, askBelow) : askBelow();
   };
   const next = listOtherStages(green.view);
-  return ask(0, { holdS: Number.POSITIVE_INFINITY, next, favoured: [] });
+  return ask(0, { holdS: Number.POSITIVE_INFINITY, next, favoured: [], mayCutQueue: false });
 };
 
 const hold = (rule: RuleName): Decision => ({ rule, stage: null, change: null });

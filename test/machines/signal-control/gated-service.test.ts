@@ -50,6 +50,7 @@ test.each([
   ['for longer queues', {}],
   ['on a lane with through traffic', { lane: 'T' }],
   ['for a pedestrian who waits', { view: { walks: ['walk'] } }],
+  ['for the long wait of a vehicle', { estimate: { overdue: ['main'] } }],
 ] satisfies [string, Situation][])('an arrow does not cut its queue off %s', (_, situation) => {
   expect(endsArrow(situation)).toBe(false);
 });
@@ -58,7 +59,6 @@ test.each([
   ['its first vehicle came during the green', { waitedS: 5 }],
   ['its queue does not move', { isDischarging: false }],
   ['it has reached its maximum', { greenS: 40 }],
-  ['a vehicle has waited too long', { estimate: { overdue: ['main'] } }],
   ['a pedestrian has waited too long', { estimate: { overdue: ['walk'] } }],
   ['a pedestrian waits, and it is no turn lane', { lane: 'T', view: { walks: ['walk'] } }],
   ['it is that of an overlap without oncoming traffic', { view: { intersection: overlapping } }],

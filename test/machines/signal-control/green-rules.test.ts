@@ -69,7 +69,27 @@ test.each([
     30,
     viewOf({ lanes: [queue('side', 1)] }, bus('main')),
   ],
-  ['longWait', 'side', 'it competes with a queue', 15, viewOf({ lanes: gated, overdue: ['side'] })],
+  [
+    'gatedService',
+    'holds',
+    'a vehicle has a long wait',
+    15,
+    viewOf({ lanes: gated, overdue: ['side'] }),
+  ],
+  [
+    'maximumGreen',
+    'side',
+    'a queue outlasts it in a long wait',
+    30,
+    viewOf({ lanes: gated, overdue: ['side'] }),
+  ],
+  [
+    'longWait',
+    'left',
+    'it competes with longer queues',
+    15,
+    viewOf({ lanes: [queue('left', 1), ...side], overdue: ['left'] }),
+  ],
   [
     'longWait',
     'side',
