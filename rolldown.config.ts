@@ -6,7 +6,7 @@
  * The commands are CommonJS, which Node.js loads about 100 ms faster than ES modules. That saving is
  * noticeable because `greenwave up` starts eight processes.
  */
-import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineConfig, type InputOptions, type Plugin } from 'rolldown';
 import {
@@ -61,6 +61,12 @@ const clusterPackages: Plugin = {
   },
 };
 
+/** `npx` makes the command executable only when it first links it, and each build replaces the file. */
+const executable: Plugin = {
+  name: 'executable',
+  writeBundle: () => chmodSync('dist/bin/greenwave.js', 0o755),
+};
+
 export default defineConfig([
   {
     input: 'protocol/typebox.ts',
@@ -113,7 +119,7 @@ export default defineConfig([
     ...common,
     // `io-program` runs as a child process, and must be beside the code that starts it.
     input: ['cli/greenwave.ts', 'runtime/io/io-program.ts'],
-    plugins: [licences, builtSeparately('cli/program.ts', './program.cjs')],
+    plugins: [licences, builtSeparately('cli/program.ts', './program.cjs'), executable],
     output: { dir: 'dist/bin', comments },
   },
 ]);
