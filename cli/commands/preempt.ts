@@ -81,7 +81,7 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
         'in the replicated log.',
       'For a shared intersection, the command shows when each node received the call, ended ' +
         'its conflicting green and turned green. If a node with a conflicting green does not ' +
-        'respond, the other nodes wait up to 30 seconds for that node’s right-of-way lease ' +
+        'respond, the other nodes can wait about 30 seconds for that node’s right-of-way lease ' +
         '(its time-limited permission to show green) to expire. At a shared intersection, ' +
         '`--local` is best effort: the local node must commit the call to the replicated ' +
         'log, which requires a leader and a quorum. By default (`preemptRanks`), a `--local` ' +
