@@ -1,56 +1,128 @@
-/** The measurement of adaptive control counts and compares as its description says. */
-import { expect, test } from 'vitest';
-import { countInDilemmaZone } from '../../tools/bench/control/dilemma-zone.ts';
-import type { Network } from '../../tools/bench/control/networks.ts';
-import {
-  formatTable,
-  MAIN_STREET_COLUMNS,
-  type MeasuredRun,
-} from '../../tools/bench/control/table-text.ts';
-import { fromStages, vehicles } from '../machines/signal-control/dual-ring.ts';
+/** The traffic tables compare and judge runs as the manual says. */
+import { mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { digestScenario } from '../../tools/bench/control/digests.ts';
+import { CORRIDORS, RETIMED_CORRIDORS } from '../../tools/bench/control/networks.ts';
+import { type Row, readResults } from '../../tools/bench/control/results.ts';
+import { STUDY_TABLES, type TableName } from '../../tools/bench/control/table-list.ts';
+import { formatHeadline, TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
+import { listMissedTargets } from '../../tools/bench/control/targets.ts';
+import { openRunCache } from '../../tools/bench/run-cache.ts';
+import { removeFolder } from '../remove-folder.ts';
 
-const count = ({ distanceM = 80, speedMps = 20, limitMps = 20, direction = 's' }) => {
-  const movements = [{ link: 0, from: 'in_0', to: 'out_0', direction }];
-  const lanes = [{ id: 'in_0', speedMps: limitMps }];
-  const intersection = fromStages([vehicles('a', { movements })], { stages: ['a'] }, { lanes });
-  const sightings = [{ vehicle: 'v', intersection: 'x', group: 'a', distanceM, speedMps }];
-  const changes = (['green', 'amber', 'amber', 'red'] as const).map((a, k) => ({
-    atMs: 1000 * k + 500,
-    lamps: { a },
-  }));
-  const moments = [0, 1000, 2000, 3000].map((ms) => ({ ms, sightings }));
-  return countInDilemmaZone({ moments, changesOf: () => changes }, [intersection]);
+type Figures = Row['figures'];
+
+const createRows = (table: TableName, network: string, before: Figures, after: Figures): Row[] => [
+  { table, network, control: 'Existing', figures: before },
+  { table, network, control: 'Adaptive', figures: after },
+];
+
+/** Each corridor has a delay of 100 s under its existing timing. */
+const createCorridorRows = (delayOf: (index: number) => number): Row[] =>
+  CORRIDORS.flatMap(({ name }, k) => {
+    const others = { endToEndStops: [1, 1], strandedTurns: [0, 0] };
+    const delayS = [delayOf(k), delayOf(k)];
+    return createRows('corridors', name, { ...others, delayS: [100, 100] }, { ...others, delayS });
+  });
+
+const createFolder = (): string => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-tables-'));
+  onTestFinished(() => removeFolder(folder));
+  return folder;
 };
 
-test.each([
-  [{}, 1],
-  [{ distanceM: 45 }, 0],
-  [{ distanceM: 115 }, 0],
-  [{ distanceM: 40, speedMps: 10 }, 0],
-  [{ limitMps: 15 }, 0],
-  [{ direction: 'l' }, 0],
-])('a vehicle with %j is in the dilemma zone %i times', (vehicle, expected) => {
-  expect(count(vehicle)).toBe(expected);
+test('a table pairs runs by seed, marks only significant rises, and counts jams', () => {
+  const rows = createRows(
+    'networks',
+    'cologne3',
+    { delayS: [10, 20, 30], stops: [1, 2, 3], collisions: [1, 2, 3], teleports: [0, 2, 3] },
+    { delayS: [12, 22, 32], stops: [3, 2, 4], collisions: [3, 4, 5], teleports: [3, 9, 0] },
+  );
+  expect(TABLE_FORMATS.networks(rows)).toContain(
+    '| cologne3 | 20.0 ± 24.8 | 22.0 ± 24.8 | **+10 ± 0 %** | 2.00 → 3.00 | **2.0 → 4.0** | 1 → 2 |',
+  );
 });
 
-test('the main-street table pairs stops by direction, and finds the worst side approach', () => {
-  const network: Network = { kind: 'corridor', name: 'c', signals: [1, 2], approaches: ['E', 'W'] };
-  const createRun = (stops: readonly [number, number], sideDelayS: number) => {
-    const directions = ['2', '1'].map((from, k) => ({ from, meanStops: stops[1 - k] }));
-    const approaches = [
-      { name: 'E', vehicles: 500, meanDelayS: 200 },
-      { name: 'N', vehicles: 1, meanDelayS: 150 },
-      { name: 'S', vehicles: 50, meanDelayS: sideDelayS },
-    ];
-    const intersections = [{ id: '1', approaches }];
-    // The table reads no other figures.
-    const run: unknown = { meanDelayS: 10, teleports: 0, endToEnd: { directions }, intersections };
-    return run as MeasuredRun;
-  };
-  const baseline = [createRun([1, 2], 30), createRun([2, 2], 40)];
-  const runs = [createRun([1.5, 2], 20), createRun([2.5, 2.2], 30)];
-  const row = { network, control: 'priority', runs, baseline, earlier: [] };
-  expect(formatTable(MAIN_STREET_COLUMNS, [row])).toContain(
-    '| 2.00 ± 6.35 (**+0.50 ± 0.00**) | 2.10 ± 1.27 (+0.10 ± 1.27) | 1 S: 25 ± 64 (−10 ± 0) |',
+test('the README shows the held-out corridors, and the best and the worst of the others', () => {
+  const text = formatHeadline(createCorridorRows((k) => (k === 2 ? 120 : 90 - k)));
+  expect(text.match(/^\| .*? \| .*? \|/gm)?.slice(1)).toEqual([
+    '| McClintock Drive, held out | 100 → 81 |',
+    '| Kyrene Road, held out | 100 → 80 |',
+    '| Scottsdale Road | 100 → 82 |',
+    '| Elliot Road | **100 → 120** |',
+  ]);
+  expect(text).toContain(
+    'falls significantly on 10 of the 11 streets, and rises significantly on 1',
   );
+});
+
+test.each<[string, Row[], RegExp]>([
+  ['a corridor loses', createCorridorRows((k) => (k === 0 ? 101 : 50)), /southern-127.*delayS/],
+  ['the corridors gain too little', createCorridorRows(() => 85), /mean gain is below 16 %/],
+  [
+    'a map loses much',
+    createRows('maps', 'taipei-cars', { delayS: [10, 10] }, { delayS: [12, 12] }),
+    /taipei-cars.*delayS rises by more than 15 %/,
+  ],
+  [
+    'a map has new teleports',
+    createRows('maps', 'taipei-cars', { teleports: [0, 0] }, { teleports: [0, 1] }),
+    /taipei-cars.*teleports/,
+  ],
+  [
+    'a retiming adds stops in one direction',
+    createRows(
+      'synchro-retiming',
+      'rural-82',
+      { backwardStops: [1, 1] },
+      { backwardStops: [2, 2] },
+    ),
+    /rural-82.*backwardStops/,
+  ],
+  [
+    'a run is invalid',
+    [{ table: 'networks', network: 'acosta', control: 'Adaptive', figures: {}, problem: 'unsafe' }],
+    /acosta, Adaptive: unsafe/,
+  ],
+])('a target is missed if %s', (_, rows, message) => {
+  expect(listMissedTargets(rows)).toEqual([expect.stringMatching(message)]);
+});
+
+test('the published results meet every target', () => {
+  expect(listMissedTargets(readResults().rows)).toEqual([]);
+});
+
+test('the published results have every network, control and seed', () => {
+  const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
+    one.networks.flatMap(({ name }) =>
+      Object.keys(one.controls).map((control) => `${table} ${name} ${control} ${one.seedCount}`),
+    ),
+  );
+  const retimed = RETIMED_CORRIDORS.map(({ name }) => `synchro-retiming ${name} Existing 5`);
+  const published = readResults().rows.map(
+    ({ table, network, control, figures }) =>
+      `${table} ${network} ${control} ${figures.delayS?.length}`,
+  );
+  expect(published).toEqual(expect.arrayContaining([...expected, ...retimed]));
+});
+
+test('a stored run is reused for equal inputs only, and a failed one is not stored', async () => {
+  const folder = createFolder();
+  await expect(openRunCache(folder)('a', () => Promise.reject(new Error('cut')))).rejects.toThrow();
+  expect(await openRunCache(folder)('a', async () => 1)).toBe(1);
+  expect(await openRunCache(folder)('a', async () => 2)).toBe(1);
+  expect(await openRunCache(folder)('b', async () => 3)).toBe(3);
+});
+
+test("a scenario's digest covers all its files, but not their comments", () => {
+  const folder = createFolder();
+  const digestWith = (routes: string) => {
+    writeFileSync(join(folder, 'town.rou.xml'), routes);
+    return digestScenario(join(folder, 'town.sumocfg'));
+  };
+  const digest = digestWith('<!-- Monday --><routes/>');
+  expect(digestWith('<!-- Tuesday --><routes/>')).toBe(digest);
+  expect(digestWith('<!-- Monday --><routes><trip/></routes>')).not.toBe(digest);
 });

@@ -1,7 +1,7 @@
 /**
  * `npm run docs`: regenerates the marked sections of docs/ from the code: message and command
- * tables from the schemas, and statecharts from the machines. It also generates the chart data for
- * the web UI. A test fails if any output is stale.
+ * tables from the schemas, statecharts from the machines, and the traffic tables from their file of
+ * results. It also generates the chart data for the web UI. A test fails if any output is stale.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -54,6 +54,7 @@ import { formatMermaid } from './mermaid.ts';
 import { metrics } from './metric-page.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
 import { fieldsOf, formatType } from './schema-text.ts';
+import { TRAFFIC_SECTIONS } from './traffic-pages.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = resolvePackagePath('./');
@@ -232,6 +233,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   greenRules,
   outboxChart,
   corridorChart: () => formatMermaid(readChart('corridor', corridorMachine)),
+  ...TRAFFIC_SECTIONS,
 };
 
 /**
@@ -260,6 +262,8 @@ export const GENERATED_FILES: readonly string[] = [
   'docs/operate/cities.md',
   'docs/operate/monitoring.md',
   'docs/operate/signal-timing.md',
+  'docs/design/benchmarks.md',
+  'README.md',
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */

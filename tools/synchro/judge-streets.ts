@@ -1,27 +1,24 @@
 /**
  * `node dist/tools/synchro/judge-streets.js WORK`: retimes generated streets, lets SUMO judge the
- * predicted stops and queues, and prints the figures of docs/design/benchmarks.md. Exits with 1 if
- * a direction has significantly more than 10 % extra stops from end to end.
+ * predicted stops and queues, and prints the errors. Exits with 1 if a direction
+ * has significantly more than 10 % extra stops from end to end.
  */
 import { Command } from 'commander';
 import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
 import { quantile } from '../../protocol/quantile.ts';
-import { summariseUtdfRetiming } from '../../studies/capacity/output/summary.ts';
-import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
-import { verifyInSumo } from '../../studies/corridor/verification.ts';
+import { formatChangePercent, formatNumber, formatTable } from '../bench/markdown.ts';
+import { openRunCache } from '../bench/run-cache.ts';
 import {
   estimateChange,
-  formatEstimate,
-  formatTable,
   isKept,
+  type Judgement,
+  judgeRetiming,
   listDirections,
   listValues,
   RISE_PERCENT_MAX,
-  tabulateDelay,
-} from './corridor-tables.ts';
+} from './judgement.ts';
 import { describeStreet, generateRandomStreet, JUDGED_SEEDS } from './random-street.ts';
-import { openRunCache } from './run-cache.ts';
 import { simulateQueues } from './simulated-queues.ts';
 
 const SEEDS = [1, 2, 3, 4, 5];
@@ -44,14 +41,9 @@ interface Comparison {
 const judge = async (street: number) => {
   console.error(`street ${street}`);
   const input = parseSynchroInput(generateRandomStreet(street), {});
-  const retiming = retimeUtdf(input, { name: 'street' });
+  const judgement = await judgeRetiming(input, { seeds: SEEDS, jobs: 1, memoise });
+  const { retiming, summary, verification } = judgement;
   const tables = { before: input.tables, after: retiming.tables };
-  const summary = summariseUtdfRetiming(retiming);
-  const verification = await verifyInSumo(
-    { ...tables, ids: input.ids },
-    { seeds: SEEDS, jobs: 1, memoise },
-  );
-  const judgement = { summary, verification };
   const sides = isKept(judgement) ? SIDES.slice(0, 1) : SIDES;
   const directions = listDirections(judgement).flatMap(({ name, start }) => {
     const predicted = summary.streets[0]?.directions.find((one) => one.name === name);
@@ -96,6 +88,14 @@ const judge = async (street: number) => {
   return { street, judgement, directions, comparisons };
 };
 
+const tabulateDelay = (judgement: Judgement): string[] =>
+  isKept(judgement)
+    ? ['Kept', '']
+    : [
+        `${formatNumber(judgement.summary.delayS?.changePercent ?? 0, 1, '+')} %`,
+        formatChangePercent(judgement.verification.delayChangePercent, 1),
+      ];
+
 const tabulateStreet = ({ street, judgement, directions }: Awaited<ReturnType<typeof judge>>) => {
   const { signals, hasHeavyTurns } = describeStreet(street);
   return [
@@ -103,7 +103,7 @@ const tabulateStreet = ({ street, judgement, directions }: Awaited<ReturnType<ty
     `${signals} ${judgement.verification.actuated.length > 0 ? 'actuated' : 'pretimed'}`,
     hasHeavyTurns ? 'heavy' : 'light',
     ...tabulateDelay(judgement),
-    ...directions.map(({ change }) => (isKept(judgement) ? '' : formatEstimate(change, 0))),
+    ...directions.map(({ change }) => (isKept(judgement) ? '' : formatChangePercent(change))),
   ];
 };
 
@@ -120,7 +120,7 @@ const tabulateErrors = (comparisons: readonly Comparison[]): string[][] =>
       Math.max(...sizes),
     ];
     const digits = figure.startsWith('Stops') ? 2 : 1;
-    return [figure, `${own.length}`, ...values.map((one) => one.toFixed(digits).replace('-', '−'))];
+    return [figure, `${own.length}`, ...values.map((one) => formatNumber(one, digits))];
   });
 
 const results = [];

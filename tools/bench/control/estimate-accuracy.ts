@@ -16,11 +16,10 @@ import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffi
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { formatTable } from '../markdown.ts';
 import { addEstimateErrors, createQueueObserver, type EstimateErrors } from './estimate-errors.ts';
-import { NETWORKS, prepareScenario } from './networks.ts';
-import { formatCells } from './table-text.ts';
-
-const CORRIDORS = NETWORKS.filter(({ kind }) => kind === 'corridor');
+import { CORRIDORS } from './networks.ts';
+import { prepareScenario } from './scenarios.ts';
 
 const command = new Command('estimate-accuracy')
   .description("Compares the traffic estimate from loops with SUMO's vehicles.")
@@ -121,5 +120,5 @@ const rows = builds.flatMap(({ name, errors }) =>
 );
 const HEADINGS = ['Lane', 'Signal', 'Build', 'Samples', 'Queue', 'Bias', 'Mean error'];
 console.log(
-  formatCells([...HEADINGS, 'Longest wait (s)', 'Bias (s)', 'Mean error (s)'], rows.sort()),
+  formatTable([...HEADINGS, 'Longest wait (s)', 'Bias (s)', 'Mean error (s)'], rows.sort()),
 );

@@ -50,6 +50,7 @@ const sampleOptions = (rng: Random): string[] => [
   '--crossings.guess',
   '--no-turnarounds',
   '--no-warnings',
+  '--xml-validation=never',
   `--seed=${rng.below(1e6)}`,
 ];
 

@@ -2,13 +2,12 @@
  * Selects the signals of `single-signals.ts` from a Synchro file, by a rule that does not depend on
  * any result, and writes a SUMO scenario for each.
  */
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
 import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
 import { SynchroError, type Tables } from '../../../integrations/synchro/utdf/tables.ts';
 import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
-import { computeOnce } from './stored-result.ts';
+import { openRunCache } from '../run-cache.ts';
 
 export interface SingleSignal {
   readonly id: string;
@@ -62,8 +61,7 @@ export const listSingleSignals = async (
     for (const controller of part) {
       const { id } = controller;
       const folder = join(work, id);
-      await mkdir(folder, { recursive: true });
-      const file = await computeOnce(join(folder, 'scenario.json'), () =>
+      const file = await openRunCache(folder)('scenario', () =>
         writeActuatedScenario(tables, id, folder),
       );
       if (file === null) continue;

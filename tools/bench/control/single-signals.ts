@@ -4,7 +4,7 @@
  * the distribution of the extra delay. One seed screens all signals, and five repeat the worse ones.
  * Each finished run is stored in WORK. Exits with 1 after a safety violation.
  */
-import { dirname, join, resolve } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { Command } from 'commander';
 import { integerInRange } from '../../../cli/options/options.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
@@ -14,9 +14,9 @@ import {
   estimateMean,
 } from '../../../studies/comparison/statistics.ts';
 import { performRun } from '../../../studies/comparison/study-run.ts';
+import { formatEstimate, formatTable } from '../markdown.ts';
+import { openRunCache } from '../run-cache.ts';
 import { listSingleSignals, type SingleSignal } from './single-signal-list.ts';
-import { computeOnce } from './stored-result.ts';
-import { formatCells, formatEstimate } from './table-text.ts';
 
 const PERIOD = { endS: 900, warmUpS: 300 };
 const SEEDS = [1, 2, 3, 4, 5];
@@ -51,8 +51,8 @@ const measureDelayS = async (
 ): Promise<number> => {
   const name = control === 'filed' ? `filed ${seed}` : `coordinated ${build} ${seed}`;
   const options = { ...PERIOD, control, seed, sensing: 'loops', keepClearanceTimes: true } as const;
-  const { meanDelayS, unsafe = 0 } = await computeOnce(
-    join(dirname(file), `${name}.json`),
+  const { meanDelayS, unsafe = 0 } = await openRunCache(dirname(file))(
+    name,
     async () => (await performRun({ file, options })).figures,
   );
   if (unsafe > 0) {
@@ -99,12 +99,12 @@ const formatDistribution = (all: readonly Comparison[]): string => {
     const name = hasOverlap ? 'With an overlap' : 'Others';
     return [[name, `${percents.length}`, ...counts, ...figures]];
   });
-  return formatCells(['Signals', 'n', ...CLASS_NAMES, 'Least', 'Median', 'Most'], rows);
+  return formatTable(['Signals', 'n', ...CLASS_NAMES, 'Least', 'Median', 'Most'], rows);
 };
 
 /** An extra delay that is significantly above the limit is bold. */
 const formatSignals = (all: readonly Comparison[]): string =>
-  formatCells(
+  formatTable(
     ['Signal', 'Overlap', 'SUMO (s)', 'Greenwave (s)', 'Extra delay'],
     all.map(({ signal, sumoS, greenwaveS }) => {
       const extra = estimateChangePercent(sumoS, greenwaveS);

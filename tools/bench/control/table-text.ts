@@ -1,229 +1,216 @@
-/** Formats the runs of `tables.ts` as Markdown. Changes are paired by seed. */
-import { groupBy } from '../../../protocol/collections.ts';
+/** Formats the rows of each traffic table as Markdown. A significant rise is bold. */
+import { computeMean, estimateMean } from '../../../studies/comparison/statistics.ts';
+import { formatChangePercent, formatEstimate, formatNumber, formatTable } from '../markdown.ts';
 import {
-  computeMean,
-  type Estimate,
-  estimateChangePercent,
-  estimateDifference,
-  estimateMean,
-} from '../../../studies/comparison/statistics.ts';
-import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
-import type { JunctionEvents } from './junction-events.ts';
-import type { Network } from './networks.ts';
-import type { RelaxedCollisions } from './relaxed-collisions.ts';
+  type Comparison,
+  compareRows,
+  countJams,
+  estimateChange,
+  falls,
+  isBaseline,
+  listChanges,
+  rises,
+  valuesOf,
+} from './comparison.ts';
+import {
+  CORRIDORS,
+  GENERATED_MAPS,
+  MAPS,
+  type Network,
+  PRETIMED_CORRIDORS,
+  PUBLIC_NETWORKS,
+  RETIMED_CORRIDORS,
+} from './networks.ts';
+import type { Figure, Row } from './results.ts';
+import type { TableName } from './table-list.ts';
 
-export interface MeasuredRun extends StudyFigures {
-  readonly dilemmas?: number;
-  readonly junctionEvents?: JunctionEvents;
-  readonly relaxedCollisions?: RelaxedCollisions;
-}
+type Cell = (comparison: Comparison) => string;
+type Format = (rows: readonly Row[]) => string;
 
-export interface Row {
-  readonly network: Network;
-  readonly control: string;
-  readonly runs: readonly MeasuredRun[];
-  /** The runs of the table's first control and of the earlier release, if this row is compared with them. */
-  readonly baseline: readonly MeasuredRun[];
-  readonly earlier: readonly MeasuredRun[];
-}
+const tabulate = (comparisons: readonly Comparison[], columns: Record<string, Cell>): string =>
+  formatTable(
+    Object.keys(columns),
+    comparisons.map((one) => Object.values(columns).map((cell) => cell(one))),
+  );
 
-type Figure = (run: MeasuredRun) => number | undefined;
-type Cell = (row: Row) => string | undefined;
-export type Columns = Readonly<Record<string, Cell>>;
+const formatName = ({ name, title = name, isHeldOut }: Network): string =>
+  isHeldOut ? `${title}, held out` : title;
 
-/** More teleports in a run indicate a jam. */
-const TELEPORTS_MAX = 2;
-const isJam = ({ teleports }: MeasuredRun): boolean => teleports > TELEPORTS_MAX;
-/** The mean delay of an approach with fewer vehicles is mostly chance. */
-const APPROACH_VEHICLES_MIN = 10;
+const nameWithSignals: Cell = ({ network }) =>
+  formatName(network) + ('signals' in network ? ` (${network.signals.join(', ')})` : '');
 
-export const formatEstimate = ({ mean, margin }: Estimate, digits: number, plus = ''): string =>
-  `${mean > 0 ? plus : ''}${mean.toFixed(digits).replace('-', '−')}` +
-  (margin === undefined ? '' : ` ± ${margin.toFixed(digits)}`);
+const markRise = (one: Comparison, figure: Figure, text: string): string =>
+  rises(one, figure) ? `**${text}**` : text;
 
-const listValues = (runs: readonly MeasuredRun[], figure: Figure): number[] | undefined => {
-  const values = runs.flatMap((run) => figure(run) ?? []);
-  return values.length > 0 && values.length === runs.length ? values : undefined;
-};
-
-/** A mean, followed by its comparison with the baseline. */
-const withComparison =
-  (compare: (before: number[], after: number[], digits: number) => string | undefined) =>
+/** The means of the baseline and of the control. */
+const bothMeans =
   (figure: Figure, digits: number): Cell =>
-  ({ runs, baseline }) => {
-    const [before, after] = [listValues(baseline, figure), listValues(runs, figure)];
-    if (!after) return undefined;
-    const comparison = before && compare(before, after, digits);
-    return formatEstimate(estimateMean(after), digits) + (comparison ? ` (${comparison})` : '');
+  (one) => {
+    const means = [one.before, one.after].map((row) => computeMean(valuesOf(row, figure)));
+    return markRise(one, figure, means.map((mean) => mean.toFixed(digits)).join(' → '));
   };
 
-const withChange = withComparison((before, after) =>
-  before.some(Boolean)
-    ? `${formatEstimate(estimateChangePercent(before, after), 0, '+')} %`
-    : undefined,
-);
+const interval =
+  (side: 'before' | 'after', figure: Figure, digits: number): Cell =>
+  (one) =>
+    formatEstimate(estimateMean(valuesOf(one[side], figure)), digits);
 
-const isSignificantRise = ({ mean, margin }: Estimate): boolean =>
-  margin !== undefined && mean > margin;
+const change =
+  (figure: Figure): Cell =>
+  (one) =>
+    isBaseline(one) || !one.after.figures[figure]
+      ? ''
+      : markRise(one, figure, formatChangePercent(estimateChange(one, figure)));
 
-/** A significant rise is bold. */
-const withDifference = withComparison((before, after, digits) => {
-  const difference = estimateDifference(before, after);
-  const text = formatEstimate(difference, digits, '+');
-  return isSignificantRise(difference) ? `**${text}**` : text;
+const longest =
+  (figure: Figure): Cell =>
+  ({ after }) =>
+    Math.max(...valuesOf(after, figure)).toFixed(0);
+
+const delayColumns = (before: string, after: string): Record<string, Cell> => ({
+  [`${before} delay (s)`]: interval('before', 'delayS', 1),
+  [`${after} delay (s)`]: interval('after', 'delayS', 1),
+  Change: change('delayS'),
 });
 
-const againstEarlier =
-  (figure: Figure): Cell =>
-  ({ runs, earlier }) => {
-    const [before, after] = [listValues(earlier, figure), listValues(runs, figure)];
-    return before && after && formatEstimate(estimateDifference(before, after), 1, '+');
-  };
+const computeMeanChange = (changes: readonly Comparison[], figure: Figure): number =>
+  computeMean(changes.map((one) => estimateChange(one, figure).mean));
 
-const pedestrianDelayS: Figure = (run) => (run.people > 0 ? run.meanPeopleDelayS : undefined);
+const formatMeanChange = (changes: readonly Comparison[], figure: Figure): string =>
+  `${formatNumber(computeMeanChange(changes, figure), 0, '+')} %`;
 
-/** The stops from end to end, for the trips that begin at the first or the last of `signals`. */
-const stopsFrom =
-  (index: 0 | -1): Cell =>
-  (row) => {
-    if (row.network.kind !== 'corridor') return undefined;
-    const start = `${row.network.signals.at(index)}`;
-    const figure: Figure = ({ endToEnd }) =>
-      endToEnd?.directions.find(({ from }) => from === start)?.meanStops;
-    return withDifference(figure, 2)(row);
-  };
+const count = (changes: readonly Comparison[], moves: typeof rises, figure: Figure) =>
+  changes.filter((one) => moves(one, figure)).length || 'none';
 
-/** The side approach with the highest mean delay under this row's control, and that delay. */
-const describeWorstSideApproach: Cell = (row) => {
-  const { network, runs } = row;
-  if (!('approaches' in network)) return undefined;
-  const listSideApproaches = ({ intersections }: MeasuredRun) =>
-    intersections.flatMap(({ id, approaches }) =>
-      approaches
-        .filter(({ name }) => !network.approaches.includes(name))
-        .map((one) => ({ ...one, name: `${id} ${one.name}` })),
-    );
-  const all = runs.flatMap(listSideApproaches);
-  const [worst] = [...new Set(all.map(({ name }) => name))]
-    .map((name) => ({ name, own: all.filter((one) => one.name === name) }))
-    .filter(({ own }) => computeMean(own.map(({ vehicles }) => vehicles)) >= APPROACH_VEHICLES_MIN)
-    .map(({ name, own }) => ({ name, delayS: computeMean(own.map((one) => one.meanDelayS)) }))
-    .sort((a, b) => b.delayS - a.delayS);
-  const figure: Figure = (run) =>
-    listSideApproaches(run).find(({ name }) => name === worst?.name)?.meanDelayS;
-  return worst && `${worst.name}: ${withDifference(figure, 0)(row)}`;
+const sortByDelayChange = (changes: readonly Comparison[]): Comparison[] =>
+  changes.toSorted((a, b) => estimateChange(a, 'delayS').mean - estimateChange(b, 'delayS').mean);
+
+const describeJams = (rows: readonly Row[]): string => {
+  const jams = rows.reduce((sum, row) => sum + countJams(row), 0);
+  return jams === 0 ? 'No run jams.' : `**Runs that jam: ${jams}.**`;
 };
 
-/** The delay per vehicle on all side approaches together. */
-const describeSideStreets: Cell = (row) => {
-  const { network } = row;
-  if (!('approaches' in network)) return undefined;
-  const figure: Figure = ({ intersections }) => {
-    const sides = intersections
-      .flatMap(({ approaches }) => approaches)
-      .filter(({ name }) => !network.approaches.includes(name));
-    const delayS = sides.reduce((sum, one) => sum + one.vehicles * one.meanDelayS, 0);
-    return delayS / sides.reduce((sum, { vehicles }) => sum + vehicles, 0);
-  };
-  return withDifference(figure, 0)(row);
+const summariseCorridors = (changes: readonly Comparison[]): string =>
+  `The mean change in delay is ${formatMeanChange(changes, 'delayS')}. ` +
+  `Delay falls significantly on ${count(changes, falls, 'delayS')} of the ${changes.length} ` +
+  `streets, and rises significantly on ${count(changes, rises, 'delayS')}.\n` +
+  `Stops from end to end fall on ${count(changes, falls, 'endToEndStops')}, ` +
+  `and rise on ${count(changes, rises, 'endToEndStops')}.`;
+
+const formatCorridors: Format = (rows) => {
+  const changes = listChanges(rows, CORRIDORS);
+  return [
+    tabulate(changes, {
+      'Corridor (`INTID`)': nameWithSignals,
+      ...delayColumns('Existing', 'Adaptive'),
+      'Stops from end to end': bothMeans('endToEndStops', 2),
+      'Stranded turns': bothMeans('strandedTurns', 1),
+      'Collisions at signals': bothMeans('signalCollisions', 1),
+      'Collisions elsewhere': bothMeans('otherCollisions', 1),
+    }),
+    `${summariseCorridors(changes)} ${describeJams(rows)}`,
+  ].join('\n\n');
 };
 
-/** Lists the relaxed pairs that have more collisions in all runs than in those of the baseline. */
-const listPairsWithMoreCollisions: Cell = ({ runs, baseline }) => {
-  if (baseline.length === 0) return undefined;
-  const pairs = new Set(runs.flatMap((run) => Object.keys(run.relaxedCollisions?.pairs ?? {})));
-  const risen = [...pairs].sort().flatMap((pair) => {
-    const count = (run: MeasuredRun) => run.relaxedCollisions?.pairs[pair] ?? 0;
-    const total = (all: readonly MeasuredRun[]) => all.reduce((sum, run) => sum + count(run), 0);
-    if (total(runs) <= total(baseline)) return [];
-    const text = `${pair}: ${total(baseline)} → ${total(runs)}`;
-    const difference = estimateDifference(baseline.map(count), runs.map(count));
-    return isSignificantRise(difference) ? `**${text}**` : text;
+/** For the README: the held-out corridors, and the best and the worst of the others. */
+export const formatHeadline: Format = (rows) => {
+  const changes = listChanges(rows, CORRIDORS);
+  const tuned = sortByDelayChange(changes.filter(({ network }) => !network.isHeldOut));
+  const shown = [
+    ...changes.filter(({ network }) => network.isHeldOut),
+    ...tuned.slice(0, 1),
+    ...tuned.slice(-1),
+  ];
+  const table = tabulate(shown, {
+    Street: ({ network }) => formatName(network),
+    'Delay (s)': bothMeans('delayS', 0),
+    'Stops from end to end': bothMeans('endToEndStops', 2),
+    'Left turns stranded in a junction': bothMeans('strandedTurns', 1),
   });
-  return risen.join('; ') || 'None';
+  return `${table}\n\n${summariseCorridors(changes)}`;
 };
 
-const signalCollisions: Figure = ({ junctionEvents }) =>
-  junctionEvents && Object.values(junctionEvents.signalCollisions).reduce((sum, n) => sum + n, 0);
+const formatFailures: Format = (rows) =>
+  `${tabulate(compareRows(rows, CORRIDORS), {
+    Corridor: (one) => (isBaseline(one) ? formatName(one.network) : ''),
+    Failure: ({ after }) => after.control,
+    'Delay (s)': interval('after', 'delayS', 1),
+    Change: change('delayS'),
+    'Stops from end to end': (one) =>
+      markRise(one, 'endToEndStops', interval('after', 'endToEndStops', 2)(one)),
+    'No leader (s)': longest('leaderlessS'),
+    'Flashing (s)': longest('flashingS'),
+  })}\n\n${describeJams(rows)}`;
 
-/** Lists the collisions at signals in all runs by their kind, the most frequent first. */
-const listCollisionKinds: Cell = ({ runs }) => {
-  const all = runs.flatMap((run) => Object.entries(run.junctionEvents?.signalCollisions ?? {}));
-  const kinds = [...groupBy(all, ([kind]) => kind)]
-    .map(([kind, counts]) => ({ kind, count: counts.reduce((sum, [, n]) => sum + n, 0) }))
-    .sort((a, b) => b.count - a.count);
-  return kinds.map(({ kind, count }) => `${kind}: ${count}`).join('; ') || undefined;
-};
+const formatNetworks: Format = (rows) =>
+  tabulate(listChanges(rows, PUBLIC_NETWORKS), {
+    Network: ({ network }) => network.name,
+    ...delayColumns('Existing', 'Adaptive'),
+    Stops: bothMeans('stops', 2),
+    Collisions: bothMeans('collisions', 1),
+    'Runs that jam': ({ before, after }) => [before, after].map(countJams).join(' → '),
+  });
 
-const countJams: Cell = ({ runs }) => `${runs.filter(isJam).length}`;
-
-const COMMON_COLUMNS: Columns = {
-  Network: ({ network: { name, isHeldOut } }) => (isHeldOut ? `${name} (held out)` : name),
-  Control: ({ control }) => control,
-  n: ({ runs }) => `${runs.length}`,
-  'Delay (s)': withChange((run) => run.meanDelayS, 1),
-};
-
-export const DELAY_COLUMNS: Columns = {
-  ...COMMON_COLUMNS,
-  Stops: withChange((run) => run.meanStops, 2),
-  'End to end (s)': withChange((run) => run.endToEnd?.meanTripS, 1),
-  'Stops from end to end': withChange((run) => run.endToEnd?.meanStops, 2),
-  'In the dilemma zone': withChange((run) => run.dilemmas, 0),
-  'Pedestrians (s)': withChange(pedestrianDelayS, 1),
-  Collisions: ({ runs }) => formatEstimate(estimateMean(runs.map((run) => run.collisions)), 1),
-  'Stranded turns': withDifference((run) => run.junctionEvents?.strandedTurns, 1),
-  'Collisions at signals': withDifference(signalCollisions, 1),
-  'Collisions elsewhere': withDifference((run) => run.junctionEvents?.otherCollisions, 1),
-  'Kinds of collision at signals': listCollisionKinds,
-  'Runs that jam': countJams,
-  'Pedestrians against earlier (s)': againstEarlier(pedestrianDelayS),
-  'Collisions against earlier': againstEarlier(({ collisions }) => collisions),
-  'Jams against earlier': againstEarlier((run) => Number(isJam(run))),
-};
-
-export const MAIN_STREET_COLUMNS: Columns = {
-  ...COMMON_COLUMNS,
-  'Stops from the first signal': stopsFrom(0),
-  'Stops from the last signal': stopsFrom(-1),
-  'Worst side approach (s)': describeWorstSideApproach,
-  'Runs that jam': countJams,
-};
-
-export const RETIMING_COLUMNS: Columns = {
-  ...COMMON_COLUMNS,
-  'Side streets (s)': describeSideStreets,
-  'Worst side approach (s)': describeWorstSideApproach,
-  'Runs that jam': countJams,
-};
-
-export const RELAXED_PAIR_COLUMNS: Columns = {
-  ...COMMON_COLUMNS,
-  'Pedestrians (s)': withDifference(pedestrianDelayS, 1),
-  'Junction collisions': withDifference((run) => run.relaxedCollisions?.junction, 2),
-  'Of relaxed pairs': withDifference((run) => run.relaxedCollisions?.relaxed, 2),
-  'Pairs with more collisions': listPairsWithMoreCollisions,
-  'Runs that jam': countJams,
-};
-
-export const RESCO_COLUMNS: Columns = {
-  ...COMMON_COLUMNS,
-  'Best in the paper (s)': ({ network }) => network.resco?.bestDelayS.toFixed(1),
-  'Amber (s)': ({ network }) => network.resco?.amberS.toString(),
-  'Used for tuning': ({ network }) => (network.isHeldOut ? 'No' : 'Yes'),
-  'Runs that jam': countJams,
-};
-
-export const formatCells = (headings: readonly string[], rows: readonly string[][]): string =>
-  [headings, headings.map(() => '---'), ...rows]
-    .map((cells) => `| ${cells.join(' | ')} |`)
-    .join('\n');
-
-/** Omits the columns that no row has. */
-export const formatTable = (columns: Columns, rows: readonly Row[]): string => {
-  const used = Object.entries(columns).filter(([, cell]) => rows.some(cell));
-  return formatCells(
-    used.map(([heading]) => heading),
-    rows.map((row) => used.map(([, cell]) => cell(row) ?? '')),
+const formatMaps: Format = (rows) => {
+  const groups = Object.entries({ maps: MAPS, 'generated networks, held out': GENERATED_MAPS })
+    .map(([name, networks]) => ({ name, changes: sortByDelayChange(listChanges(rows, networks)) }))
+    .filter(({ changes }) => changes.length > 0);
+  return formatTable(
+    [
+      'Scenarios',
+      'With a kept program',
+      'Mean change in delay',
+      'Best',
+      'Worst',
+      'Significant losses',
+    ],
+    groups.map(({ name, changes }) => [
+      `${changes.length} ${name}`,
+      `${changes.filter(({ after }) => valuesOf(after, 'keptLights').some(Boolean)).length}`,
+      formatMeanChange(changes, 'delayS'),
+      ...[...changes.slice(0, 1), ...changes.slice(-1)].map(change('delayS')),
+      `${changes.filter((one) => rises(one, 'delayS')).length}`,
+    ]),
   );
+};
+
+const formatAutomaticRetiming: Format = (rows) =>
+  `${tabulate(listChanges(rows, PRETIMED_CORRIDORS), {
+    'Corridor (`INTID`)': nameWithSignals,
+    ...delayColumns('Unchanged', 'Retimed'),
+    'Side streets’ delay (s)': bothMeans('sideDelayS', 0),
+    'Longest wait at red (s)': longest('longestRedS'),
+  })}\n\n${describeJams(rows)}`;
+
+/** The change in each direction that has trips from end to end. */
+const changeByDirection =
+  (figure: 'Stops' | 'TripS'): Cell =>
+  (one) =>
+    [change(`forward${figure}`)(one), change(`backward${figure}`)(one)].filter(Boolean).join('; ');
+
+const formatSynchroRetiming: Format = (rows) =>
+  tabulate(
+    // A corridor that keeps its timing has only its baseline.
+    RETIMED_CORRIDORS.flatMap((corridor) => compareRows(rows, [corridor]).slice(-1)),
+    {
+      'Corridor (`INTID`)': nameWithSignals,
+      'On fixed times': ({ before }) => valuesOf(before, 'fixedTimeSignals').join(),
+      'Existing delay (s)': interval('before', 'delayS', 1),
+      Predicted: ({ after }) =>
+        valuesOf(after, 'predictedChangePercent')
+          .map((percent) => `${formatNumber(percent, 0, '+')} %`)
+          .join() || 'Kept',
+      Simulated: change('delayS'),
+      'Stops in each direction': changeByDirection('Stops'),
+    },
+  );
+
+/** In the order of measurement. */
+export const TABLE_FORMATS: Readonly<Record<TableName, Format>> = {
+  corridors: formatCorridors,
+  failures: formatFailures,
+  networks: formatNetworks,
+  maps: formatMaps,
+  'synchro-retiming': formatSynchroRetiming,
+  'automatic-retiming': formatAutomaticRetiming,
 };

@@ -1,0 +1,45 @@
+/** The file of results that `tables.ts` writes, and from which `npm run docs` generates the tables. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { resolvePackagePath } from '../../../runtime/files/installation.ts';
+import type { RunFigure } from './run-figures.ts';
+import type { RetimingFigure } from './synchro-retiming.ts';
+import type { TableName } from './table-list.ts';
+
+export type Figure = RunFigure | RetimingFigure;
+
+/** The runs of one network under one control. */
+export interface Row {
+  readonly table: TableName;
+  readonly network: string;
+  readonly control: string;
+  /** One value for each seed, in the order of the seeds. */
+  readonly figures: Readonly<Partial<Record<Figure, readonly number[]>>>;
+  /** Why these runs say nothing about their control, such as a safety violation. */
+  readonly problem?: string | undefined;
+}
+
+export interface Conditions {
+  readonly version: string;
+  readonly sumo: string;
+}
+
+export interface Results {
+  readonly conditions: Conditions;
+  readonly rows: readonly Row[];
+}
+
+export const RESULTS_FILE = resolvePackagePath('tools/bench/control/results.json');
+
+export const readResults = (): Results => JSON.parse(readFileSync(RESULTS_FILE, 'utf8'));
+
+const round = (_: string, value: unknown) =>
+  typeof value === 'number' ? Number(value.toFixed(3)) : value;
+
+/** Writes one row on each line, so that a diff shows which ones have changed. */
+export const writeResults = ({ conditions, rows }: Results): void => {
+  const lines = rows.map((row) => JSON.stringify(row, round)).join(',\n');
+  writeFileSync(
+    RESULTS_FILE,
+    `{"conditions":${JSON.stringify(conditions)},"rows":[\n${lines}\n]}\n`,
+  );
+};

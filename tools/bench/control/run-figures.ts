@@ -1,0 +1,47 @@
+/** The figures of one run that a table can show. A run without such a figure gives undefined. */
+import type { MeasuredRun } from './measure-run.ts';
+import type { Network } from './networks.ts';
+
+const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
+
+/** The delay per vehicle on all side approaches together. */
+const computeSideDelayS = ({ intersections }: MeasuredRun, network: Network) => {
+  if (!('mainApproaches' in network)) return undefined;
+  const sides = intersections
+    .flatMap(({ approaches }) => approaches)
+    .filter(({ name }) => !network.mainApproaches?.includes(name));
+  const delayS = sum(sides.map(({ vehicles, meanDelayS }) => vehicles * meanDelayS));
+  return delayS / sum(sides.map(({ vehicles }) => vehicles));
+};
+
+export const RUN_FIGURES = {
+  delayS: (run) => run.meanDelayS,
+  sideDelayS: computeSideDelayS,
+  stops: (run) => run.meanStops,
+  endToEndStops: (run) => run.endToEnd?.meanStops,
+  strandedTurns: (run) => run.junctionEvents?.strandedTurns,
+  signalCollisions: ({ junctionEvents }) =>
+    junctionEvents && sum(Object.values(junctionEvents.signalCollisions)),
+  otherCollisions: (run) => run.junctionEvents?.otherCollisions,
+  collisions: (run) => run.collisions,
+  teleports: (run) => run.teleports,
+  keptLights: ({ lightCount, controlledLights }) =>
+    lightCount && controlledLights && lightCount - controlledLights.length,
+  leaderlessS: (run) => run.leaderlessS,
+  flashingS: ({ flashing }) => flashing && sum(flashing.map(({ forS }) => forS)),
+  longestRedS: (run) => run.longestRedS,
+} satisfies Record<string, (run: MeasuredRun, network: Network) => number | undefined>;
+
+export type RunFigure = keyof typeof RUN_FIGURES;
+
+/** Returns each figure for all seeds, and omits one that a run lacks. */
+export const listFigures = (
+  runs: readonly MeasuredRun[],
+  network: Network,
+  names: readonly RunFigure[],
+): Partial<Record<RunFigure, number[]>> =>
+  Object.fromEntries(
+    names
+      .map((name) => [name, runs.flatMap((run) => RUN_FIGURES[name](run, network) ?? [])] as const)
+      .filter(([, values]) => values.length === runs.length),
+  );

@@ -1,0 +1,52 @@
+/** Writes the SUMO scenario of a network into a working folder. */
+import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
+import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
+import type { Corridor, Network } from './networks.ts';
+import { generateMap } from './random-map.ts';
+
+export interface Folders {
+  /** The folder that `GREENWAVE_TEST_DATA` names. */
+  readonly data: string;
+  readonly work: string;
+}
+
+/** The demand period of a pretimed corridor, which gives automatic retiming time to converge. */
+export const PRETIMED_DEMAND_S = 5400;
+
+/** A collision is only counted, because a teleport after it would look like a jam. */
+const COLLISION_OPTIONS =
+  '<collision.check-junctions value="true"/><collision.action value="warn"/>';
+
+export const readCorridor = ({ file, signals }: Corridor, data: string) =>
+  readSynchroInput(join(data, file), { signals: signals.map(String) });
+
+/** Replaces the network's own folder, and returns the path of its configuration. */
+export const prepareScenario = async (network: Network, folders: Folders): Promise<string> => {
+  const folder = join(folders.work, 'scenarios', network.name);
+  await rm(folder, { recursive: true, force: true });
+  await mkdir(folder, { recursive: true });
+  const file = await writeFiles(network, folder, folders.data);
+  // Maps run as a newcomer brings them.
+  if (network.kind === 'map' || network.kind === 'generated map') return file;
+  const text = await readFile(file, 'utf8');
+  await writeFile(file, text.replace(/<\/\w*configuration>/i, `${COLLISION_OPTIONS}$&`));
+  return file;
+};
+
+const writeFiles = async (network: Network, folder: string, data: string): Promise<string> => {
+  const { name, kind } = network;
+  if ('signals' in network) {
+    const { tables, ids } = await readCorridor(network, data);
+    const nema = kind === 'corridor';
+    const scenario = await buildScenario(tables, { ids, nema });
+    return writeScenario(folder, scenario, nema ? undefined : PRETIMED_DEMAND_S).scenario;
+  }
+  if (kind === 'generated map') return generateMap(folder, name);
+  const source = join(data, kind === 'map' ? 'maps' : 'scenarios', name);
+  // `cp` would keep the mode of read-only data.
+  for (const file of await readdir(source))
+    await writeFile(join(folder, file), await readFile(join(source, file)));
+  return join(folder, `${name}.sumocfg`);
+};

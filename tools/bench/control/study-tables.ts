@@ -1,0 +1,68 @@
+/** Measures the rows of a table in which nodes control SUMO's signals. */
+import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { findInvalidReason } from '../../../studies/comparison/invalid-run.ts';
+import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
+import type { WorkerPool } from '../../../studies/runner/worker-pool.ts';
+import type { RunCache } from '../run-cache.ts';
+import { digestBuild, digestScenario } from './digests.ts';
+import type { MeasuredRun, RunRequest } from './measure-run.ts';
+import type { Network } from './networks.ts';
+import type { Row } from './results.ts';
+import { listFigures } from './run-figures.ts';
+import { type Folders, prepareScenario } from './scenarios.ts';
+import { STUDY_TABLES, type Table } from './table-list.ts';
+
+export interface Measurement extends Folders {
+  readonly networks: readonly Network[];
+  readonly seeds: readonly number[];
+  /** Default: the whole scenario. */
+  readonly durationS: number | undefined;
+  readonly jobs: number;
+  readonly memoise: RunCache;
+  readonly pool: WorkerPool<RunRequest, MeasuredRun>;
+}
+
+export const measureStudyTable = async (
+  table: keyof typeof STUDY_TABLES,
+  measurement: Measurement,
+): Promise<Row[]> => {
+  const { networks, seeds, durationS, jobs, memoise, pool } = measurement;
+  const { controls, figures }: Table = STUDY_TABLES[table];
+  const build = digestBuild();
+  const prepared = await runInParallel(networks, 1, async (network) => {
+    const file = await prepareScenario(network, measurement);
+    const end = durationS && { endS: (await readScenario(file)).beginS + durationS };
+    const scenario = digestScenario(file);
+    return Object.entries(controls).map(([control, settings]) => {
+      const options = { ...settings.options, ...(end || {}) };
+      return { network, control, file, scenario, settings: { ...settings, options } };
+    });
+  });
+  const rows = prepared.flat();
+  const requests = rows.flatMap((row) => seeds.map((seed) => ({ ...row, seed })));
+  const runs = await runInParallel([...requests.entries()], jobs, ([index, request]) => {
+    const { network, control, file, scenario, settings, seed } = request;
+    // SUMO runs the existing program alone, so all builds share those runs.
+    const code = settings.options.control === 'filed' ? null : build;
+    return memoise(JSON.stringify([code, scenario, settings, seed]), async () => {
+      const startedMs = performance.now();
+      const run = await pool.perform({ file, ...settings, options: { ...settings.options, seed } });
+      const tookS = (performance.now() - startedMs) / 1000;
+      console.error(
+        `[${table} ${index + 1}/${requests.length}] ${network.name}, ${control}, seed ${seed}: ` +
+          `${run.meanDelayS.toFixed(1)} s of delay, measured in ${tookS.toFixed(0)} s`,
+      );
+      return run;
+    });
+  });
+  return rows.map(({ network, control }, k) => {
+    const own = runs.slice(k * seeds.length, (k + 1) * seeds.length);
+    return {
+      table,
+      network: network.name,
+      control,
+      figures: listFigures(own, network, figures),
+      problem: findInvalidReason(own),
+    };
+  });
+};

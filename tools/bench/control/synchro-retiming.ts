@@ -1,0 +1,55 @@
+/** Measures the rows of the table on `greenwave retime UTDF.csv`. */
+import { MATCHING_SHARE_MIN } from '../../../studies/corridor/turning-flows.ts';
+import type { VerificationOptions } from '../../../studies/corridor/verification.ts';
+import { countMatches } from '../../../studies/corridor/verification-text.ts';
+import { isKept, judgeRetiming, listDirections, listValues } from '../../synchro/judgement.ts';
+import type { Corridor } from './networks.ts';
+import type { Row } from './results.ts';
+import { readCorridor } from './scenarios.ts';
+import { SYNCHRO_TABLE } from './table-list.ts';
+
+/**
+ * A direction is `forward` from the street's first signal. The last two figures do not depend on the
+ * seed, and have one value.
+ */
+export type RetimingFigure =
+  | `${'forward' | 'backward'}${'Stops' | 'TripS'}`
+  | 'predictedChangePercent'
+  | 'fixedTimeSignals';
+
+export const SYNCHRO_SEED_COUNT = 5;
+
+/** Returns no row for the new timing if `retime` keeps the existing one. */
+export const measureRetiming = async (
+  corridor: Corridor,
+  data: string,
+  options: VerificationOptions,
+): Promise<Row[]> => {
+  const input = await readCorridor(corridor, data);
+  const judgement = await judgeRetiming(input, options);
+  const { summary, verification } = judgement;
+  const starts = listDirections(judgement).flatMap(({ start }) => start ?? []);
+  const createRow = (control: string, side: typeof verification.before, extra: object): Row => {
+    const directions = starts.flatMap((start, k) => {
+      const direction = k === 0 ? 'forward' : 'backward';
+      return [
+        [`${direction}Stops`, listValues(side, start, 'meanStops')],
+        [`${direction}TripS`, listValues(side, start, 'meanTripS')],
+      ];
+    });
+    const reproducesCounts = countMatches(side) >= MATCHING_SHARE_MIN * side.movements;
+    return {
+      table: SYNCHRO_TABLE,
+      network: corridor.name,
+      control,
+      figures: { delayS: side.delaysBySeedS, ...Object.fromEntries(directions), ...extra },
+      problem: reproducesCounts ? undefined : 'the simulation does not reproduce the counts',
+    };
+  };
+  const existing = createRow('Existing', verification.before, {
+    fixedTimeSignals: [input.ids.length - verification.actuated.length],
+  });
+  if (isKept(judgement)) return [existing];
+  const predictedChangePercent = [summary.delayS?.changePercent ?? 0];
+  return [existing, createRow('Retimed', verification.after, { predictedChangePercent })];
+};
