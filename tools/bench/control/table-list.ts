@@ -62,7 +62,7 @@ export const STUDY_TABLES = {
       'A node stays dead': withLoops({ killNodes: ['n2@600..'] }),
       'All links stay cut': withLoops({ cutLinks: ['all@600..'] }),
     },
-    seedCount: 3,
+    seedCount: 5,
     figures: ['delayS', 'endToEndStops', 'leaderlessS', 'flashingS', 'teleports'],
   },
   networks: {
@@ -86,7 +86,7 @@ export const STUDY_TABLES = {
       Unchanged: withLoops({ ...SECOND_HALF, control: 'filed' }),
       Leader: withLoops({ ...SECOND_HALF, control: 'coordinated' }),
     },
-    seedCount: 3,
+    seedCount: 5,
     figures: ['delayS', 'sideDelayS', 'longestRedS', 'teleports'],
   },
 } satisfies Record<string, Table>;
