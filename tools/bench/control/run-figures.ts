@@ -1,8 +1,7 @@
 /** The figures of one run that a table can show. A run without such a figure gives undefined. */
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { MeasuredRun } from './measure-run.ts';
 import type { Network } from './networks.ts';
-
-const sum = (values: readonly number[]): number => values.reduce((total, one) => total + one, 0);
 
 /** The delay per vehicle on all side approaches together. */
 const computeSideDelayS = ({ intersections }: MeasuredRun, network: Network) => {
@@ -10,8 +9,8 @@ const computeSideDelayS = ({ intersections }: MeasuredRun, network: Network) => 
   const sides = intersections
     .flatMap(({ approaches }) => approaches)
     .filter(({ name }) => !network.mainApproaches?.includes(name));
-  const delayS = sum(sides.map(({ vehicles, meanDelayS }) => vehicles * meanDelayS));
-  return delayS / sum(sides.map(({ vehicles }) => vehicles));
+  const delayS = sumOf(sides.map(({ vehicles, meanDelayS }) => vehicles * meanDelayS));
+  return delayS / sumOf(sides.map(({ vehicles }) => vehicles));
 };
 
 export const RUN_FIGURES = {
@@ -21,14 +20,14 @@ export const RUN_FIGURES = {
   endToEndStops: (run) => run.endToEnd?.meanStops,
   strandedTurns: (run) => run.junctionEvents?.strandedTurns,
   signalCollisions: ({ junctionEvents }) =>
-    junctionEvents && sum(Object.values(junctionEvents.signalCollisions)),
+    junctionEvents && sumOf(Object.values(junctionEvents.signalCollisions)),
   otherCollisions: (run) => run.junctionEvents?.otherCollisions,
   collisions: (run) => run.collisions,
   teleports: (run) => run.teleports,
   keptLights: ({ lightCount, controlledLights }) =>
     lightCount && controlledLights && lightCount - controlledLights.length,
   leaderlessS: (run) => run.leaderlessS,
-  flashingS: ({ flashing }) => flashing && sum(flashing.map(({ forS }) => forS)),
+  flashingS: ({ flashing }) => flashing && sumOf(flashing.map(({ forS }) => forS)),
   longestRedS: (run) => run.longestRedS,
 } satisfies Record<string, (run: MeasuredRun, network: Network) => number | undefined>;
 
