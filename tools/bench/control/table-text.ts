@@ -194,7 +194,7 @@ const formatSynchroRetiming: Format = (rows) =>
     RETIMED_CORRIDORS.flatMap((corridor) => compareRows(rows, [corridor]).slice(-1)),
     {
       'Corridor (`INTID`)': nameWithSignals,
-      'On fixed times': ({ before }) => valuesOf(before, 'fixedTimeSignals').join(),
+      'Signals on fixed times': ({ before }) => valuesOf(before, 'fixedTimeSignals').join(),
       'Existing delay (s)': interval('before', 'delayS', 1),
       Predicted: ({ after }) =>
         valuesOf(after, 'predictedChangePercent')
