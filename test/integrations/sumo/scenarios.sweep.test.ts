@@ -58,9 +58,9 @@ describe.skipIf(!hasScenarios).each(SCENARIOS)('%s', (name) => {
   test('is imported as a valid district, without warnings except about short lanes', async () => {
     const { district, warnings, lights } = await loadScenario(name);
     expect(checkDistrict(district)).toHaveProperty('district');
-    const shortLanes = name === 'ingolstadt7' ? [1, 2, 3].map((k) => `124812856#1_${k}`) : [];
-    expect(warnings.map(({ message }) => message.split(' is too short')[0])).toEqual(
-      shortLanes.map((lane) => `lane ${lane}`),
+    const shortLanes = 'lanes 124812856#1_1, 124812856#1_2, 124812856#1_3';
+    expect(warnings.map(({ message }) => message.split(' are too short')[0])).toEqual(
+      name === 'ingolstadt7' ? [shortLanes] : [],
     );
     expect(district.intersections.map(({ id }) => id)).toEqual([...lights.keys()]);
   });
