@@ -18,6 +18,7 @@ import {
 import { formatStateValue } from '../../visualizer/views/statecharts/implementation-names.ts';
 import { describeCause, findLastStep } from '../../visualizer/views/statecharts/last-step.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
+import { findTrails } from '../../visualizer/views/statecharts/trails.ts';
 
 const chartNamed = (name: string): Chart => charts.find((one) => one.name === name) as Chart;
 
@@ -229,5 +230,28 @@ describe('the last transition', () => {
       /^RequestVote response/,
     );
     expect(describeLast(heard, leaderless)).toMatch(/^Heartbeat timeout/);
+  });
+
+  test('is the one that a replay has reached, if the node enters its state again at the same time', () => {
+    const state = { t: 400, node: 'n1', kind: 'state', machine: 'election' };
+    const lines = [
+      { ...state, t: 1, value: follower('following') },
+      { ...state, value: follower('leaderless') },
+      { ...state, value: follower('following'), cause: 'n2 1.1' },
+      { t: 400, node: 'n1', kind: 'heard', type: 'detector.beat', peer: 'n2', id: '1.2', bytes: 1 },
+      { ...state, value: follower('leaderless'), cause: 'n2 1.2' },
+    ] as JournalLine[];
+    const { intersections, links } = createDistrict(2);
+    const opening = { name: '', streets: { intersections, links } };
+    const history = new History({ ...opening, lines });
+    const describeAfter = (count: number) => {
+      const district = new History({ ...opening, lines: lines.slice(0, count) }).at(400);
+      return [
+        describeCause(findLastStep(chartNamed('election'), 'n1', { district, history })!),
+        findTrails({ district, history }, 'election')[0]?.states.length,
+      ];
+    };
+    expect(describeAfter(2)).toEqual([expect.stringMatching(/^Heartbeat timeout/), 2]);
+    expect(describeAfter(5)).toEqual([expect.stringMatching(/it stepped down/), 4]);
   });
 });

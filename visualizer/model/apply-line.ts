@@ -165,7 +165,7 @@ const applyState = (district: DistrictView, line: LineOf<'state'>): void => {
   updateNode(district, line, (current) => {
     const { machines, steps } = current;
     const from = machines[machine];
-    const step = { atMs: line.t, from };
+    const step = { atMs: line.t, from, cause: line.cause };
     return {
       ...markRunning(current),
       lastLineMs: stampLine(district, current, line),

@@ -77,6 +77,8 @@ export interface LastTransition {
   /** The time of the node's own line, which may take effect later in the history. */
   readonly atMs: number;
   readonly from: unknown;
+  /** The message that caused it. A node that resumes can make many transitions in a millisecond. */
+  readonly cause?: string | undefined;
 }
 
 /** The detectors, calls and forecast that a node last reported. An unreported field is absent. */

@@ -20,7 +20,8 @@ const histories = new WeakMap<Replay, History>();
 const showTransition = (replay: Replay, district: DistrictView, node: string) => {
   const history = histories.get(replay);
   const step = history && findLastStep(election, node, { district, history });
-  return step && { ...step, cause: describeCause(step) };
+  const lineCause = district.nodes.get(node)?.steps['election']?.cause;
+  return step && { ...step, cause: describeCause(step), lineCause };
 };
 
 export const showReplay = (replay: Replay): ShownReplay => ({

@@ -6,6 +6,8 @@ export interface ShownTransition {
   readonly from: unknown;
   readonly to: unknown;
   readonly cause: string;
+  /** The cause in the `state` line that the drawing shows. Several lines can have the same time. */
+  readonly lineCause: string | undefined;
 }
 
 /** What the journal shows of one transition. */
@@ -54,7 +56,7 @@ const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(
 
 /** `own` has the lines of the node, and `stepMs` is the latest time that the step can show. */
 export const checkTransition = (
-  { atMs, from, to, cause }: ShownTransition,
+  { atMs, from, to, cause, lineCause }: ShownTransition,
   own: readonly JournalLine[],
   stepMs: number,
 ): string[] => {
@@ -63,7 +65,11 @@ export const checkTransition = (
     line.kind === 'state' && line.machine === 'election' ? line : [],
   );
   const k = states.findIndex(
-    ({ t, value }, i) => t === atMs && isSame(value, to) && isSame(states[i - 1]?.value, from),
+    (line, i) =>
+      line.t === atMs &&
+      line.cause === lineCause &&
+      isSame(line.value, to) &&
+      isSame(states[i - 1]?.value, from),
   );
   const [previous, state, next] = [states[k - 1], states[k], states[k + 1]];
   if (!previous || !state) return ['is not in the journal at that time'];

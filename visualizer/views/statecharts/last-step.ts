@@ -49,6 +49,17 @@ const EFFECTS: Readonly<Record<string, string>> = {
   advanceTerm: 'election.advanced',
 };
 
+/**
+ * True if the line records the state in which the district shows its machine. The time does not
+ * suffice, because a replay can stop between two transitions that have the same time.
+ */
+export const isCurrentState = (line: StateLine, { nodes }: DistrictView): boolean => {
+  const node = nodes.get(line.node);
+  const step = node?.steps[line.machine];
+  if (step && (step.atMs !== line.t || step.cause !== line.cause)) return false;
+  return formatStateValue(line.value) === formatStateValue(node?.machines[line.machine]);
+};
+
 export const findLastStep = (
   chart: Chart,
   node: string,
@@ -61,9 +72,8 @@ export const findLastStep = (
   const { atMs, from } = step;
   const isState = (line: JournalLine): line is StateLine =>
     line.kind === 'state' && line.node === node && line.machine === chart.name;
-  // A replay can stop between two transitions that have the same time.
   const isResult = (line: JournalLine): line is StateLine =>
-    line.t === atMs && isState(line) && formatStateValue(line.value) === formatStateValue(to);
+    isState(line) && isCurrentState(line, district);
   const shownMs = history.findTime(isResult, atMs - 1) ?? atMs;
   const lines = history
     .between(atMs - WINDOW_MS, shownMs + WINDOW_MS)

@@ -4,6 +4,7 @@
  */
 import type { PlaybackFrame } from '../../view-model/view-model.ts';
 import { formatStateValue } from './implementation-names.ts';
+import { isCurrentState } from './last-step.ts';
 
 /** Transitions this long before the latest one belong to the same burst. */
 const BURST_MS = 1_000;
@@ -25,6 +26,7 @@ const findLatestStepMs = ({ district }: Position, machine: string): number =>
 export const findTrails = (position: Position, machine: string): Trail[] => {
   const latestMs = findLatestStepMs(position, machine);
   if (!Number.isFinite(latestMs)) return [];
+  const recent = new Map<string, Trail['states']>();
   const trails = new Map<string, Trail['states']>();
   // A line that arrives late takes effect after its own time.
   for (const line of position.history.between(
@@ -34,12 +36,12 @@ export const findTrails = (position: Position, machine: string): Trail[] => {
   )) {
     if (line.kind !== 'state' || line.machine !== machine || line.t > latestMs) continue;
     const step = { atMs: line.t, state: formatStateValue(line.value) };
-    trails.set(line.node, [...(trails.get(line.node) ?? []), step].slice(-STATES_MAX));
+    const states = [...(recent.get(line.node) ?? []), step].slice(-STATES_MAX);
+    recent.set(line.node, states);
+    if (isCurrentState(line, position.district)) trails.set(line.node, states);
   }
-  // A replay can stop between two transitions that have the same time.
-  return [...trails].flatMap(([node, states]) => {
-    const current = formatStateValue(position.district.nodes.get(node)?.machines[machine]);
-    const count = states.findLastIndex(({ state }) => state === current) + 1;
-    return count > 0 ? [{ node, states: states.slice(0, count) }] : [];
+  return [...recent.keys()].flatMap((node) => {
+    const states = trails.get(node);
+    return states ? [{ node, states }] : [];
   });
 };
