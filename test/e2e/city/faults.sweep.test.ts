@@ -83,6 +83,15 @@ const openCity = async ({ expect, onTestFinished }: TestContext) => {
     eventually(async () => expect((await city.readEventIds('hub', stream)).sort()).toEqual(ids));
   const expectPrinted = (lines: readonly string[]) =>
     eventually(() => expect(printed).toEqual(lines));
+  /** Waits until the control centre has a new summary that reports no storage error. */
+  const expectHealthySummary = () => {
+    const sinceMs = Date.now();
+    return eventually(() => {
+      const latest = state.districts[0]?.summary;
+      expect(latest?.atMs).toBeGreaterThan(sinceMs);
+      expect(latest?.storageError).toBeUndefined();
+    });
+  };
   await publish('first');
   await expectInStream(centreStreams.past, ['first']);
   await expectPrinted(['first']);
@@ -98,6 +107,7 @@ const openCity = async ({ expect, onTestFinished }: TestContext) => {
     restartGateway,
     expectInStream,
     expectPrinted,
+    expectHealthySummary,
     condition,
   };
 };
@@ -134,10 +144,12 @@ describe.skipIf(!hasNats('city fault tests')).concurrent('faults', { timeout: 24
   });
 
   test('after the leaf is restored from a backup, events with reused numbers arrive', async (context) => {
-    const { city, publish, expectPrinted } = await openCity(context);
+    const { city, publish, expectPrinted, expectHealthySummary } = await openCity(context);
     const restore = await city.backUp('leaf');
     await publish('second');
     await expectPrinted(['first', 'second']);
+    // Two restarts in a row would be one failure, which can last long enough for an alarm.
+    await expectHealthySummary();
     await restore();
     await publish('third');
     await expectPrinted(['first', 'second', 'third']);
