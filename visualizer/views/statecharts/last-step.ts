@@ -22,7 +22,7 @@ export interface LastStep {
 }
 
 /** The fields of `PlaybackFrame` that are needed to reconstruct the last transition. */
-interface JournalPosition {
+export interface JournalPosition {
   readonly district: DistrictView;
   readonly history: History;
 }

@@ -2,9 +2,8 @@
  * Finds the states through which each node passed in a machine's latest burst of transitions. An
  * election is over in milliseconds, so the live chart shows only its result.
  */
-import type { PlaybackFrame } from '../../view-model/view-model.ts';
 import { formatStateValue } from './implementation-names.ts';
-import { isCurrentState } from './last-step.ts';
+import { isCurrentState, type JournalPosition } from './last-step.ts';
 
 /** Transitions this long before the latest one belong to the same burst. */
 const BURST_MS = 1_000;
@@ -16,14 +15,12 @@ export interface Trail {
   readonly states: readonly { readonly atMs: number; readonly state: string }[];
 }
 
-type Position = Pick<PlaybackFrame, 'district' | 'history'>;
-
 /** Returns the time of the machine's latest transition on any node. */
-const findLatestStepMs = ({ district }: Position, machine: string): number =>
+const findLatestStepMs = ({ district }: JournalPosition, machine: string): number =>
   Math.max(...[...district.nodes.values()].flatMap(({ steps }) => steps[machine]?.atMs ?? []));
 
 /** Returns the trails in the order in which the nodes made their first transition. */
-export const findTrails = (position: Position, machine: string): Trail[] => {
+export const findTrails = (position: JournalPosition, machine: string): Trail[] => {
   const latestMs = findLatestStepMs(position, machine);
   if (!Number.isFinite(latestMs)) return [];
   const recent = new Map<string, Trail['states']>();
