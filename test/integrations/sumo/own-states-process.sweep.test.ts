@@ -39,10 +39,15 @@ describe.skipIf(!canRun)('signal states match SUMO’s in generated networks', (
     `${walks} --tls.layout incoming`,
     `${walks} --tls.default-type actuated`,
     `${walks} --tls.group-signals`,
-    '--tls.join --tls.join-dist 260 --tls.layout incoming',
     '--bikelanes.guess',
   ])('netgenerate %s', async (options) => {
     expect(await compareStates(generate(options))).toMatchObject(same);
+  });
+
+  test('a joined light, with a warning about its long intergreens', async () => {
+    const network = generate('--tls.join --tls.join-dist 260 --tls.layout incoming');
+    const warned = [expect.stringMatching(/^joinedS_A0_B0/)];
+    expect(await compareStates(network)).toMatchObject({ ...same, warned });
   });
 });
 
@@ -56,8 +61,8 @@ describe.skipIf(!canRun || !hasScenarios)('signal states match SUMO’s in real 
   const network = shared('pasubio/pasubio_buslanes.net.xml');
   test.skipIf(!existsSync(network))('pasubio', async () => {
     const programs = shared('pasubio/pasubio_tls.add.xml');
-    // The programs of two traffic lights have yellow traps.
-    const warned = ['218', '231', '231'].map((id) => `${id} program utopia`);
+    // One light has long intergreens, and the programs of two have yellow traps.
+    const warned = ['230', '218 program utopia', '231 program utopia'];
     expect(await compareStates(network, programs)).toMatchObject({ ...same, warned });
   });
 
