@@ -79,17 +79,24 @@ const openArterial = async () => {
   await canvas.focus();
   const show = ({ id }: Intersection, lamps: Lamps) =>
     stream.append({ t: Date.now(), node: id, kind: 'lamps', intersection: id, lamps });
-  const measure = () =>
-    canvas.evaluate(({ clientWidth: width, clientHeight: height }) => ({ width, height }));
-  return { page, errors, show, measure, scene: buildMapScene(district) };
+  /** Selects the next intersection, zooms to it, and returns the size of the map. */
+  const zoomToNext = async () => {
+    await page.keyboard.press('n');
+    // The side panel of a read-only page opens a moment after the selection, and narrows the map.
+    await page.locator('.side-panel').waitFor({ state: 'visible' });
+    await expect
+      .poll(() => canvas.evaluate((one: HTMLCanvasElement) => one.width === one.clientWidth))
+      .toBe(true);
+    await page.keyboard.press('z');
+    return canvas.evaluate(({ clientWidth: width, clientHeight: height }) => ({ width, height }));
+  };
+  return { page, errors, show, zoomToNext, scene: buildMapScene(district) };
 };
 
 test('each movement’s colour on the map equals its lamp, in every lamp state', async () => {
-  const { page, errors, show, measure, scene } = await openArterial();
+  const { page, errors, show, zoomToNext, scene } = await openArterial();
   for (const [index, site] of scene.layouts.entries()) {
-    await page.keyboard.press('n');
-    await page.keyboard.press('z');
-    const size = await measure();
+    const size = await zoomToNext();
     const placed = projectMap(scene, focusOn(site, size), size).sites.get(site)!;
     const { groups } = site.intersection;
     const heads = listSignalSpots(placed);
@@ -140,12 +147,10 @@ test('each movement’s colour on the map equals its lamp, in every lamp state',
 }, 120_000);
 
 test('the map follows a drag, and the wheel zooms out to a symbol at the pointer', async () => {
-  const { page, errors, show, measure, scene } = await openArterial();
+  const { page, errors, show, zoomToNext, scene } = await openArterial();
   const { intersection } = scene.layouts[0]!;
   show(intersection, Object.fromEntries(intersection.groups.map(({ id }) => [id, 'amber'])));
-  await page.keyboard.press('n');
-  await page.keyboard.press('z');
-  const { width, height } = await measure();
+  const { width, height } = await zoomToNext();
   const origin = (await page.locator('.map canvas').boundingBox())!;
   const target = { x: width / 2 - 150, y: height / 2 + 60 };
   await page.mouse.move(origin.x + width / 2, origin.y + height / 2);
