@@ -90,7 +90,7 @@ const alias = [
   ...(usesOldestXState ? [{ find: /^xstate(?=$|\/package)/, replacement: 'xstate-oldest' }] : []),
 ];
 
-export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
+export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }, tierIndex) =>
   NEEDS.map(({ need, paths, options, ciOptions }, index) => ({
     resolve: { alias },
     test: {
@@ -110,8 +110,9 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }) =>
       hookTimeout: timeoutMs,
       // The default of one second is too short on a busy host.
       expect: { poll: { timeout: 30_000 } },
-      // Needs run one after another, starting with the tests that only compute.
-      sequence: { groupOrder: NEEDS.length - index },
+      // Needs run one after another, starting with the tests that only compute. So do the tiers of a
+      // need, because Vitest refuses a group whose projects differ in `maxWorkers`.
+      sequence: { groupOrder: (NEEDS.length - index) * TIERS.length + tierIndex },
     },
   })),
 );
