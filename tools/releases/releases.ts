@@ -19,8 +19,9 @@ export const RELEASES = {
   '0.4.0': 'b24fcc5',
   '0.5.0': '9414486',
   '0.6.0': 'ca671f8',
+  '0.7.0': '6a6060a',
 } as const;
-export const PREVIOUS_RELEASE = '0.6.0';
+export const PREVIOUS_RELEASE = '0.7.0';
 
 /** Returns the full commit id, or undefined if the history lacks it, as a shallow clone's does. */
 export const findCommit = (revision: string): string | undefined => {
