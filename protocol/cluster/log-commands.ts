@@ -266,9 +266,13 @@ export const commandTable = {
    * Ends a preemption. With `acknowledges`, the command instead records in the history that an
    * operator acknowledged the alarms of that intersection, sensor or node. With `merge`, it records
    * a step of a merge in a cluster that has members of earlier releases.
+   *
+   * A node that clears an expired call sets `unlessRenewedAfter` to its commit index. The leader
+   * refuses the command if a later entry renews the call.
    */
   'preempt.clear': Type.Object({
     id: nameSchema,
+    unlessRenewedAfter: Type.Optional(count),
     acknowledges: Type.Optional(Type.String({ maxLength: 200 })),
     merge: Type.Optional(mergeRecordSchema),
     ...auditFields,

@@ -143,6 +143,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       startup: 'The start-up status of the node, such as `verified` or `damagedStore`.',
       committedOrders:
         'All operator overrides in the replicated state. Only the leader includes them, in response to an announcement.',
+      calls:
+        'The calls over the network at the node’s intersection. The leader includes those of the whole district.',
       notRetimed:
         'The `intersections` that automatic retiming leaves alone, by `reason`. Only the leader includes them, in response to an announcement or a status request.',
       wallMs: 'The time on which most hosts agree, in milliseconds since the Unix epoch.',

@@ -13,6 +13,7 @@ import { retimingExclusionsSchema } from '../retiming-exclusion.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
+import { CALLS_MAX, callStatusSchema } from './calls.ts';
 import {
   addressFields,
   command,
@@ -224,6 +225,7 @@ export const messages = {
        */
       areOrdersStored: Type.Optional(Type.Boolean()),
       committedOrders: Type.Optional(Type.Array(orderSchema, { maxItems: REPORTED_ORDERS_MAX })),
+      calls: Type.Optional(Type.Array(callStatusSchema, { maxItems: CALLS_MAX })),
       notRetimed: Type.Optional(retimingExclusionsSchema),
       quorum: Type.Optional(quorumStatusSchema),
       control: Type.Optional(modeReportSchema),
