@@ -7,9 +7,9 @@
 
 export { ConfigError } from './protocol/assert.ts';
 export type { Fact } from './protocol/cluster/event.ts';
-export type { ClusterMemberInput } from './runtime/ad-hoc/cluster-member.ts';
-export { clusterMember } from './runtime/ad-hoc/cluster-member.ts';
-export type { JoinClusterOptions } from './runtime/ad-hoc/join-cluster.ts';
-export { joinCluster } from './runtime/ad-hoc/join-cluster.ts';
-export type { ClusterEvent } from './runtime/ad-hoc/member-role.ts';
+export type { ClusterMemberInput } from './runtime/cluster-member/cluster-member.ts';
+export { clusterMember } from './runtime/cluster-member/cluster-member.ts';
+export type { JoinClusterOptions } from './runtime/cluster-member/join-cluster.ts';
+export { joinCluster } from './runtime/cluster-member/join-cluster.ts';
+export type { ClusterEvent } from './runtime/cluster-member/member-role.ts';
 export { OperatorError } from './runtime/files/operator-error.ts';

@@ -1,6 +1,6 @@
 /**
  * The members of an application's cluster describe their log when they announce themselves and when
- * they leave. From that, the others tell whether their cluster is dead (`runtime/ad-hoc/rejoin.ts`).
+ * they leave. From that, the others tell whether their cluster is dead (`machines/member-lifecycle/rejoin.ts`).
  */
 import { lastIndexOf, lastTermOf } from '../machines/consensus/log.ts';
 import { type Replica, votersOf } from '../machines/consensus/replica-state.ts';

@@ -237,8 +237,8 @@ describe('the layers', () => {
         )
         .map(({ path }) => path),
     );
-    // `incarnations.ts` belongs to the process.
-    expect(files.size).toBe(Object.keys(concerns).length + 1);
+    // `incarnations.ts`, `departure.ts` and `rejoin.ts` belong to the process.
+    expect(files.size).toBe(Object.keys(concerns).length + 3);
     const forbidden = imports.filter(
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && from !== 'machines/node.ts',

@@ -1,7 +1,7 @@
 /** Formats what an ad hoc node knows about its cluster. */
 import pc from 'picocolors';
+import type { ClusterView } from '../../machines/member-lifecycle/departure.ts';
 import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
-import type { ClusterView } from '../../runtime/ad-hoc/cluster-view.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 
 const formatNodes = (nodes: readonly VoterStatus[]): string =>

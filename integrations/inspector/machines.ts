@@ -1,10 +1,10 @@
 /** Every production machine by name: those of a node, and those of the gateways. */
 import type { AnyStateMachine } from 'xstate';
 import { incarnationsMachine } from '../../machines/incarnations.ts';
+import { departureMachine } from '../../machines/member-lifecycle/departure.ts';
+import { rejoinMachine } from '../../machines/member-lifecycle/rejoin.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
-import { departureMachine } from '../../runtime/ad-hoc/departure.ts';
-import { memberRoleMachine } from '../../runtime/ad-hoc/member-role.ts';
-import { rejoinMachine } from '../../runtime/ad-hoc/rejoin.ts';
+import { memberRoleMachine } from '../../runtime/cluster-member/member-role.ts';
 import { corridorMachine } from '../nats/corridor/corridor.ts';
 import { outboxMachine } from '../nats/outbox.ts';
 import { steeringMachine } from '../ntcip/steering/steering.ts';

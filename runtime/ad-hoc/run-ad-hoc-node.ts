@@ -10,7 +10,11 @@ import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { realClock } from '../../actors/bus/clock.ts';
 import { cabinetSocket, isListening } from '../../cabinet/host/address.ts';
+import type { ClusterView, Departure } from '../../machines/member-lifecycle/departure.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { readClusterView } from '../departure/cluster-view.ts';
+import { depart } from '../departure/depart.ts';
+import { createRequestListener } from '../departure/retirement-requests.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
 import { type ExitReason, type RunNodeOptions, runNode } from '../host/run-node.ts';
@@ -19,8 +23,6 @@ import { runLamps } from '../lamp-driver/run-lamp-driver.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { probeDistrict } from '../operator/district-probe.ts';
 import { checkStoreLocation } from '../store/store-location.ts';
-import { type ClusterView, readClusterView } from './cluster-view.ts';
-import { type Departure, depart } from './departure.ts';
 import { AD_HOC_IDS, createAdHocDistrict, intersectionIdOf } from './district.ts';
 import {
   bootstrapAlone,
@@ -30,7 +32,6 @@ import {
   removeFolder,
   type Surroundings,
 } from './id-claim.ts';
-import { createRequestListener } from './retirement-requests.ts';
 
 /** How long to listen before choosing an id. With a key, the replay check comes first. */
 const PROBE_MS = { plain: 400, authenticated: 1_000 };

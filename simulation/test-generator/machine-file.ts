@@ -8,6 +8,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   fallback: ['fallback'],
   keys: ['keys'],
   orders: ['orders'],
+  'member-lifecycle': ['departure', 'rejoin'],
   membership: ['detector', 'genesis', 'membership'],
   merge: ['merge'],
   'shared-intersection': ['demand', 'holder', 'schedule', 'witness'],

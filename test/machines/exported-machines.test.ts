@@ -24,9 +24,15 @@ const shapeOf = (machine: AnyStateMachine): string[] =>
 const plainShape = shapeOf(createMachine({}));
 
 test('importing the library leaves every exported machine as XState created it', () => {
-  const { concerns, nodeMachine, incarnationsMachine } = library;
+  const { concerns, nodeMachine, incarnationsMachine, departureMachine, rejoinMachine } = library;
   expect(new Set(machines)).toEqual(
-    new Set([...Object.values(concerns), nodeMachine, incarnationsMachine]),
+    new Set([
+      ...Object.values(concerns),
+      nodeMachine,
+      incarnationsMachine,
+      departureMachine,
+      rejoinMachine,
+    ]),
   );
   for (const machine of machines) expect(shapeOf(machine), machine.id).toEqual(plainShape);
 });

@@ -19,6 +19,7 @@ import { outboxMachine } from '../../integrations/nats/outbox.ts';
 import { sessionMachine } from '../../integrations/rsmp/session/session.ts';
 import { electionMachine } from '../../machines/consensus/election.ts';
 import { incarnationsMachine } from '../../machines/incarnations.ts';
+import { rejoinMachine } from '../../machines/member-lifecycle/rejoin.ts';
 import { concerns } from '../../machines/node.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { ROOT } from '../source-text.ts';
@@ -27,6 +28,7 @@ import { ANY_EVENT, listUses, type Use } from './wiring.ts';
 const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
   ...Object.entries(concerns).map(([name, machine]) => ({ file: fileOfMachine(name), machine })),
   { file: 'machines/incarnations.ts', machine: incarnationsMachine },
+  { file: fileOfMachine('rejoin'), machine: rejoinMachine },
   { file: 'integrations/nats/corridor/corridor.ts', machine: corridorMachine },
   { file: 'integrations/nats/outbox.ts', machine: outboxMachine },
   { file: 'integrations/rsmp/session/session.ts', machine: sessionMachine },

@@ -5,6 +5,8 @@
 
 import type { AnyStateMachine } from 'xstate';
 import { incarnationsMachine } from '../../../machines/incarnations.ts';
+import { departureMachine } from '../../../machines/member-lifecycle/departure.ts';
+import { rejoinMachine } from '../../../machines/member-lifecycle/rejoin.ts';
 import { nodeMachine } from '../../../machines/node.ts';
 import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';
 import type { EventDomain } from '../event-domain.ts';
@@ -12,6 +14,7 @@ import { arrivals } from './arrivals.ts';
 import { contract } from './contract.ts';
 import { coordination } from './coordination.ts';
 import { demand } from './demand.ts';
+import { departure } from './departure.ts';
 import { description } from './description.ts';
 import { detector } from './detector.ts';
 import { election } from './election.ts';
@@ -30,6 +33,7 @@ import { node } from './node.ts';
 import { orders } from './orders.ts';
 import { phases } from './phases.ts';
 import { progress } from './progress.ts';
+import { rejoin } from './rejoin.ts';
 import { reload } from './reload.ts';
 import { replica } from './replica.ts';
 import { schedule } from './schedule.ts';
@@ -66,6 +70,8 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   keys,
   node,
   incarnations,
+  departure,
+  rejoin,
 };
 
 export interface TestableMachine {
@@ -78,6 +84,8 @@ export const allMachines: readonly TestableMachine[] = Object.entries({
   ...compiledNodeMachines(),
   node: nodeMachine,
   incarnations: incarnationsMachine,
+  departure: departureMachine,
+  rejoin: rejoinMachine,
 }).map(([name, machine]) => {
   const eventDomain = eventDomains[name];
   if (!eventDomain)

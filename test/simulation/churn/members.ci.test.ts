@@ -1,7 +1,7 @@
 /** What `docs/reference/library.md` says about the stores, the roster and the limits of members. */
 import { expect, test } from 'vitest';
 import { MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';
-import { FREE_PLACES } from '../../../runtime/ad-hoc/roster-eviction.ts';
+import { FREE_PLACES } from '../../../runtime/cluster-member/roster-eviction.ts';
 import { startCluster } from './scenarios.ts';
 import { type Member, replicaOf, type SimulatedMembers } from './simulated-members.ts';
 

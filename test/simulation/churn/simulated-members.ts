@@ -6,7 +6,7 @@ import { createNode } from '../../../actors/node.ts';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import { startMember } from '../../../runtime/ad-hoc/join-cluster.ts';
+import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';
 import type { HostedNode } from '../../../runtime/host/node-host.ts';
 import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
 import { createRandom } from '../../../simulation/district/random.ts';

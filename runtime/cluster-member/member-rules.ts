@@ -5,9 +5,9 @@
 import type { AnyActorRef } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node.ts';
+import { createRequestListener } from '../departure/retirement-requests.ts';
 import type { IncarnationIo } from '../host/node-host.ts';
-import { watchForRejoin } from './rejoin.ts';
-import { createRequestListener } from './retirement-requests.ts';
+import { watchForRejoin } from './rejoin-watch.ts';
 import { createEvictionListener } from './roster-eviction.ts';
 
 const REJOIN_WARNINGS = {

@@ -11,8 +11,8 @@ import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Context as Electorate } from '../../machines/consensus/electorate.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
-import { readReplica } from './cluster-view.ts';
-import type { Proposer } from './retirement-requests.ts';
+import { readReplica } from '../departure/cluster-view.ts';
+import type { Proposer } from '../departure/retirement-requests.ts';
 
 /** The places for members that join at the same moment. */
 export const FREE_PLACES = 32;

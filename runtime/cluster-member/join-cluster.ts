@@ -19,10 +19,10 @@ import {
 } from '../../protocol/district/timing.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
+import { depart } from '../departure/depart.ts';
 import { type HostedNode, type HostSystem, openHost, startNode } from '../host/node-host.ts';
 import type { RunNodeOptions } from '../host/run-node.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
-import { depart } from './departure.ts';
 import { createMemberEvents } from './member-events.ts';
 import { applyMemberRules } from './member-rules.ts';
 

@@ -1,10 +1,11 @@
 /** Ad hoc nodes that join and leave, in virtual time. */
 import { expect, test } from 'vitest';
+import type { Departure } from '../../../machines/member-lifecycle/departure.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
-import { readClusterView } from '../../../runtime/ad-hoc/cluster-view.ts';
-import { type Departure, depart } from '../../../runtime/ad-hoc/departure.ts';
 import { AD_HOC_IDS, createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
-import { createRequestListener } from '../../../runtime/ad-hoc/retirement-requests.ts';
+import { readClusterView } from '../../../runtime/departure/cluster-view.ts';
+import { depart } from '../../../runtime/departure/depart.ts';
+import { createRequestListener } from '../../../runtime/departure/retirement-requests.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 
 const createCluster = (count: number, seed: number) => {

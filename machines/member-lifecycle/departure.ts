@@ -1,18 +1,27 @@
 /**
- * Decides when an ad hoc node may stop. The node keeps voting until the cluster has committed the
- * removal of its vote, so any number of nodes can leave at once without costing the others their
- * majority. The machine belongs to the process, because it outlives the node's incarnations.
+ * Decides when an ad hoc node, or an application's member without `data`, may stop. The node keeps
+ * voting until the cluster has committed the removal of its vote, so any number of nodes can leave
+ * at once without costing the others their majority. The machine belongs to the process, because it
+ * outlives the node's incarnations. `runtime/departure/depart.ts` runs it.
  */
-import { createActor, emit, setup } from 'xstate';
-import type { Clock } from '../../actors/bus/clock.ts';
-import { type ClusterView, readClusterView } from './cluster-view.ts';
-import { type Proposer, requestRetirement } from './retirement-requests.ts';
+import { emit, setup } from 'xstate';
+import type { VoterStatus } from '../../protocol/quorum-status.ts';
 
-const POLL_INTERVAL_MS = 200;
+export interface ClusterView {
+  readonly leader: string | null;
+  /** The roster. It is empty until the node has received the log. */
+  readonly members: readonly VoterStatus[];
+  readonly voters: readonly VoterStatus[];
+  /** The other running nodes, including those that are still joining or already retired. */
+  readonly peers: readonly string[];
+  /** True if the node's retirement and the removal of its vote, also under an earlier store, are committed. */
+  readonly isRemoved: boolean;
+}
 
 /** `last`: no other node runs. `unconfirmed`: the others may still count on this node's vote. */
 export type Departure = 'retired' | 'last' | 'unconfirmed';
 
+/** Requests a node's retirement, and emits `departed` when its process may stop. */
 export const departureMachine = setup({
   types: {} as {
     events: { type: 'cluster.polled'; id: string; view: ClusterView };
@@ -38,7 +47,7 @@ export const departureMachine = setup({
   },
 }).createMachine({
   id: 'departure',
-  description: 'Retires an ad hoc node before its process stops.',
+  description: "Retires an ad hoc node or an application's member before it stops.",
   initial: 'requesting',
   after: {
     timeout: {
@@ -124,22 +133,3 @@ export const departureMachine = setup({
     },
   },
 });
-
-/** Retires the node that `current` returns, and calls `onDeparted` when it may stop. */
-export const depart = (
-  current: () => Proposer & { readonly id: string },
-  clock: Clock,
-  onDeparted: (how: Departure) => void,
-): void => {
-  const actor = createActor(departureMachine, { clock });
-  actor.on('retirement.due', () => requestRetirement(current()));
-  actor.on('departed', ({ how }) => onDeparted(how));
-  const poll = () => {
-    if (actor.getSnapshot().status !== 'active') return;
-    const { id, stateOf } = current();
-    actor.send({ type: 'cluster.polled', id, view: readClusterView(stateOf) });
-    clock.setTimeout(poll, POLL_INTERVAL_MS);
-  };
-  actor.start();
-  poll();
-};

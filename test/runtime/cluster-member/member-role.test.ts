@@ -1,7 +1,7 @@
 /** What a member tells its application while it knows no leader. */
 import { expect, test } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
-import { memberRoleMachine } from '../../../runtime/ad-hoc/member-role.ts';
+import { memberRoleMachine } from '../../../runtime/cluster-member/member-role.ts';
 
 const startRole = () => {
   const clock = new SimulatedClock();

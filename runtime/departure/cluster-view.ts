@@ -1,22 +1,11 @@
-/** What an ad hoc node knows about its cluster, for its terminal and for its departure. */
+/** Reads what an ad hoc node or an application's member knows about its cluster. */
 import type { GreenwaveNode } from '../../actors/node.ts';
 import { readRosterView } from '../../actors/roster-view.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { ClusterView } from '../../machines/member-lifecycle/departure.ts';
 import type { Context as Membership } from '../../machines/membership/membership.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired } from '../../protocol/cluster/roster.ts';
-import type { VoterStatus } from '../../protocol/quorum-status.ts';
-
-export interface ClusterView {
-  readonly leader: string | null;
-  /** The roster. It is empty until the node has received the log. */
-  readonly members: readonly VoterStatus[];
-  readonly voters: readonly VoterStatus[];
-  /** The other running nodes, including those that are still joining or already retired. */
-  readonly peers: readonly string[];
-  /** True if the node's retirement and the removal of its vote, also under an earlier store, are committed. */
-  readonly isRemoved: boolean;
-}
 
 export const readReplica = (stateOf: GreenwaveNode['getSnapshot']) =>
   stateOf('replica')?.context as Replica | undefined;

@@ -14,29 +14,19 @@
  * Silence and refused connections prove nothing, so a member with a log that is merely cut off
  * stays. The members with the most recent log leave first, and the others then follow by the same
  * rule. They do not return, because a node that still awaits its log is no evidence of a cluster
- * (`machines/membership/membership-view.ts`).
+ * (`machines/membership/membership-view.ts`). `runtime/cluster-member/rejoin-watch.ts` runs the machine.
  */
-import { assertEvent, assign, createActor, emit, setup } from 'xstate';
-import type { Clock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node.ts';
-import { readRosterView } from '../../actors/roster-view.ts';
-import {
-  type Pairs,
-  valueAt,
-  withoutPair,
-  withPair,
-} from '../../machines/collections/immutable-map.ts';
-import { lastIndexOf, lastTermOf } from '../../machines/consensus/log.ts';
-import { isUpToDate, type LogEnd } from '../../machines/consensus/quorum.ts';
-import type { BusEvent, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { assertEvent, assign, emit, setup } from 'xstate';
+import type { FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../protocol/cluster/messages.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import { lan } from '../../protocol/district/timing.ts';
-import { isRemoved, readReplica } from './cluster-view.ts';
+import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
+import { isUpToDate, type LogEnd } from '../consensus/quorum.ts';
 
 /** What this member's own log says. */
-interface OwnLog extends LogEnd {
+export interface OwnLog extends LogEnd {
   /** The latest voter set. `isVolatile` is absent for a voter that is not on the roster. */
   readonly voters: readonly (Voter & { readonly isVolatile?: boolean })[];
   readonly isRemoved: boolean;
@@ -60,7 +50,7 @@ interface Context {
 
 export type RejoinCause = 'retired' | 'abandoned';
 
-type Events =
+export type RejoinEvent =
   | FactOf<'genesis.formed' | 'election.elected' | 'election.lost'>
   | FactOf<'membership.joined' | 'membership.left'>
   | InboundMessageOf<'membership.announce' | 'membership.goodbye' | 'detector.beat'>
@@ -76,10 +66,11 @@ const hasReturned = (context: Context, { node, store, isVolatile }: OwnLog['vote
   return isVolatile ?? returned.features?.includes(VOLATILE_STORE);
 };
 
+/** Emits `rejoin.due` when an application's member must start again with a new store. */
 export const rejoinMachine = setup({
   types: {} as {
     context: Context;
-    events: Events;
+    events: RejoinEvent;
     emitted: { type: 'rejoin.due'; cause: RejoinCause };
   },
   delays: { leaderless: lan().electionTimeoutMs + lan().heartbeatTimeoutMs },
@@ -235,42 +226,3 @@ export const rejoinMachine = setup({
     },
   },
 });
-
-const readOwnLog = (stateOf: GreenwaveNode['getSnapshot']): OwnLog | undefined => {
-  const [replica, roster] = [readReplica(stateOf), readRosterView(stateOf)];
-  if (!replica || !roster) return undefined;
-  const voters = roster.voters.map((voter) => {
-    const member = roster.state.members.find(({ node }) => node === voter.node);
-    return {
-      ...voter,
-      ...(member && { isVolatile: member.features?.includes(VOLATILE_STORE) === true }),
-    };
-  });
-  return {
-    lastIndex: lastIndexOf(replica.log),
-    lastTerm: lastTermOf(replica.log),
-    voters,
-    isRemoved: isRemoved(replica),
-  };
-};
-
-const isHandled = (event: BusEvent): event is BusEvent & Events =>
-  rejoinMachine.events.some((type) => type === event.type);
-
-/** Calls `onDue` at most once for this incarnation. Returns a function that stops watching. */
-export const watchForRejoin = (
-  node: Pick<GreenwaveNode, 'watch' | 'getSnapshot'>,
-  clock: Clock,
-  onDue: (cause: RejoinCause) => void,
-): (() => void) => {
-  const actor = createActor(rejoinMachine, { clock });
-  actor.on('rejoin.due', ({ cause }) => onDue(cause));
-  actor.start();
-  node.watch((event: BusEvent) => {
-    if (actor.getSnapshot().status !== 'active') return;
-    const log = event.type === 'replica.appended' && readOwnLog(node.getSnapshot);
-    if (log) actor.send({ type: 'log.changed', log });
-    else if (isHandled(event)) actor.send(event);
-  });
-  return () => actor.stop();
-};
