@@ -75,6 +75,7 @@ describe('earlier releases', () => {
     ['b24fcc5', 'progression', 'arterial.json'],
     ['9414486', 'progression', 'arterial.json'],
     ['ca671f8', 'progression', 'arterial.json'],
+    ['6a6060a', 'progression', 'arterial.json'],
   ])(
     'a district resumes from the stores of %s with its plan and its flash override',
     async (release, plan, district) => {

@@ -54,7 +54,10 @@ describe.each(RELEASES)('release $release', ({ release }) => {
   });
 });
 
-test('the exports of greenwave/cluster in ca671f8 still exist', () => {
-  const names = JSON.parse(readFileSync(releasedFile('ca671f8', 'cluster-exports.json'), 'utf8'));
-  expect(Object.keys(cluster)).toEqual(expect.arrayContaining(names));
-});
+test.each(['ca671f8', '6a6060a'])(
+  'the exports of greenwave/cluster in %s still exist',
+  (release) => {
+    const names = JSON.parse(readFileSync(releasedFile(release, 'cluster-exports.json'), 'utf8'));
+    expect(Object.keys(cluster)).toEqual(expect.arrayContaining(names));
+  },
+);
