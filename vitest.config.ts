@@ -8,10 +8,15 @@ import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { platformTags } from './test/platform-tags.ts';
+import { ProgressReporter } from './test/progress-reporter.ts';
+import { ResultsReporter } from './test/results-reporter.ts';
 import { SkipReporter } from './test/skip-reporter.ts';
 
 // On macOS, the temporary directory is a link, and messages name the real paths of files.
 process.env['TMPDIR'] = realpathSync(tmpdir());
+
+/** The scripts in `.ci` name a file that receives the result and the times of each test file. */
+const resultsFile = process.env['GREENWAVE_TEST_RESULTS'];
 
 /**
  * File name endings, and timeouts that only end a test that hangs. In `.ci/run`, a test at the
@@ -77,7 +82,7 @@ const NEEDS = [
   {
     need: 'reference',
     paths: ['test/simulation/reference/**'],
-    options: { ...computing, setupFiles: 'test/by-xstate.ts' },
+    options: { ...computing, setupFiles: ['test/by-xstate.ts'] },
   },
   { need: 'virtual', paths: ['test/**'], options: computing },
 ];
@@ -94,9 +99,12 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }, tierIndex) =
   NEEDS.map(({ need, paths, options, ciOptions }, index) => ({
     resolve: { alias },
     test: {
-      setupFiles: 'test/process-cleanup.ts',
       ...options,
       ...(tier === 'ci' && ciOptions),
+      setupFiles: [
+        ...(resultsFile ? ['test/processor-time.ts'] : []),
+        ...('setupFiles' in options ? options.setupFiles : ['test/process-cleanup.ts']),
+      ],
       name: `${tier}:${need}`,
       include: paths.map((path) => (path.endsWith('**') ? `${path}/${ending}` : path)),
       exclude: [
@@ -105,7 +113,7 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }, tierIndex) =
       ],
       provide: { tier },
       // Transforming the source takes a fifth of a quick run. The cache is keyed by file content.
-      experimental: { fsModuleCache: tier === 'quick' && !usesOldestXState },
+      experimental: { fsModuleCache: !usesOldestXState },
       testTimeout: timeoutMs,
       hookTimeout: timeoutMs,
       // The default of one second is too short on a busy host.
@@ -120,9 +128,15 @@ export const projects = TIERS.flatMap(({ tier, ending, timeoutMs }, tierIndex) =
 // Tests compare the output of commands, also after an edit that needs no new build.
 process.env['GREENWAVE_BUILD_CHECKED'] = '1';
 
+const isNpmTest = process.env['npm_lifecycle_event'] === 'test';
+
 export default defineConfig({
   test: {
-    reporters: ['default', new SkipReporter()],
+    reporters: [
+      ...(isNpmTest ? ['minimal', new ProgressReporter()] : ['default']),
+      new SkipReporter(),
+      ...(resultsFile ? [new ResultsReporter(resultsFile)] : []),
+    ],
     tags: platformTags,
     projects,
   },

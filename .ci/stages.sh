@@ -9,6 +9,15 @@ if [ -d ../shared/field ]; then
   export GREENWAVE_TEST_DATA="${GREENWAVE_TEST_DATA:-$PWD/../shared}"
 fi
 
+# Each test file adds a line here when it has finished. test/results-reporter.ts lists the columns.
+export GREENWAVE_TEST_RESULTS="$PWD/.ci/results/${0##*/}.tsv"
+mkdir -p .ci/results
+touch "$GREENWAVE_TEST_RESULTS"
+
+# The script's first argument may select test files by their recorded results.
+selection=all
+case "${1-}" in --resume | --failed) selection=${1#--} && shift ;; esac
+
 # Installs the programs that CONTRIBUTING.md lists, so that no test is skipped.
 install_programs() {
   if ! { command -v ip && command -v nft && command -v python3 && command -v sumo &&
@@ -56,6 +65,33 @@ install_all() {
   wait "$programs"
 }
 
+# Starts a complete run. Until then, a run of some stages only adds to the results.
+clear_results() { : >"$GREENWAVE_TEST_RESULTS"; }
+
+# Prints the last recorded line of each test file.
+list_results() {
+  awk '{ last[$1] = $0 } END { for (file in last) print last[file] }' "$GREENWAVE_TEST_RESULTS"
+}
+
+# Prints the test files that Vitest finds with these arguments.
+list_files() { NO_COLOR=1 vitest list --filesOnly "$@" | awk '{ print $NF }' | LC_ALL=C sort; }
+
+# Runs the test files on standard input: with --resume those that have not passed, and with --failed
+# those that have failed.
+run_files() {
+  local listed files
+  listed=$(cat)
+  if [ -z "$listed" ]; then echo 'Vitest has found no test files.' && return 1; fi
+  mapfile -t files < <(awk -v selection="$selection" '
+    FILENAME != "-" { result[$1] = $2; next }
+    selection == "all" || result[$1] == "FAILED" || (selection == "resume" && !result[$1])
+  ' "$GREENWAVE_TEST_RESULTS" - <<<"$listed")
+  if [ ${#files[@]} -eq 0 ]; then echo 'No test files are left to run.' && return; fi
+  vitest run "${files[@]}"
+}
+
+run_tests() { list_files "$@" | run_files; }
+
 # Runs a stage until its first failing command, and records its result and time.
 run() {
   local started=$SECONDS result=passed
@@ -88,7 +124,7 @@ list_stages() { compgen -A function stage_ | cut -c7- | xargs; }
 # Runs the stages that the user named, on the installed checkout.
 run_selected() {
   if [ "$1" = --help ] || [ "$1" = -h ]; then
-    sed -n '2,3s/^# //p' ".ci/${0##*/}"
+    sed -n '2,/^set /s/^# //p' ".ci/${0##*/}"
     echo "The stages are: $(list_stages)"
     exit 0
   fi
@@ -104,8 +140,17 @@ run_selected() {
 
 has_failed() { [ -e "$logs/failures" ]; }
 
-# Repeats the failures, prints the time of each stage, and exits.
+# Lists the test files with the highest values in a column of the results.
+print_slowest() {
+  echo "=== Slowest test files by $1 time (all are in ${GREENWAVE_TEST_RESULTS#"$PWD/"})"
+  list_results | LC_ALL=C sort -rn -k "$2,$2" |
+    awk 'NR <= 15 { printf "%6.0f s elapsed %6.0f s processor  %s\n", $4, $5, $1 }'
+}
+
+# Lists the slowest test files, repeats the failures, prints the time of each stage, and exits.
 finish() {
+  print_slowest elapsed 4
+  print_slowest processor 5
   if has_failed; then
     cat "$logs/failures"
     echo '=== Failed tests'

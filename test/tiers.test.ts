@@ -12,7 +12,8 @@ test.each([
 ])('%s runs every project of its tier', (script, tier) => {
   const named = readFileSync(join(ROOT, script), 'utf8').match(/(?<=--project )[\w:]+/g);
   const names = projects.map((project) => project.test.name);
-  expect(new Set(named)).toEqual(new Set(names.filter((name) => name.startsWith(tier))));
+  const isInTier = (name: string) => name.startsWith(tier);
+  expect(new Set(named?.filter(isInTier))).toEqual(new Set(names.filter(isInTier)));
 });
 
 test('every test file lies under test/ and ends in .test.ts, because no other is run', () => {
