@@ -5,12 +5,16 @@
  *
  * Every leader opens its term with an entry. A cluster therefore has nothing left to commit exactly
  * if it has a leader, and the log ends with a committed entry of that leader's term.
+ *
+ * The alarm is renewed after each timeout, so that its reason follows what the node observes.
  */
+import type { BusEvent } from '../protocol/cluster/event.ts';
+import { describeMissingLeader, readVoterContacts } from './leaderless-reason.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import type { AlarmTracker } from './observability/alarm-tracker.ts';
 
 export const watchCommits = (
-  wiring: Pick<NodeWiring, 'watch' | 'onStop'>,
+  wiring: Pick<NodeWiring, 'watch' | 'onStop' | 'stateOf'>,
   { clock, district }: Pick<ResolvedNodeOptions, 'clock' | 'district'>,
   alarms: AlarmTracker,
 ): void => {
@@ -22,10 +26,13 @@ export const watchCommits = (
   let timer: unknown;
   /** Whether a leader has been known since the timer was started. */
   let hasHadLeader = false;
+  /** The peers whose datagrams have arrived since the timer was started. */
+  const heard = new Set<string>();
 
   const reset = () => {
     clock.clearTimeout(timer);
     timer = undefined;
+    heard.clear();
     alarms.end('commitsStalled');
   };
   const update = () => {
@@ -34,13 +41,26 @@ export const watchCommits = (
     const timeoutMs = 2 * timing.electionTimeoutMs;
     timer ??= clock.setTimeout(() => {
       timer = undefined;
-      const reason = `nothing was committed for ${timeoutMs / 1000} s, so commands do not take effect; check the voters and the other alarms`;
-      alarms.raise(hasHadLeader ? 'commitsStalled' : 'leaderless', reason);
+      if (hasHadLeader) {
+        const reason = `nothing was committed for ${timeoutMs / 1000} s, so commands do not take effect; check the network, the voters and the other alarms`;
+        alarms.raise('commitsStalled', reason);
+      } else {
+        alarms.raise('leaderless', describeMissingLeader(readVoterContacts(wiring.stateOf, heard)));
+      }
+      heard.clear();
+      update();
     }, timeoutMs);
   };
 
-  wiring.watch((event) => {
+  wiring.watch((emitted) => {
+    const event = emitted as BusEvent;
     switch (event.type) {
+      // A cluster without a leader sends these only as datagrams.
+      case 'detector.beat':
+      case 'election.poll':
+      case 'membership.announce':
+        if (timer !== undefined) heard.add(event.from);
+        return;
       case 'contract.changed':
         ({ timing } = event);
         return;

@@ -195,17 +195,15 @@ export const watchCabinetAlarms = (
   if (!cabinet) return;
   const about = cabinet.file.id;
   cabinet.driver.attach({ watch, alarms });
-  let reported: string | undefined;
   let loss: LossStatus | undefined;
   watch((event) => {
-    if (event.type === 'description.compared' && event.reason !== reported) {
-      reported = event.reason;
-      alarms.end('descriptionDiffers', about);
-      if (event.reason !== undefined) alarms.raise('descriptionDiffers', event.reason, about);
+    if (event.type === 'description.compared') {
+      if (event.reason === undefined) alarms.end('descriptionDiffers', about);
+      else alarms.raise('descriptionDiffers', event.reason, about);
     } else if (event.type === 'startup.changed' && event.status !== loss) {
       loss = mayHaveLostOrder(event.status) ? event.status : undefined;
-      alarms.end('ordersUnknown', about);
       if (loss) alarms.raise('ordersUnknown', describeLoss(loss, about), about);
+      else alarms.end('ordersUnknown', about);
     } else if (event.type === 'startup.held' && !loss) {
       const reason =
         `${id} shows no green until it has compared its file with the district; check its network ` +

@@ -18,8 +18,8 @@ export const watchRevokedKeys = (
     if (event.type !== 'wire.revokedKeyUsed') return;
     const { name, host } = event;
     const reason = `a process at ${host} uses the revoked key of ${name}, and is refused: stop it, or give it a new key`;
-    if (timers.has(name)) clock.clearTimeout(timers.get(name));
-    else alarms.raise('revokedKey', reason, name);
+    clock.clearTimeout(timers.get(name));
+    alarms.raise('revokedKey', reason, name);
     const end = () => {
       timers.delete(name);
       alarms.end('revokedKey', name);

@@ -16,8 +16,7 @@ export const watchMerges = (wiring: Pick<NodeWiring, 'watch'>, alarms: AlarmTrac
     const texts = [...merges.conflicts, ...(registers?.conflicts ?? []).map(({ text }) => text)];
     if (texts.join('; ') === reported) return;
     reported = texts.join('; ');
-    alarms.end('mergeConflict', MERGE_SUBJECT);
-    if (reported !== '')
-      alarms.raise('mergeConflict', `${CONFLICT_REMEDY}: ${reported}`, MERGE_SUBJECT);
+    if (reported === '') alarms.end('mergeConflict', MERGE_SUBJECT);
+    else alarms.raise('mergeConflict', `${CONFLICT_REMEDY}: ${reported}`, MERGE_SUBJECT);
   });
 };

@@ -33,7 +33,10 @@ const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView): Map<string
   const absent = new Map<string, string>();
   for (const { node, store } of [...voters, ...state.members]) {
     if (liveStoreOf(node) !== undefined || isRetired(state, { node, store })) continue;
-    absent.set(node, `${node} is stopped or unreachable; start or retire it`);
+    absent.set(
+      node,
+      `${node} is stopped or unreachable; check the network, then start or retire it`,
+    );
   }
   for (const intersection of intersectionsOf(state)) {
     for (const node of nodesOf(intersection)) {
@@ -42,7 +45,7 @@ const findAbsentNodes = ({ state, voters, liveStoreOf }: RosterView): Map<string
       const { id } = intersection;
       const reason = hasRetired(state, node)
         ? `${id} has no live node ${node}, which is retired; replace its board`
-        : `${node} of ${id} is stopped or unreachable; start or replace it`;
+        : `${node} of ${id} is stopped or unreachable; check the network, then start or replace it`;
       absent.set(node, `${reason}, or retire ${id}`);
     }
   }
@@ -97,14 +100,12 @@ export const watchRoster = (
       alarms.raise('nodeRetired', RETIRED_REASON, id);
     } else alarms.end('nodeRetired', id);
     const absent = findAbsentNodes(view);
-    for (const { alarm, about = '', reason = '' } of alarms.standing()) {
-      if (alarm !== 'nodeLost') continue;
-      // A retirement changes the remedy, so the alarm is raised again. Its reason may be truncated.
-      const isOutdated = hasRetired(view.state, about) && !absent.get(about)?.startsWith(reason);
-      if (isOutdated || !absent.has(about)) alarms.end(alarm, about);
-    }
+    const lost = alarms.standing().filter(({ alarm }) => alarm === 'nodeLost');
+    for (const { about = '' } of lost) if (!absent.has(about)) alarms.end('nodeLost', about);
     for (const [node, reason] of [...absent].slice(0, ABSENCE_ALARMS_MAX)) {
-      alarms.raise('nodeLost', reason, node);
+      // The failure detector's reason is more specific, until a retirement changes the remedy.
+      const isReported = lost.some(({ about }) => about === node);
+      if (!isReported || hasRetired(view.state, node)) alarms.raise('nodeLost', reason, node);
     }
     updateFallbackAlarms(view, district, alarms);
   };

@@ -21,6 +21,8 @@ import { ForecastPublisher } from './observability/forecast-publisher.ts';
 import { IntersectionStatus } from './observability/intersection-status.ts';
 import { computeNodeForecast } from './observability/node-forecast.ts';
 import { OrderDurability } from './observability/order-durability.ts';
+import { watchOutsiders } from './outsider-alarms.ts';
+import { watchPauses } from './pause-alarm.ts';
 import { readRetimingExclusions } from './retiming-view.ts';
 import { watchRoster } from './roster-alarms.ts';
 import { readQuorumStatus } from './roster-view.ts';
@@ -131,6 +133,8 @@ export const createStatusResponder = (
     watchRevokedKeys(wiring, options, alarms);
     watchRoster(wiring, options, alarms);
     watchMerges(wiring, alarms);
+    watchOutsiders(wiring, options, alarms);
+    watchPauses(wiring, options, alarms);
     wiring.watch((emitted) => {
       // The bus also carries messages from other nodes, although the listener's TypeScript type
       // does not include them.

@@ -111,7 +111,7 @@ const TICK_MS = 1_000;
 const STALL_TICKS = 10;
 const HUNG_REASON =
   `the store has completed no write for ${(STALL_TICKS * TICK_MS) / 1000} s, so this node has ` +
-  'stopped voting; check or replace the disk';
+  'stopped voting; check the load of the host, then the disk';
 
 export const storageActor = (store: Store, clock: Clock, deliver: Deliver) =>
   fromCallback<BusEvent>(({ receive }) => {

@@ -64,14 +64,11 @@ export const connectVerifier = (
   if (!cabinet?.verifier) return;
   let { verifier } = cabinet;
   let keys = readKeys(seal);
-  const reported = new Map<AlarmKind, string | undefined>();
   let alarmTimer: unknown;
   let recheckTimer: unknown;
   const setAlarm = (alarm: AlarmKind, reason: string | undefined) => {
-    if (reason === reported.get(alarm)) return;
-    reported.set(alarm, reason);
-    alarms.end(alarm, cabinet.file.id);
-    if (reason !== undefined) alarms.raise(alarm, reason, cabinet.file.id);
+    if (reason === undefined) alarms.end(alarm, cabinet.file.id);
+    else alarms.raise(alarm, reason, cabinet.file.id);
   };
   const updateAlarms = () => {
     alarmTimer = undefined;

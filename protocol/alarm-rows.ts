@@ -22,6 +22,7 @@ const PEER_ALARM_TEXTS = {
   nodeLost: (about) => `cannot reach ${about}`,
   fallbackActive: (about) => `cannot reach the node of ${about}`,
   nodeUnreachable: (about) => `can reach ${about} over only one of TCP and UDP`,
+  nodeOutsideCluster: (about) => `can hear ${about}, but not form one cluster with it`,
   clockDiffers: (about) => `found that the clock of ${about} differs from the district’s time`,
   revokedKey: (about) => `saw a revoked key of ${about} in use`,
 } as const satisfies Partial<Record<AlarmKind, (about: string) => string>>;
@@ -41,7 +42,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<Exclude<AlarmKind, PeerAlarmKind>, str
   keysNotStored: 'cannot store revocations',
   driverTooOld: 'has a lamp driver that is too old for the override',
   storeFailed: 'cannot use its store',
-  storeSlow: 'has a slow disk',
+  storeSlow: 'writes slowly to its store',
   entriesLost: 'has committed entries that the leader lacks',
   mergeBlocked: 'stays apart from another cluster',
   mergeConflict: 'of two clusters needs an operator’s decision',
@@ -57,6 +58,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<Exclude<AlarmKind, PeerAlarmKind>, str
   leaderless: 'has no leader',
   commitsStalled: 'sees no commits',
   leaderStalled: 'could not commit as the leader',
+  processPaused: 'was paused, and lost the leadership',
   clockJumped: 'saw the time of day jump',
   orderExpiryInDoubt: 'has an order whose end is in doubt',
 };

@@ -73,6 +73,10 @@ export const alarmTable = {
   leaderStalled: 'passing',
   /** The leader receives another node's heartbeats, but TCP between the two fails. */
   nodeUnreachable: 'passing',
+  /** This node keeps hearing a peer that is not in its cluster, such as a second leader. */
+  nodeOutsideCluster: 'passing',
+  /** The node's process was paused, and has lost the leadership as a result. */
+  processPaused: 'passing',
   /** The clock of a host differs from the clocks of the other hosts. */
   clockDiffers: 'passing',
   /** The time of day on which the district's hosts agree has jumped. */
@@ -129,14 +133,21 @@ export interface AlarmChange {
   readonly by?: string;
 }
 
+/** A number with its optional unit of time. Digits in an id or an address are not matched. */
+const FIGURE = /(?<![\w.:-])\d+(?:\.\d+)?(?![\w-]|[.:]\d)(?: (?:ms|s|min|h|d)\b)?/g;
+
+/** True if two reasons of an alarm differ at most in their figures, such as a duration. */
+export const isSameCause = (reason = '', other = ''): boolean =>
+  reason.replace(FIGURE, '') === other.replace(FIGURE, '');
+
 const isSameAlarm = (
   entry: Pick<DistrictAlarm, 'node' | 'alarm' | 'about'>,
   { node, alarm, about }: Pick<DistrictAlarm, 'node' | 'alarm' | 'about'>,
 ): boolean => entry.alarm === alarm && entry.about === about && entry.node === node;
 
 /**
- * Returns the alarm list after a change at time `t`. An alarm that is raised again keeps its
- * original timestamp.
+ * Returns the alarm list after a change at time `t`. An alarm that is raised again takes the new
+ * reason, and keeps its timestamp and its acknowledgement.
  */
 export const applyAlarmChange = (
   alarms: readonly DistrictAlarm[],

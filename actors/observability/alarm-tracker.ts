@@ -14,6 +14,7 @@ import {
   type DistrictAlarm,
   ENDED_ALARMS_MAX,
   type EndedAlarm,
+  isSameCause,
   REASON_CHARS_MAX,
 } from '../../protocol/alarms.ts';
 import { isOutOfService, type Lamps } from '../../protocol/cabinet/lamp.ts';
@@ -28,7 +29,7 @@ export interface AlarmTrackerOptions {
   readonly intersection: string | undefined;
   /** Returns the time in milliseconds since the Unix epoch. */
   readonly wall: () => number;
-  /** Called whenever an alarm is raised, acknowledged or cleared. */
+  /** Called whenever an alarm is raised, gets a new cause, or is acknowledged or cleared. */
   readonly onChange: (change: AlarmChange) => void;
 }
 
@@ -51,10 +52,17 @@ export class AlarmTracker {
     return [...this.#ended];
   }
 
+  /**
+   * Raises an alarm, or replaces the reason of the active one, which keeps its start time. A reason
+   * that differs only in its figures is not reported as a change.
+   */
   raise(alarm: AlarmKind, reason?: string, about?: string): void {
-    if (this.#isActive(alarm, about) || this.#alarms.length >= ALARMS_MAX) return;
+    const active = this.#alarms.find((one) => one.alarm === alarm && one.about === about);
+    if (active ? reason === undefined : this.#alarms.length >= ALARMS_MAX) return;
     const reasonField = reason === undefined ? {} : { reason: reason.slice(0, REASON_CHARS_MAX) };
-    this.#applyChange({ standing: 'raised', alarm, ...toAboutField(about), ...reasonField });
+    if (active && isSameCause(active.reason, reasonField.reason)) {
+      this.#alarms = this.#alarms.with(this.#alarms.indexOf(active), { ...active, ...reasonField });
+    } else this.#applyChange({ standing: 'raised', alarm, ...toAboutField(about), ...reasonField });
   }
 
   end(alarm: AlarmKind, about?: string): void {
@@ -135,8 +143,9 @@ export class AlarmTracker {
         if (this.#alarms.length > 0) this.end('sensorsSilent', intersection);
         return;
       case 'membership.left':
-        if (event.how === 'failed') this.raise('nodeLost', event.reason, event.peer);
-        else this.end('nodeLost', event.peer);
+        if (event.how === 'failed') {
+          this.raise('nodeLost', `${event.reason}; check the network and its host`, event.peer);
+        } else this.end('nodeLost', event.peer);
         return;
       case 'membership.joined':
         this.end('nodeLost', event.peer);
@@ -190,10 +199,6 @@ export class AlarmTracker {
         return;
     }
   };
-
-  #isActive(alarm: AlarmKind, about: string | undefined): boolean {
-    return this.#alarms.some((active) => active.alarm === alarm && active.about === about);
-  }
 
   #applyChange(fields: Omit<AlarmChange, 'node'>): void {
     const { node, wall, onChange } = this.#options;

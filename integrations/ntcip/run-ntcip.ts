@@ -190,7 +190,7 @@ const createAlarms = ({ id: node, intersection, journal }: NtcipOptions) => {
       if (reason === undefined) {
         active.delete(key);
         tracker.end(alarm, about);
-      } else if (!active.has(key)) {
+      } else {
         active.set(key, [alarm, reason, about]);
         tracker.raise(alarm, reason, about);
       }

@@ -40,9 +40,9 @@ export interface ProgressInput {
 }
 
 export interface Context extends ProgressInput {
-  /** The address of this node's host. */
+  /** This node's address, as `HOST:PORT`. */
   readonly host: string;
-  /** The address of each live peer's host. */
+  /** The address of each live peer, as `HOST:PORT`. */
   readonly hosts: Pairs<string>;
   readonly voters: readonly Voter[];
   /** For each checked peer, the number of checks since TCP was last known to work. */
@@ -60,11 +60,18 @@ export type Events =
   | FactOf<'election.elected' | 'election.lost' | 'contract.changed'>
   | FactOf<'replica.configured' | 'replica.appended'>;
 
+const formatAddress = ({ host, port }: { host: string; port: number }): string => `${host}:${port}`;
+
 const isUnreachable = ({ missedChecks }: Context, peer: string): boolean =>
   (valueAt(missedChecks, peer) ?? 0) >= UNREACHABLE_CHECKS;
 
 const listUnreachableVoters = (context: Context): string[] =>
   context.voters.map(({ node }) => node).filter((node) => isUnreachable(context, node));
+
+const formatUnreachableVoters = (context: Context): string =>
+  listUnreachableVoters(context)
+    .map((node) => `${node} at ${valueAt(context.hosts, node)}`)
+    .join(', ');
 
 const isChecked = (context: Context, peer: string): boolean =>
   context.hosts.length < ALL_TO_ALL_MAX ||
@@ -130,7 +137,7 @@ export const progressMachine = setup({
   actions: {
     addPeer: assign(({ context, event }) => {
       assertEvent(event, 'membership.joined');
-      return { hosts: withPair(context.hosts, event.peer, event.host) };
+      return { hosts: withPair(context.hosts, event.peer, formatAddress(event)) };
     }),
     removePeer: assign(({ context, event }) => {
       assertEvent(event, 'membership.left');
@@ -184,7 +191,7 @@ export const progressMachine = setup({
           enqueue.emit({ type: 'wire.send', to: peer, message: { type: 'detector.probe' } });
         }
         if (missed !== UNREACHABLE_CHECKS) continue;
-        const reason = `heartbeats arrive from ${host}, but TCP between it and ${context.host} fails; check the firewalls of both hosts`;
+        const reason = `heartbeats arrive from ${host}, but TCP between it and ${context.host} fails; check the firewalls of both hosts, and the MTU`;
         enqueue.emit({ type: 'progress.unreachable', peer, reason });
       }
       enqueue.assign({ missedChecks });
@@ -195,7 +202,7 @@ export const progressMachine = setup({
     }),
     reportUnreachableQuorum: emit(({ context }) => ({
       type: 'progress.stalled' as const,
-      reason: `TCP between ${context.host} and the voters ${listUnreachableVoters(context).join(', ')} fails; check the firewalls`,
+      reason: `TCP between ${context.host} and the voters ${formatUnreachableVoters(context)} fails; check the firewalls`,
     })),
     reportCommitTimeout: enqueueActions(({ context, enqueue }) => {
       const reason = `no entry was committed for ${computeCommitTimeoutMs(context)} ms; check the disks, and the network of ${context.host}`;
@@ -225,7 +232,7 @@ export const progressMachine = setup({
     },
     'wire.opened': {
       description: "Records this node's address.",
-      actions: assign({ host: ({ event }) => event.host }),
+      actions: assign({ host: ({ event }) => formatAddress(event) }),
     },
     'replica.configured': {
       description: 'Records the voter set.',

@@ -4,7 +4,7 @@ import { createStoreOpener, type OpenStore } from '../incarnations.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { pinKeyRecords, pinOperatorKey } from '../store/operator-key-pin.ts';
 import { hasStore } from '../store/store-files.ts';
-import { describeSlowDisk, monitorWrites } from '../store/write-monitor.ts';
+import { describeSlowWrites, monitorWrites } from '../store/write-monitor.ts';
 import type { NodeReporter } from './node-reporter.ts';
 
 interface Options {
@@ -18,13 +18,7 @@ interface Options {
 export const createNodeStores = (options: Options) => {
   const { data, keyring, clock, reporter } = options;
   const { report } = reporter;
-  const openStore =
-    options.openStore ??
-    createStoreOpener(data, (message, alarm) => {
-      // The alarm gives the latest cause.
-      if (alarm !== undefined) reporter.endAlarm(alarm);
-      report(message, alarm);
-    });
+  const openStore = options.openStore ?? createStoreOpener(data, report);
   let unpinRecords: (() => void) | undefined;
   const open: OpenStore = async (previous, repaired) => {
     const store = await openStore(previous, repaired);
@@ -38,7 +32,7 @@ export const createNodeStores = (options: Options) => {
     const onChange = (state: 'slow' | 'recovered') => {
       // After a failure, writes never complete, and the more specific alarm is already active.
       if (reporter.isActive('storeFailed')) return;
-      if (state === 'slow') report(describeSlowDisk(data), 'storeSlow');
+      if (state === 'slow') report(describeSlowWrites(data), 'storeSlow');
       else reporter.endAlarm('storeSlow');
     };
     return monitorWrites(store, { clock, onChange });

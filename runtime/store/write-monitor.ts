@@ -3,14 +3,15 @@
  * these writes, so a slow disk otherwise looks like a fault of the network.
  *
  * A write is timed by counting timer ticks rather than by reading the clock, so that a pause of the
- * process counts as one tick and is not blamed on the disk. A resting node writes nothing, so empty
- * batches are written while the disk counts as slow, to notice its recovery.
+ * process counts as one tick. An overloaded processor can still delay a write for many ticks, so the
+ * message names both causes. A resting node writes nothing, so empty batches are written while the
+ * disk counts as slow, to notice its recovery.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { Store } from '../../actors/storage.ts';
 import { findMount } from './store-location.ts';
 
-const TICK_MS = 250;
+const TICK_MS = 50;
 /** A write is slow once it has been outstanding for this long. */
 const SLOW_WRITE_MS = 750;
 /** The disk has recovered when a write is fast and none has been slow for this long. */
@@ -23,12 +24,12 @@ export interface WriteMonitorOptions {
   onChange(state: 'slow' | 'recovered'): void;
 }
 
-/** Describes a slow disk for the operator, with its device if that is known. */
-export const describeSlowDisk = (directory: string): string => {
+/** Describes slow writes for the operator, with the disk's device if that is known. */
+export const describeSlowWrites = (directory: string): string => {
   const source = findMount(directory)?.source;
   return (
-    `the disk ${source === undefined ? '' : `${source} `}is slow: a write to the store ${directory} ` +
-    `takes more than ${SLOW_WRITE_MS} ms, which delays elections and commands; check or replace the disk`
+    `a write to the store ${directory} takes more than ${SLOW_WRITE_MS} ms, which delays elections ` +
+    `and commands; the processor is overloaded, or the disk ${source === undefined ? '' : `${source} `}is slow`
   );
 };
 

@@ -90,10 +90,10 @@ given('a node', `
     host = b; hosts = []; voters = []; missedChecks = []; checksSinceBeat = []; commit = 0; timeouts
       = 0
   contract.changed → stays; timing.retryMs = 500
-  wire.opened → stays; host = 127.0.0.1
+  wire.opened → stays; host = 127.0.0.1:6000
   replica.configured → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
-  membership.joined → stays; hosts = [[a, 127.0.0.1]]
+  membership.joined → stays; hosts = [[a, 127.0.0.1:6000]]
   membership.left → stays
   election.elected → leading.connections.checking & leading.log.committed
     checkInterval of leading.connections.checking in 1000 ms
@@ -198,8 +198,8 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; el
   in leading.connections.checking & leading.log.committed
   wait → stays
     says wire.send {to: a, message: detector.probe}
-    says progress.unreachable {peer: a, reason: "heartbeats arrive from 10.0.0.1, but TCP between it
-      and b fails; check the firewalls of both hosts"}
+    says progress.unreachable {peer: a, reason: "heartbeats arrive from 10.0.0.1:6000, but TCP
+      between it and b fails; check the firewalls of both hosts, and the MTU"}
     missedChecks = [[a, 9]]; checksSinceBeat = []
     checkInterval of leading.connections.checking in 1000 ms
 `);
@@ -222,7 +222,8 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; el
     no checkInterval of leading.connections.checking
   detector.alive → stays; says progress.cleared {peer: a}; missedChecks = []
   wait → following
-    says progress.stalled {reason: "TCP between b and the voters a fails; check the firewalls"}
+    says progress.stalled {reason: "TCP between b and the voters a at 10.0.0.1:6000 fails; check the
+      firewalls"}
     says progress.cleared {peer: a}
     missedChecks = []
     no checkInterval of leading.connections.checking

@@ -8,7 +8,12 @@ import { AlarmWatch, type TimedAlarmChange } from '../../../runtime/operator/ala
 import { CONTACT_TIMEOUT_MS } from './node-reports.ts';
 
 /** The alarms that one node raises about another, whose id is in the `about` field. */
-const PEER_ALARMS: readonly string[] = ['nodeLost', 'nodeUnreachable', 'clockDiffers'];
+const PEER_ALARMS: readonly string[] = [
+  'nodeLost',
+  'nodeUnreachable',
+  'nodeOutsideCluster',
+  'clockDiffers',
+];
 
 /** Returns the node at whose intersection an alarm is reported. */
 export const affectedNodeOf = ({

@@ -135,6 +135,30 @@ test('an acknowledgement is retained until the alarm is cleared', () => {
   expect(alarms.standing().find(({ alarm }) => alarm === 'nodeLost')).not.toHaveProperty('by');
 });
 
+test.each([
+  ['no heartbeat for 2900 ms', 'no heartbeat for 3012 ms', 1],
+  ['n2 is 90 s behind, φ 8.1', 'n2 is 2.5 min behind, φ 12.0', 1],
+  ['n2 is 90 s behind', 'n2 is 90 s ahead', 2],
+  ['no contact with n2', 'no contact with n3', 2],
+  ['no contact with node-2', 'no contact with node-3', 2],
+  ['n2 at 10.0.0.2:6000 is heard', 'n2 at 10.0.0.3:6000 is heard', 2],
+  ['n2 at 10.0.0.2:6000 is heard', 'n2 at 10.0.0.2:6001 is heard', 2],
+])('the reason "%s" becomes "%s", with %i raised lines in all', (first, reason, count) => {
+  const { alarms, emitted } = createTracker();
+  alarms.raise('leaderless', first);
+  alarms.raise('leaderless', reason);
+  expect(alarms.standing()).toEqual([{ alarm: 'leaderless', reason, sinceMs: 1000 }]);
+  expect(emitted.map(({ standing }) => standing)).toEqual(Array(count).fill('raised'));
+  expect(alarms.ended()).toEqual([]);
+});
+
+test('a full list of alarms still follows their causes', () => {
+  const { alarms } = createTracker();
+  for (let k = 0; k < ALARMS_MAX; k += 1) alarms.raise('sensorFailed', 'stuck', `loop ${k}`);
+  alarms.raise('sensorFailed', 'silent', 'loop 0');
+  expect(alarms.standing()[0]).toMatchObject({ reason: 'silent' });
+});
+
 test('lampsMismatched replaces lampsLost when the lamp driver reconnects with a different description', () => {
   const { alarms, see } = createTracker();
   const lost = { type: 'lamps.lost', reason: 'r' } as const;
@@ -241,6 +265,8 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'leaderStalled',
     'commitsStalled',
     'nodeUnreachable',
+    'nodeOutsideCluster',
+    'processPaused',
     'mergeBlocked',
     'mergeConflict',
     'commandRefused',

@@ -1,7 +1,7 @@
 /** Tests the detection of a slow disk in virtual time. */
 import { expect, test } from 'vitest';
 import { volatileStore } from '../../../actors/storage.ts';
-import { monitorWrites } from '../../../runtime/store/write-monitor.ts';
+import { describeSlowWrites, monitorWrites } from '../../../runtime/store/write-monitor.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 
 const setUp = (writeMs: number) => {
@@ -51,6 +51,26 @@ test('a slow disk is reported once, and its recovery is noticed while the node i
   const { writeCount } = disk;
   run(120_000);
   expect(disk.writeCount).toBe(writeCount);
+});
+
+test('a few pauses of the process during a write are not reported', () => {
+  const timers: (() => void)[] = [];
+  const changes: string[] = [];
+  // Each timer fires only when the process runs again, however long it was paused.
+  const clock = {
+    now: () => 0,
+    setTimeout: (fn: () => void) => timers.push(fn),
+    clearTimeout() {},
+  };
+  const hung = { ...volatileStore({ id: 's', incarnation: 1 }), write: () => {} };
+  const store = monitorWrites(hung, { clock, onChange: (state) => changes.push(state) });
+  store.write({ puts: [], removes: [] }, () => {});
+  for (let k = 0; k < 10; k += 1) timers.shift()?.();
+  expect(changes).toEqual([]);
+});
+
+test('slow writes are attributed to the processor as well as the disk', () => {
+  expect(describeSlowWrites('data')).toMatch(/^a write .* processor .* disk/);
 });
 
 test('a closed store is not probed', async () => {

@@ -1,0 +1,79 @@
+/**
+ * Explains why a node has no leader: what it has observed of the voters, and then the likely causes.
+ * An application's members pass the text on, so it names neither lamps nor commands.
+ */
+import { valueAt } from '../machines/collections/immutable-map.ts';
+import type { Context as Membership } from '../machines/membership/membership.ts';
+import { formatNames } from '../protocol/alarm-rows.ts';
+import type { VoterStatus } from '../protocol/quorum-status.ts';
+import type { GreenwaveNode } from './node-types.ts';
+import { readQuorumStatus } from './roster-view.ts';
+
+/** Further voters are listed without their addresses, so that the advice fits in a reason. */
+const ADDRESSES_MAX = 3;
+
+export interface VoterContact extends VoterStatus {
+  /** `HOST:PORT` of a peer in the membership view. Absent for this node itself. */
+  readonly address?: string;
+  /** False if none of the voter's datagrams has arrived lately. */
+  readonly isHeard: boolean;
+}
+
+/** `heard` holds the senders of recent datagrams. A node without a log takes its peers for voters. */
+export const readVoterContacts = (
+  stateOf: GreenwaveNode['getSnapshot'],
+  heard: ReadonlySet<string>,
+): VoterContact[] => {
+  const { id, view = [] } = (stateOf('membership')?.context ?? {}) as Partial<Membership>;
+  const voters =
+    readQuorumStatus(stateOf)?.voters ?? view.map(([node]) => ({ node, isLive: true }));
+  return voters.map((voter) => {
+    const peer = valueAt(view, voter.node);
+    return {
+      ...voter,
+      ...(peer && { address: `${peer.host}:${peer.port}` }),
+      isHeard: voter.node === id || heard.has(voter.node),
+    };
+  });
+};
+
+const formatIds = (voters: readonly VoterContact[]): string =>
+  formatNames(voters.map(({ node }) => node));
+
+const formatAddresses = (voters: readonly VoterContact[]): string =>
+  formatNames(
+    voters.map(({ node, address }, k) => (k < ADDRESSES_MAX ? `${node} at ${address}` : node)),
+  );
+
+const describeMissingMajority = (missing: readonly VoterContact[]): string => {
+  const replaced = missing.filter(({ hasNewStore }) => hasNewStore);
+  const stalled = missing.filter(({ cannotWrite }) => cannotWrite);
+  const absent = missing.filter(({ hasNewStore, cannotWrite }) => !hasNewStore && !cannotWrite);
+  const causes = [
+    [absent, `no contact with ${formatIds(absent)}: check the network, then the hosts`],
+    [stalled, `no vote can be stored on ${formatIds(stalled)}: check the disks`],
+    [replaced, `the store that held the vote was replaced on ${formatIds(replaced)}`],
+  ] as const;
+  const texts = causes.flatMap(([voters, text]) => (voters.length > 0 ? text : []));
+  return `a majority of the voters is missing; ${texts.join('; ')}`;
+};
+
+export const describeMissingLeader = (voters: readonly VoterContact[]): string => {
+  if (voters.length === 0)
+    return 'no member of the cluster is heard; check the network, then the other hosts';
+  const missing = voters.filter(({ isLive }) => !isLive);
+  if (2 * missing.length >= voters.length) return describeMissingMajority(missing);
+  const peers = voters.filter(({ isLive, address }) => isLive && address !== undefined);
+  if (peers.length === 0) return 'the only voter has not elected itself; check its other alarms';
+  const unheard = peers.filter(({ isHeard }) => !isHeard);
+  if (unheard.length > 0) {
+    return (
+      `no UDP datagrams arrive from ${formatAddresses(unheard)}; check the firewalls, and that ` +
+      'the network forwards multicast (IGMP snooping needs a querier)'
+    );
+  }
+  return (
+    `datagrams arrive from ${formatAddresses(peers)}, but no leader is elected; check that the ` +
+    'network and its firewalls pass TCP and UDP in both directions'
+  );
+};
