@@ -2,7 +2,6 @@
 import { join } from 'node:path';
 import { writeOutputFile } from '../../../runtime/files/output-file.ts';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
-import type { LogEvent } from '../log-event.ts';
 import {
   econoliteFileName,
   encodeEconoliteEvents,
@@ -17,23 +16,15 @@ export const writeEconolite = async (
   { folder, since }: { readonly folder: string; readonly since: number },
 ): Promise<void> => {
   makeWritableFolder(folder);
-  let hour = Number.NaN;
-  let events: LogEvent[] = [];
-  const write = () => {
-    if (events.length === 0) return;
-    const bytes = [
-      encodeEconoliteHeader(device, hour, phases),
-      encodeEconoliteEvents(events, hour),
-    ];
-    writeOutputFile(join(folder, econoliteFileName(device, hour)), Buffer.concat(bytes));
-    events = [];
-  };
+  // An hour recurs if the time goes back, so no file is complete before the end of the log.
+  const hours = new Map<number, Buffer[]>();
   for await (const batch of read({ since })) {
-    for (const event of batch) {
-      if (hourOf(event.at) !== hour) write();
-      hour = hourOf(event.at);
-      events.push(event);
+    for (const hour of new Set(batch.map(({ at }) => hourOf(at)))) {
+      const parts = hours.get(hour) ?? [encodeEconoliteHeader(device, hour, phases)];
+      const events = batch.filter(({ at }) => hourOf(at) === hour);
+      hours.set(hour, [...parts, encodeEconoliteEvents(events, hour)]);
     }
   }
-  write();
+  for (const [hour, parts] of hours)
+    writeOutputFile(join(folder, econoliteFileName(device, hour)), Buffer.concat(parts));
 };

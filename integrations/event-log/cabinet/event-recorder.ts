@@ -5,11 +5,13 @@
  * record counters.
  */
 
+import { randomBytes } from 'node:crypto';
 import { describeCause } from '../../../runtime/files/system-errors.ts';
 import { appendText } from '../../../runtime/io/disk.ts';
 import type { CabinetEvent } from '../recording/cabinet-event.ts';
 import { formatRecord } from '../recording/records.ts';
 
+const RUN_BYTES = 4;
 const WRITE_INTERVAL_MS = 2_000;
 /**
  * Size at which a log file is rotated. Up to twice this amount stays on disk, which is several days
@@ -39,7 +41,8 @@ export interface EventRecorder {
 }
 
 export const recordEvents = ({ file, collectDue, report }: RecorderOptions): EventRecorder => {
-  const run = Date.now().toString(36);
+  // The time would not be unique, because a board can boot with the same one again.
+  const run = randomBytes(RUN_BYTES).toString('hex');
   let counter = 0;
   let events: CabinetEvent[] = [];
   let records: string[] = [];

@@ -6,6 +6,7 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { formatReadError } from '../../../runtime/files/system-errors.ts';
 import { openCabinetRecords } from '../files/cabinet-files.ts';
+import { StartOffsets } from '../files/start-offset.ts';
 import type { LogEvent } from '../log-event.ts';
 import { createLocalTimeConverter } from '../recording/local-time.ts';
 import { mergeRecords } from '../recording/merge-records.ts';
@@ -30,7 +31,8 @@ export interface CabinetLog {
   /** The phase numbers of the intersection. */
   readonly phases: readonly number[];
   /**
-   * Yields the events in chronological order, in batches of a few minutes. Throws `OperatorError`.
+   * Yields the events in batches of a few minutes. Their times go back where the local time did.
+   * Throws `OperatorError`.
    */
   readonly read: (range: TimeRange) => AsyncIterable<LogEvent[]>;
 }
@@ -51,11 +53,12 @@ export const openCabinetLog = ({
   const numbers = numbersOf(district).intersections.get(id);
   const device = `${numbers?.device ?? id}`;
   const toLocalTime = createLocalTimeConverter(district.timeZone);
+  const startOffsets = new StartOffsets();
   return {
     device,
     phases: [...new Set(numbers?.groups.values())].sort((one, other) => one - other),
     async *read({ since, untilMs = Number.POSITIVE_INFINITY }) {
-      const options = { sinceMs: since - TIME_ZONE_MARGIN_MS, note };
+      const options = { sinceMs: since - TIME_ZONE_MARGIN_MS, startOffsets, note };
       const records = await openCabinetRecords(folder, id, options).catch((error) => {
         const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
         throw new OperatorError(

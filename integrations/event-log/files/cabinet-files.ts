@@ -4,18 +4,12 @@ import { basename, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { createGapMarker } from '../log-gaps.ts';
 import { TICK_MS } from '../recording/cabinet-event.ts';
-import { type CabinetRecord, parseRecord } from '../recording/records.ts';
+import { type CabinetRecord, parseRecord, readLastEventTime } from '../recording/records.ts';
+import { StartOffsets } from './start-offset.ts';
 
 /** Suffix of a log file that has been rotated. */
 const ROTATED_SUFFIX = '.old';
 const EXTENSION = '.log';
-/** Bytes read in each step of the binary search. Enough for several records. */
-const SAMPLE_BYTES = 8_192;
-/**
- * Maximum time, in milliseconds, by which a record's timestamp may precede the previous record's
- * timestamp, for example after a clock adjustment.
- */
-const OUT_OF_ORDER_MS_MAX = 60 * 60_000;
 
 /**
  * Returns the log directory of an intersection. The id is encoded because it may contain any
@@ -35,14 +29,16 @@ export const cabinetFile = (folder: string, intersection: string, writer: string
 export const NODE_WRITER_PREFIX = 'node-';
 
 export interface ReadOptions {
-  /** Records before this time are skipped. In milliseconds since the Unix epoch. */
+  /** Records that end before this time are skipped. In milliseconds since the Unix epoch. */
   readonly sinceMs: number;
+  /** A reader that polls passes the same object each time. */
+  readonly startOffsets?: StartOffsets;
   /** Called with a warning about damaged records that are skipped. */
   readonly note: (text: string) => void;
 }
 
 /**
- * Returns one stream of records for each process, oldest record first. Throws file system errors.
+ * Returns one stream of records for each process, in the order in which they were written. Throws file system errors.
  */
 export const openCabinetRecords = async (
   folder: string,
@@ -144,19 +140,14 @@ async function* readWriterRecords(
 async function* readFileRecords(
   { path, file }: OpenFile,
   position: Position,
-  { sinceMs, note }: ReadOptions,
+  { sinceMs, startOffsets = new StartOffsets(), note }: ReadOptions,
 ): AsyncGenerator<CabinetRecord> {
   const { counters } = position;
   let damaged = 0;
-  const start = await findStartOffset(file, sinceMs);
-  let isAtLineStart = start === 0;
+  const start = await startOffsets.find(file, sinceMs);
   for await (const line of createInterface({ input: file.createReadStream({ start }) })) {
-    if (!isAtLineStart) {
-      isAtLineStart = true;
-      continue;
-    }
     if (line === '') continue;
-    if (Number.parseInt(line, 10) * TICK_MS < sinceMs) {
+    if (readLastEventTime(line) < sinceMs) {
       position.previous = line;
       continue;
     }
@@ -174,21 +165,3 @@ async function* readFileRecords(
     damaged === 1 ? ['1 record was', 'it'] : [`${damaged} records were`, 'them'];
   note(`${path}: ${records} skipped because a power failure or a full disk truncated ${pronoun}`);
 }
-
-/** Finds, by binary search, a file offset that precedes all records at or after `sinceMs`. */
-const findStartOffset = async (file: FileHandle, sinceMs: number): Promise<number> => {
-  const buffer = Buffer.alloc(SAMPLE_BYTES);
-  let start = 0;
-  let end = (await file.stat()).size;
-  while (end - start > 2 * SAMPLE_BYTES) {
-    const middle = Math.floor((start + end) / 2);
-    const { bytesRead } = await file.read(buffer, 0, SAMPLE_BYTES, middle);
-    const [, tick] = /\n(\d+) /.exec(buffer.toString('latin1', 0, bytesRead)) ?? [];
-    // Allow a margin when comparing timestamps, because the records are only approximately in
-    // chronological order.
-    const isEarlier = tick !== undefined && Number(tick) * TICK_MS < sinceMs - OUT_OF_ORDER_MS_MAX;
-    if (isEarlier) start = middle;
-    else end = middle;
-  }
-  return start;
-};

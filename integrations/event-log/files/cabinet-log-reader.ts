@@ -5,11 +5,13 @@
 import type { CabinetEvent } from '../recording/cabinet-event.ts';
 import { LATE_MS_MAX, mergeRecords } from '../recording/merge-records.ts';
 import { findOldestEventTime, openCabinetRecords } from './cabinet-files.ts';
+import { StartOffsets } from './start-offset.ts';
 
 export class CabinetLogReader {
   /** Maximum delay between an event and its appearance in the log. */
   readonly lateMsMax: number = LATE_MS_MAX;
   readonly #folder: string;
+  readonly #startOffsets = new StartOffsets();
 
   constructor(folder: string) {
     this.#folder = folder;
@@ -21,6 +23,7 @@ export class CabinetLogReader {
   async *events(intersection: string, sinceMs: number): AsyncIterable<readonly CabinetEvent[]> {
     const records = await openCabinetRecords(this.#folder, intersection, {
       sinceMs,
+      startOffsets: this.#startOffsets,
       note: () => {},
     }).catch((error: NodeJS.ErrnoException) => {
       // No lamp driver on this host has written a log for the intersection.

@@ -24,6 +24,8 @@ const START_TIME = /^[\d\s/.:-]+(?:[ap]m)?/i;
 const EVENT_BYTES = 4;
 /** The 16-bit offset wraps around after this many tenths of a second (1 hour 49 minutes). */
 const WRAP_TENTHS = 65_536;
+/** A step back within a file's first hour is one of the clock, such as the end of summer time. */
+const HOUR_TENTHS = 36_000;
 const HEADER_LINES_MAX = 16;
 const SIZE_LIMIT = {
   megabytes: 64,
@@ -96,7 +98,7 @@ function* decodeEvents(
   let wrappedTenths = 0;
   for (let offset = 0; offset < data.byteLength; offset += EVENT_BYTES) {
     const tenths = data.getUint16(offset + 2);
-    if (tenths + WRAP_TENTHS / 2 < last) wrappedTenths += WRAP_TENTHS;
+    if (last >= HOUR_TENTHS && tenths + WRAP_TENTHS / 2 < last) wrappedTenths += WRAP_TENTHS;
     last = tenths;
     events.push({
       at: begin + (wrappedTenths + tenths) * 100,

@@ -15,7 +15,8 @@ import { digestOf } from '../../../protocol/digest.ts';
 import { type CabinetEvent, TICK_MS } from './cabinet-event.ts';
 
 const CHECKSUM_CHARS = 8;
-const EVENT = /^(\d{1,9}):(\d{1,5}):(\d{1,5})$/;
+/** An offset spans decades if the clock was corrected within the record. */
+const EVENT = /^(\d{1,12}):(\d{1,5}):(\d{1,5})$/;
 
 export interface CabinetRecord {
   /** Identifies the process instance that wrote the record. It changes on every restart. */
@@ -48,6 +49,12 @@ export const parseRecord = (line: string): CabinetRecord | undefined => {
     return offset === undefined ? [] : [{ at, code: Number(code), parameter: Number(parameter) }];
   });
   return events.length === 0 ? undefined : { run, counter: Number(counter), events };
+};
+
+/** Returns the time of a line's last event, or NaN. Unlike `parseRecord`, it validates nothing. */
+export const readLastEventTime = (line: string): number => {
+  const lastField = line.slice(line.lastIndexOf(' ', line.lastIndexOf(':')) + 1);
+  return (Number.parseInt(line, 10) + Number.parseInt(lastField, 10)) * TICK_MS;
 };
 
 const checksumOf = (text: string): string => digestOf(text).slice(-CHECKSUM_CHARS);

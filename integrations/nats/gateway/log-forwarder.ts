@@ -93,6 +93,8 @@ const readChunk = async (
     for (const event of batch) if (event.at >= fromMs && event.at < untilMs) events.push(event);
     if (events.length > CHUNK_ROWS_MAX) break;
   }
+  // A batch may begin before the end of the previous one if the host's clock has gone back.
+  events.sort((one, other) => one.at - other.at);
   if (events.length <= CHUNK_ROWS_MAX) return { events, untilMs };
   // Keep events with the same timestamp in the same chunk.
   const end = events[CHUNK_ROWS_MAX]?.at ?? untilMs;
