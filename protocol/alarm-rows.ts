@@ -59,6 +59,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<Exclude<AlarmKind, PeerAlarmKind>, str
   commitsStalled: 'sees no commits',
   leaderStalled: 'could not commit as the leader',
   processPaused: 'was paused, and lost the leadership',
+  timeZoneRulesDiffer: 'has time zone rules that differ from its host’s',
   clockJumped: 'saw the time of day jump',
   orderExpiryInDoubt: 'has an order whose end is in doubt',
 };

@@ -81,6 +81,8 @@ export const alarmTable = {
   clockDiffers: 'passing',
   /** The time of day on which the district's hosts agree has jumped. */
   clockJumped: 'passing',
+  /** Node.js and the host have different rules for the district's time zone. */
+  timeZoneRulesDiffer: 'passing',
   /** The time of day disagrees with the measured duration of an operator override. */
   orderExpiryInDoubt: 'passing',
 } as const satisfies Record<string, 'urgent' | 'passing'>;

@@ -4,7 +4,7 @@
  * node. Unless the caller provides lamps, the node connects to the intersection's lamp driver.
  */
 
-import type { Clock } from '../../actors/bus/clock.ts';
+import { type Clock, realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/lamps.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
 import type { OpenSensors } from '../../actors/sensors.ts';
@@ -22,6 +22,7 @@ import { checkStoreLocation } from '../store/store-location.ts';
 import { CabinetIo } from './cabinet-io.ts';
 import { createCabinetMonitoring } from './cabinet-monitoring.ts';
 import { openHost, startNode } from './node-host.ts';
+import { watchTimeZoneRules } from './time-zone-rules.ts';
 
 /** Options for {@link runNode}. The defaults match those of `greenwave node`. */
 export interface RunNodeOptions extends KeyOptions {
@@ -202,6 +203,12 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     },
     onError: (message) => reporter.setFileAlarm('descriptionDiffers', message),
   });
+  const unwatchTimeZone = watchTimeZoneRules({
+    timeZone: district.timeZone,
+    clock: options.clock ?? realClock,
+    wall: () => Date.now(),
+    onChange: (reason) => reporter.setFileAlarm('timeZoneRulesDiffer', reason),
+  });
   monitoring.serve(getNode);
   const startup = serveStartup({
     district,
@@ -220,6 +227,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     stop: async () => {
       startup.close();
       unwatchFile();
+      unwatchTimeZone();
       await monitoring.closeAround(running.stop);
       io.close();
     },

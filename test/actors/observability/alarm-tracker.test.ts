@@ -276,6 +276,7 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'sensorsSilent',
     'clockDiffers',
     'clockJumped',
+    'timeZoneRulesDiffer',
     'orderExpiryInDoubt',
     'descriptionDiffers',
     'keyFileUnusable',
