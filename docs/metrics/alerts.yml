@@ -104,6 +104,20 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} has committed entries that the leader lacks, because a store was restored from an old backup"
           action: "Erase no store, and follow docs/operate/installation.md#back-up"
+      - alert: GreenwaveDescriptionUnchecked
+        expr: greenwave_alarm{alarm="descriptionUnchecked"} == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.intersection }} shows no green, because its node cannot compare its file with the district"
+          action: "Check the network and the key of the cabinet"
+      - alert: GreenwaveControllerLost
+        expr: max by (district, intersection) (greenwave_ntcip_up == 0 or greenwave_alarm{alarm="controllerLost"} == 1)
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The NTCIP controller of {{ $labels.intersection }} does not respond"
+          action: "Check its link, address and credentials, then its power"
 
   # These conditions may resolve on their own, so the alerts fire only if they persist.
   - name: greenwave-lasting
@@ -164,3 +178,79 @@ groups:
         annotations:
           summary: "The {{ $labels.process }} process of {{ $labels.intersection }} has an event loop lag of {{ $value }} s"
           action: "The host is overloaded; reduce its load"
+      # To allow a scheduled night flash, append: != 3
+      - alert: GreenwaveControllerFlashing
+        expr: greenwave_ntcip_flash_status != 2
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The NTCIP controller of {{ $labels.intersection }} is in flash, with unitFlashStatus {{ $value }}"
+          action: "Check the cabinet's flash switch and its conflict monitor"
+      - alert: GreenwaveControllerDetectorFailed
+        expr: greenwave_ntcip_alarm{alarm="sensorFailed"} == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The NTCIP controller of {{ $labels.intersection }} reports an alarm of {{ $labels.about }}"
+          action: "Check the detector"
+      - alert: GreenwaveSteeringSuspended
+        expr: greenwave_alarm{alarm="steeringSuspended"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The NTCIP controller of {{ $labels.intersection }} is not steered, and runs its own program"
+          action: "Run greenwave status, which names the cause"
+      - alert: GreenwaveSensorsSilent
+        expr: greenwave_alarm{alarm="sensorsSilent"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.intersection }} receives no sensor readings"
+          action: "Check the source of the readings and its link"
+      - alert: GreenwaveLampsLost
+        expr: greenwave_alarm{alarm="lampsLost"} == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} is not connected to its lamp driver"
+          action: "Check that the lamp driver runs, with the node's TMPDIR"
+      - alert: GreenwaveFallbackUnavailable
+        expr: greenwave_alarm{alarm="fallbackUnavailable"} == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.intersection }} has no fallback cycle, and will flash if its node fails"
+          action: "Run greenwave status, which names the cause"
+      - alert: GreenwaveNetworkPartlyBlocked
+        expr: max by (district, about) (greenwave_alarm{alarm=~"nodeUnreachable|nodeOutsideCluster|leaderStalled"}) == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.about }} is running, but cannot take full part in the cluster"
+          action: "Run greenwave status, and check that the firewalls pass UDP and TCP in both directions"
+      - alert: GreenwaveProcessPaused
+        expr: greenwave_alarm{alarm="processPaused"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} was paused, and lost the leadership"
+          action: "Reduce the load of the host"
+      - alert: GreenwaveStoreSlow
+        expr: greenwave_alarm{alarm="storeSlow"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} writes slowly to its store"
+          action: "Check the load of the host, then the disk"
+      - alert: GreenwaveClockJumped
+        expr: max by (district) (greenwave_alarm{alarm="clockJumped"}) == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "The time of day of {{ $labels.district }} has jumped"
+          action: "Check the new time, which plans follow"
+      - alert: GreenwaveTimeZoneRulesDiffer
+        expr: greenwave_alarm{alarm="timeZoneRulesDiffer"} == 1
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node.js and the host of {{ $labels.node }} have different time zone rules, so plans may start at the wrong time"
+          action: "Update the older of Node.js and tzdata, and restart the node"

@@ -1,4 +1,5 @@
 /** Generates the table of Prometheus metrics from the exporter's definitions. */
+import { controllerMetricTable } from '../../integrations/ntcip/monitoring/controller-metrics.ts';
 import { metricTable } from '../../integrations/prometheus/metric-table.ts';
 
 const COMMON_LABELS = ['district', 'node', 'intersection'];
@@ -7,10 +8,12 @@ export const metrics = (): string =>
   [
     '| Metric | Additional labels | Description |',
     '|---|---|---|',
-    ...Object.entries(metricTable).map(([name, { labels, help }]) => {
-      const additional = labels
-        .filter((label) => !COMMON_LABELS.includes(label))
-        .map((label) => ` \`${label}\``);
-      return `| \`${name}\` |${additional.join(',')} | ${help} |`;
-    }),
+    ...Object.entries({ ...metricTable, ...controllerMetricTable }).map(
+      ([name, { labels, help }]) => {
+        const additional = labels
+          .filter((label) => !COMMON_LABELS.includes(label))
+          .map((label) => ` \`${label}\``);
+        return `| \`${name}\` |${additional.join(',')} | ${help} |`;
+      },
+    ),
   ].join('\n');

@@ -13,6 +13,7 @@ import type { CabinetEvent } from '../../event-log/recording/cabinet-event.ts';
 import type { Failure } from '../controller/session.ts';
 import type { Status } from '../controller/status.ts';
 
+const PREFIX = 'greenwave_ntcip_';
 const CONNECTIONS_MAX = 32;
 const TERMINATIONS = new Map([
   [codes.GAP_OUT, 'gapOut'],
@@ -88,11 +89,31 @@ const GAUGES: Record<string, [help: string, labels: string[], (state: CurrentSta
     ],
   };
 
+const COUNTERS = {
+  polls_total: ['Number of polls, by result.', ['result']],
+  poll_seconds_total: ['Total duration of the answered polls.', []],
+  greens_total: ['Number of greens.', ['phase']],
+  green_ends_total: ['Number of greens that ended, by reason.', ['phase', 'reason']],
+  walks_total: ['Number of walk intervals.', ['phase']],
+  actuations_total: ['Number of vehicle detector actuations.', ['detector']],
+  preemptions_total: ['Number of preemption calls.', ['preempt']],
+} satisfies Record<string, [help: string, labels: string[]]>;
+
+/** The metrics of a controller by name, for the manual and the checks of the alert rules. */
+export const controllerMetricTable: Readonly<
+  Record<string, { readonly help: string; readonly labels: readonly string[] }>
+> = Object.fromEntries(
+  Object.entries({ ...GAUGES, ...COUNTERS }).map(([name, [help, labels]]) => [
+    `${PREFIX}${name}`,
+    { help, labels },
+  ]),
+);
+
 const createRegistry = ({ labels, read }: MetricsOptions) => {
   const registry = new Registry();
   registry.setDefaultLabels(labels);
   const describe = (name: string, help: string, labelNames: string[]) => ({
-    name: `greenwave_ntcip_${name}`,
+    name: `${PREFIX}${name}`,
     help,
     labelNames,
     registers: [registry],
@@ -108,17 +129,19 @@ const createRegistry = ({ labels, read }: MetricsOptions) => {
       },
     });
   }
-  const count = (name: string, help: string, ...labelNames: string[]) =>
-    new Counter(describe(`${name}_total`, help, labelNames));
+  const count = (name: keyof typeof COUNTERS) => {
+    const [help, labelNames] = COUNTERS[name];
+    return new Counter(describe(name, help, labelNames));
+  };
   return {
     registry,
-    polls: count('polls', 'Number of polls, by result.', 'result'),
-    pollSeconds: count('poll_seconds', 'Total duration of the answered polls.'),
-    greens: count('greens', 'Number of greens.', 'phase'),
-    greenEnds: count('green_ends', 'Number of greens that ended, by reason.', 'phase', 'reason'),
-    walks: count('walks', 'Number of walk intervals.', 'phase'),
-    actuations: count('actuations', 'Number of vehicle detector actuations.', 'detector'),
-    preemptions: count('preemptions', 'Number of preemption calls.', 'preempt'),
+    polls: count('polls_total'),
+    pollSeconds: count('poll_seconds_total'),
+    greens: count('greens_total'),
+    greenEnds: count('green_ends_total'),
+    walks: count('walks_total'),
+    actuations: count('actuations_total'),
+    preemptions: count('preemptions_total'),
   };
 };
 

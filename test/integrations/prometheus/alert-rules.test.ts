@@ -7,8 +7,10 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { controllerMetricTable } from '../../../integrations/ntcip/monitoring/controller-metrics.ts';
 import { metricTable } from '../../../integrations/prometheus/metric-table.ts';
-import { alarmTable } from '../../../protocol/alarms.ts';
+import { isUrgent } from '../../../protocol/alarm-rows.ts';
+import { type AlarmKind, alarmTable } from '../../../protocol/alarms.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';
 import { promtool, runPromtool } from './prometheus-tools.ts';
@@ -20,16 +22,63 @@ const read = (name: string) => readFileSync(join(ROOT, 'docs', name), 'utf8');
 const rules = read('metrics/alerts.yml');
 const alerts = [...rules.matchAll(/- alert: (\w+)/g)].map(([, name = '']) => name);
 
+/** Lists the kinds that a text selects from `greenwave_alarm`. */
+const listAlarms = (text: string) =>
+  [...text.matchAll(/greenwave_alarm\{[^}]*alarm=~?\\?"([\w|]+)/g)].flatMap(([, all = '']) =>
+    all.split('|'),
+  );
+
+interface Panel {
+  readonly title: string;
+  readonly type: string;
+  readonly targets: readonly [{ readonly expr: string; readonly instant?: boolean }];
+  readonly fieldConfig: { defaults: { thresholds: { steps: readonly { color: string }[] } } };
+}
+const { panels }: { panels: Panel[] } = JSON.parse(read('metrics/dashboard.json'));
+/** The tiles that are either green or red. */
+const tiles = panels.filter(
+  ({ type, fieldConfig }) => type === 'stat' && fieldConfig.defaults.thresholds.steps.length > 1,
+);
+
+/** The alarms without a rule of their own, and the alert that fires for the same fault. */
+const EXEMPTIONS: Partial<Record<AlarmKind, string>> = {
+  lampsLatched: 'GreenwaveLampsLatched',
+  leaderless: 'GreenwaveLeaderless',
+  sensorFailed: 'GreenwaveSensorFailed',
+  fallbackActive: 'GreenwaveNodeLost',
+};
+
+test('every alarm has either an alert rule or an exemption', () => {
+  const covered = [...new Set(listAlarms(rules)), ...Object.keys(EXEMPTIONS)];
+  expect(covered.sort()).toEqual(Object.keys(alarmTable).sort());
+  expect(alerts).toEqual(expect.arrayContaining(Object.values(EXEMPTIONS)));
+});
+
+test('the dashboard counts every urgent alarm as critical', () => {
+  const critical = tiles.find(({ title }) => title === 'Critical alarms');
+  const counted = listAlarms(critical?.targets[0].expr ?? '');
+  expect(
+    Object.keys(alarmTable).filter((kind) => isUrgent(kind) && !counted.includes(kind)),
+  ).toEqual([]);
+});
+
+test('a tile without current data is red, and does not show its last value', () => {
+  for (const { targets, fieldConfig } of tiles) {
+    expect(targets[0].instant).toBe(true);
+    expect(fieldConfig.defaults.thresholds.steps[0]?.color).toBe('red');
+  }
+});
+
 test.each(['metrics/alerts.yml', 'metrics/dashboard.json'])(
   '%s refers only to existing metrics and alarms',
   (file) => {
     const text = read(file);
     const names = new Set(text.match(/greenwave_\w+/g));
     expect(names.size).toBeGreaterThan(5);
-    expect([...names].filter((name) => metricTable[name] === undefined)).toEqual([]);
-    const alarms = [...text.matchAll(/alarm=~?\\?"([\w|]+)/g)].flatMap(([, all = '']) =>
-      all.split('|'),
+    expect([...names].filter((name) => !metricTable[name] && !controllerMetricTable[name])).toEqual(
+      [],
     );
+    const alarms = listAlarms(text);
     expect(alarms.length).toBeGreaterThan(2);
     expect(alarms.filter((name) => !Object.hasOwn(alarmTable, name))).toEqual([]);
   },
@@ -62,7 +111,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   StoreFailed: [`greenwave_alarm{${node}, alarm="storeFailed"}`],
   EntriesLost: [`greenwave_alarm{${node}, alarm="entriesLost"}`],
   NodeDown: [`greenwave_node_up{${node}}`],
-  HostUnreachable: ['up{job="greenwave", instance="h1"}'],
+  HostUnreachable: ['up{job="greenwave", instance="h1", district="d"}'],
   LampDriverDown: [`greenwave_lamp_driver_up{${lamps}}`],
   LampsFlashing: [`greenwave_lamps_flashing{${lamps}}`, `0 greenwave_lamps_latched{${lamps}}`],
   // Two nodes report the loss of the same peer. The two reports must raise only one alert.
@@ -78,6 +127,22 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   ClockDiffers: [`greenwave_alarm{${node}, alarm="clockDiffers", about="n3"}`],
   OrderExpiryInDoubt: [`greenwave_alarm{${node}, alarm="orderExpiryInDoubt"}`],
   SensorFailed: [`greenwave_sensors_failed{${node}}`],
+  DescriptionUnchecked: [`greenwave_alarm{${node}, alarm="descriptionUnchecked"}`],
+  ControllerLost: [
+    `greenwave_ntcip_up{${lamps}}`,
+    `greenwave_alarm{${node}, alarm="controllerLost"}`,
+  ],
+  ControllerFlashing: [`greenwave_ntcip_flash_status{${lamps}}`],
+  ControllerDetectorFailed: [`greenwave_ntcip_alarm{${lamps}, alarm="sensorFailed"}`],
+  SteeringSuspended: [`greenwave_alarm{${node}, alarm="steeringSuspended"}`],
+  SensorsSilent: [`greenwave_alarm{${node}, alarm="sensorsSilent"}`],
+  LampsLost: [`greenwave_alarm{${node}, alarm="lampsLost"}`],
+  FallbackUnavailable: [`greenwave_alarm{${node}, alarm="fallbackUnavailable"}`],
+  NetworkPartlyBlocked: [`greenwave_alarm{${node}, alarm="nodeOutsideCluster", about="n3"}`],
+  ProcessPaused: [`greenwave_alarm{${node}, alarm="processPaused"}`],
+  StoreSlow: [`greenwave_alarm{${node}, alarm="storeSlow"}`],
+  ClockJumped: [`greenwave_alarm{${node}, alarm="clockJumped"}`],
+  TimeZoneRulesDiffer: [`greenwave_alarm{${node}, alarm="timeZoneRulesDiffer"}`],
   HostBusy: [`greenwave_event_loop_lateness_seconds{${node}, process="node"}`],
 };
 
@@ -106,21 +171,96 @@ test.skipIf(!promtool)('each alert is inactive at first, and fires when the faul
   const file = join(ROOT, 'docs/metrics/alerts.yml');
   const firing = (name: string, minute: number, count: number) => ({
     eval_time: `${minute}m`,
-    expr: `count(ALERTS{alertname="Greenwave${name}", alertstate="firing"}) or vector(0)`,
+    expr: `count(ALERTS{alertname="Greenwave${name}", district="${name}", alertstate="firing"}) or vector(0)`,
     exp_samples: [{ labels: '{}', value: count }],
   });
   const ruleTests = {
     rule_files: [file],
     evaluation_interval: '1m',
-    tests: Object.entries(faultSeries).map(([name, series]) => ({
-      interval: '1m',
-      input_series: series.map(seriesOf),
-      promql_expr_test: [firing(name, 0, 0), firing(name, 30, 1)],
-    })),
+    // Each fault has a district of its own, so that the rules are evaluated only once.
+    tests: [
+      {
+        interval: '1m',
+        input_series: Object.entries(faultSeries).flatMap(([name, series]) =>
+          series.map((text) => seriesOf(text.replace('district="d"', `district="${name}"`))),
+        ),
+        promql_expr_test: Object.keys(faultSeries).flatMap((name) => [
+          firing(name, 0, 0),
+          firing(name, 30, 1),
+        ]),
+      },
+    ],
   };
   // The file can be written as JSON, because JSON is valid YAML.
   const testFile = join(folder, 'tests.yml');
   writeFileSync(testFile, JSON.stringify(ruleTests));
   expect(runPromtool(['check', 'rules', file])).toContain(`${alerts.length} rules found`);
+  expect(runPromtool(['test', 'rules', testFile])).toContain('SUCCESS');
+});
+
+/** The series of a cabinet, which vanish after a minute if its host fails. */
+const buildCabinet = (k: number, { fails = false, flashing = 0 } = {}) => {
+  const target = `job="greenwave", instance="h${k}"`;
+  const labels = `${target}, district="d", node="n${k}", intersection="x${k}"`;
+  const valuesOf = (value: number) => (fails ? `${value} stale` : `${value}x10`);
+  return [
+    { series: `up{${target}}`, values: fails ? '1 0x10' : '1x10' },
+    { series: `greenwave_node_up{${labels}}`, values: valuesOf(1) },
+    { series: `greenwave_lamps_flashing{${labels}}`, values: valuesOf(flashing) },
+  ];
+};
+
+test.skipIf(!promtool)('the tiles show each fault, and no zero without data', () => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-tiles-'));
+  onTestFinished(() => removeFolder(folder));
+  const [healthy, dead] = [buildCabinet(1), buildCabinet(2, { fails: true })];
+  const constant = (series: string, value: number) => ({ series, values: `${value}x10` });
+  const lost = constant(`greenwave_alarm{${node}, alarm="nodeLost", about="n2"}`, 1);
+  // The columns are critical alarms, nodes down, lamps flashing and failed sensors.
+  const cases = [
+    [healthy, [0, 0, 0, 0]],
+    [buildCabinet(1, { flashing: 1 }), [0, 0, 1, 0]],
+    [
+      [...healthy, constant(`greenwave_alarm{${node}, alarm="ordersUnknown"}`, 1)],
+      [1, 0, 0, 0],
+    ],
+    [
+      [...healthy, constant(`greenwave_ntcip_up{${lamps}}`, 0)],
+      [1, 0, 0, 0],
+    ],
+    [
+      [...healthy, constant(`greenwave_ntcip_flash_status{${lamps}}`, 6)],
+      [0, 0, 1, 0],
+    ],
+    [
+      [...healthy, ...dead],
+      [0, 1, 0, 0],
+    ],
+    [
+      [...healthy, ...dead, lost],
+      [0, 1, 0, 0],
+    ],
+    [
+      [...healthy, lost],
+      [0, 1, 0, 0],
+    ],
+    [
+      [...healthy, ...buildCabinet(2), lost],
+      [0, 0, 0, 0],
+    ],
+    [dead, [null, 1, null, null]],
+    [[], [null, null, null, null]],
+  ] as const;
+  const tests = cases.map(([series, values]) => ({
+    interval: '1m',
+    input_series: series,
+    promql_expr_test: values.map((value, k) => ({
+      eval_time: '8m',
+      expr: tiles[k]?.targets[0].expr.replaceAll('$district', 'd'),
+      exp_samples: value === null ? [] : [{ labels: '{}', value }],
+    })),
+  }));
+  const testFile = join(folder, 'tests.yml');
+  writeFileSync(testFile, JSON.stringify({ tests }));
   expect(runPromtool(['test', 'rules', testFile])).toContain('SUCCESS');
 });
