@@ -42,11 +42,11 @@ const HAND_WRITTEN_TESTS = {
   phases: [
     signalControl('phases'),
     ...[
-      'push-button',
+      'push-button.ci',
       'ordered-control',
-      'preemption',
-      'preemption-reports',
-      'phases-calls',
+      'preemption-timing.ci',
+      'preemption-reports.ci',
+      'phases-calls.ci',
       'phases-sensing.ci',
       'phases-in-step.ci',
       'preemption-runs.ci',

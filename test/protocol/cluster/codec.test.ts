@@ -1,55 +1,19 @@
 /**
- * Tests that arbitrary bytes are decoded or rejected without an exception, and that every message
+ * Tests that malformed messages are rejected without an exception, and that every message
  * survives an encoding round trip.
  */
 import { describe, expect, test } from 'vitest';
 import { decode, encode, hasOpenScope, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
-import type { Message, MessageType } from '../../../protocol/cluster/event.ts';
-import { messages } from '../../../protocol/cluster/messages.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
 import { seeded } from '../../transport/seeded-random.ts';
-import { example, mutated, type Random } from '../fuzz-values.ts';
-
-const types = Object.keys(messages) as MessageType[];
-const utf8 = new TextEncoder();
-const sender = { id: 'n1', group: 'g', incarnation: 3, counter: 17, timestamp: 1.5 };
-const envelope = {
-  type: 'detector.alive',
-  sender_id: 'n1',
-  timestamp: 1.5,
-  group: 'g',
-  incarnation: 3,
-  counter: 17,
-  payload: {},
-};
-
-const anyMessage = (random: Random, type: MessageType): Message =>
-  ({ ...(example(random, messages[type].payload) as object), type }) as Message;
-
-/**
- * Decodes `bytes` and asserts that the result is either a short error reason or a serialisable
- * message.
- */
-const checkDecode = (bytes: Uint8Array): string => {
-  const decoded = decode(bytes);
-  if ('refused' in decoded) {
-    expect(decoded.refused.length).toBeGreaterThan(0);
-    expect(decoded.refused.length).toBeLessThan(500);
-    return decoded.refused;
-  }
-  expect(types).toContain(decoded.message.type);
-  expect(Number.isSafeInteger(decoded.counter)).toBe(true);
-  expect(() => JSON.stringify(decoded.message)).not.toThrow();
-  return decoded.message.type;
-};
+import { anyMessage, checkDecode, envelope, sender, types, utf8 } from './codec-samples.ts';
 
 describe.each(types)('%s', (type) => {
   test('survives an encoding round trip with its sender, and contains no newline', () => {
     for (let seed = 0; seed < 40; seed += 1) {
       const message = anyMessage(seeded(seed), type);
       const bytes = encode(message, sender);
-      expect(bytes).not.toContain(10);
-      expect(bytes).not.toContain(13);
+      expect(bytes.includes(10) || bytes.includes(13)).toBe(false);
       const header = { from: 'n1', group: 'g', incarnation: 3, bytes: bytes.length };
       const expected = {
         message: { ...message, ...header },
@@ -63,42 +27,6 @@ describe.each(types)('%s', (type) => {
 });
 
 describe('decoding never throws', () => {
-  test('for random bytes', () => {
-    const random = seeded(7);
-    for (let round = 0; round < 5000; round += 1) {
-      const length = Math.floor(random() * 200);
-      checkDecode(Uint8Array.from({ length }, () => Math.floor(random() * 256)));
-    }
-  });
-
-  test('for randomly mutated messages', () => {
-    let passed = 0;
-    for (let round = 0; round < 4000; round += 1) {
-      const random = seeded(round);
-      const type = types[round % types.length] as MessageType;
-      const { type: _, ...payload } = anyMessage(random, type);
-      const answer = checkDecode(
-        utf8.encode(JSON.stringify(mutated(random, { ...envelope, type, payload }))),
-      );
-      if (answer === type) passed += 1;
-    }
-    expect(passed).toBeGreaterThan(100);
-    expect(passed).toBeLessThan(3500);
-    expect(({} as Record<string, unknown>)['polluted']).toBeUndefined();
-  });
-
-  test('for messages with one changed byte', () => {
-    for (let round = 0; round < 4000; round += 1) {
-      const random = seeded(round);
-      const bytes = encode(anyMessage(random, types[round % types.length] as MessageType), sender);
-      const copy = Uint8Array.from(bytes);
-      copy[Math.floor(random() * copy.length)] = Math.floor(random() * 256);
-      checkDecode(
-        copy.subarray(0, random() < 0.2 ? Math.floor(random() * copy.length) : undefined),
-      );
-    }
-  });
-
   test.each([
     ['with extremely deep nesting', '['.repeat(FRAME_BYTES_MAX)],
     ['with deep nesting in an unknown field', deep('extra')],

@@ -1,47 +1,14 @@
 /** Tests the classic cluster scenarios, each against a readable golden journal. */
 import { expect, test } from 'vitest';
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
-import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
+import { createSimulation } from '../../../simulation/district/simulation.ts';
 import {
   findConvergenceProblem,
   highestCommitIndex,
-  progressOf,
 } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
+import { expectSettled, replicaOf, SETTLED_MS, startFiveNodes } from './five-nodes.ts';
 import { GoldenJournal } from './golden-journal.ts';
-
-/** Time by which five nodes have bootstrapped a cluster and converged. */
-const SETTLED_MS = 10_500;
-
-interface Fixture {
-  readonly city: Simulation;
-  readonly golden: GoldenJournal;
-  readonly leader: string;
-  readonly others: readonly string[];
-}
-
-/** Runs five nodes until they have converged. The golden journal starts at that time. */
-const startFiveNodes = async (seed: number, loadMs = 1_000): Promise<Fixture> => {
-  const golden = new GoldenJournal(SETTLED_MS);
-  const city = createSimulation({ seed, district: 5, journal: golden.add });
-  city.start();
-  proposePlans(city, loadMs);
-  await city.run(SETTLED_MS);
-  expect(findConvergenceProblem(city)).toBeUndefined();
-  const leader = leaderOf(city) as string;
-  return { city, golden, leader, others: city.ids.filter((id) => id !== leader) };
-};
-
-/** Asserts that the cluster converges again and commits a new entry by `untilMs`. */
-const expectSettled = async (city: Simulation, untilMs: number) => {
-  const since = progressOf(city);
-  await city.run(untilMs);
-  expect(findConvergenceProblem(city, since)).toBeUndefined();
-  expect(city.violations).toEqual([]);
-};
-
-const replicaOf = (city: Simulation, id: string) => city.place(id).observed.replica() as Replica;
 
 test('five nodes bootstrap a cluster, elect a leader, enrol and adopt a plan', async () => {
   const golden = new GoldenJournal();
@@ -93,19 +60,6 @@ test('an isolated leader steps down, and does not disrupt the new leader when it
   expect(leaderOf(city)).toBe(next);
   expect(replicaOf(city, next).term).toBe(term);
   golden.expectGolden('cut-off-leader', 'The leader is cut off and returns');
-});
-
-test('a follower that is far behind receives a snapshot and the tail of the log', async () => {
-  const { city, golden, others } = await startFiveNodes(25, 50);
-  const late = others.at(-1) as string;
-  city.kill(late);
-  const behind = highestCommitIndex(city);
-  await city.run(28_000);
-  expect(highestCommitIndex(city)).toBeGreaterThan(behind + 300);
-  city.restart(late);
-  await expectSettled(city, 38_000);
-  expect(replicaOf(city, late).base.index).toBeGreaterThan(behind);
-  golden.expectGolden('far-behind', 'A follower misses more than the log still holds');
 });
 
 test('a new node joins and becomes a voter', async () => {

@@ -43,9 +43,10 @@ describe('a called crossing', () => {
     expect(fromS).toBeLessThan(42);
     expect(untilS - fromS).toBeGreaterThanOrEqual(7);
     expect(run.periodsOf('c')).toEqual([]);
-    expect(run.history.findLast(({ lamps }) => lamps['a'] === 'green')?.atS).toBeGreaterThanOrEqual(
-      untilS + 15 + 4,
+    const conflicting = run.history.find(
+      ({ atS, lamps }) => atS >= fromS && lamps['a'] === 'green',
     );
+    expect(conflicting?.atS).toBeGreaterThanOrEqual(untilS + 15 + 4);
   });
 
   test('is not paired with a turn that would have to yield to it', () => {
