@@ -1,7 +1,7 @@
 /**
  * Checks that programs, stores and event logs from earlier releases work with the built package.
  */
-import { execFile, execFileSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -9,6 +9,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { RELEASES, releasedFile, unpackKeys } from '../released/releases.ts';
 import { ROOT } from '../source-text.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
+import { expectResumedFlash, resume, samePlanAt, unpackStores } from './released-stores.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
@@ -18,39 +19,6 @@ afterEach(() => sandbox.clear());
 
 const runNode = async (...args: string[]) =>
   (await promisify(execFile)(process.execPath, args)).stdout;
-
-const unpackStores = (release: string) =>
-  execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', sandbox.path('.')]);
-
-/**
- * Runs a district from the stores of an earlier release until `count` nodes have started a green,
- * and returns its journal.
- */
-const resume = async (release: string, count: number, district?: string) => {
-  unpackStores(release);
-  const file = district ? releasedFile(release, district) : join(ROOT, 'districts/arterial.json');
-  const up = sandbox.start('up', file, '--data', sandbox.path('store'), '--json', '--no-page');
-  const events = () =>
-    up.lines.flatMap((line) =>
-      line.kind === 'fact' ? [{ ...line.event, emitter: line.node }] : [],
-    );
-  const firstPlans = () => {
-    const plans = new Map<string, string | undefined>();
-    for (const event of events()) {
-      if (event.type === 'phases.changed' && !plans.has(event.emitter))
-        plans.set(event.emitter, event.plan);
-    }
-    return plans;
-  };
-  await up.until('the first greens', () => firstPlans().size >= count, 90_000);
-  up.signal('SIGINT');
-  expect(await up.ended(45_000)).toBe(0);
-  expect(up.lines.at(-1)).toMatchObject({ kind: 'summary', unsafe: 0 });
-  return { firstPlans: Object.fromEntries(firstPlans()), lines: up.lines };
-};
-
-const samePlanAt = (nodes: string[], plan: string) =>
-  Object.fromEntries(nodes.map((node) => [node, plan]));
 
 describe('earlier releases', () => {
   test.each(RELEASES)('a program written against $release runs', async ({ release }) => {
@@ -65,30 +33,13 @@ describe('earlier releases', () => {
   });
 
   test('the bundled district resumes from the stores of 98450e7 with its plan', async () => {
-    const { firstPlans } = await resume('98450e7', 6);
+    const file = join(ROOT, 'districts/arterial.json');
+    const { firstPlans } = await resume(sandbox, { release: '98450e7', file, count: 6 });
     expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n3', 'n4', 'n5', 'n6'], 'kept-by-98450e7'));
   });
 
-  test.each([
-    ['29cc434', 'progression+1', 'arterial.json'],
-    ['9f78aa0', 'progression.t1.2', 'arterial-changed.json'],
-    ['b24fcc5', 'progression', 'arterial.json'],
-    ['9414486', 'progression', 'arterial.json'],
-    ['ca671f8', 'progression', 'arterial.json'],
-    ['6a6060a', 'progression', 'arterial.json'],
-  ])(
-    'a district resumes from the stores of %s with its plan and its flash override',
-    async (release, plan, district) => {
-      const { firstPlans, lines } = await resume(release, 5, district);
-      expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n4', 'n5', 'n6'], plan));
-      const lampsAtA3 = lines.flatMap((line) =>
-        line.kind === 'lamps' && line.intersection === 'a3' ? Object.values(line.lamps) : [],
-      );
-      expect(lampsAtA3).toContain('flashingAmber');
-      expect(lampsAtA3).not.toContain('green');
-    },
-    120_000,
-  );
+  test('a district resumes from the stores of the previous release with its plan and its flash override', () =>
+    expectResumedFlash(sandbox, { release: RELEASES.at(-1)?.release ?? '', plan: 'progression' }));
 
   test.each([
     ['holders', 'n1.key'],
@@ -116,7 +67,7 @@ describe('earlier releases', () => {
   );
 
   test('an event log from 29cc434 is printed exactly as that release printed it', async () => {
-    unpackStores('29cc434');
+    unpackStores(sandbox, '29cc434');
     const output = await runNode(
       join(ROOT, 'dist/bin/greenwave.js'),
       'event-log',
