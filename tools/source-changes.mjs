@@ -2,9 +2,11 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
-const buildConfig = readFileSync(new URL('../tsconfig.build.json', import.meta.url), 'utf8');
 /** What the compiler and the web UI's bundler read. Any other folder may hold a user's output. */
-const SOURCE_FOLDERS = [...JSON.parse(buildConfig).include, 'visualizer', 'districts'];
+const listSourceFolders = () => {
+  const buildConfig = readFileSync(new URL('../tsconfig.build.json', import.meta.url), 'utf8');
+  return [...JSON.parse(buildConfig).include, 'visualizer', 'districts'];
+};
 const TOP_LEVEL_SOURCE = /^((package|tsconfig).*\.json|.*\.ts)$/;
 
 const list = (folder) => readdirSync(folder, { withFileTypes: true });
@@ -15,6 +17,7 @@ export const readModifiedMs = (file) =>
 /** Returns a source file, relative to `root`, that has changed since the last build began. */
 export const findChangedSource = (root) => {
   const startedMs = readModifiedMs(join(root, 'dist/index.js'));
+  const sourceFolders = listSourceFolders();
   const listFiles = (folder, entry) => {
     const path = join(folder, entry.name);
     return entry.isDirectory()
@@ -23,7 +26,7 @@ export const findChangedSource = (root) => {
   };
   return list(root)
     .filter((entry) =>
-      entry.isDirectory() ? SOURCE_FOLDERS.includes(entry.name) : TOP_LEVEL_SOURCE.test(entry.name),
+      entry.isDirectory() ? sourceFolders.includes(entry.name) : TOP_LEVEL_SOURCE.test(entry.name),
     )
     .flatMap((entry) => listFiles('.', entry))
     .find((file) => readModifiedMs(join(root, file)) > startedMs);
