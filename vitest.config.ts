@@ -65,18 +65,24 @@ const NEEDS = [
     ],
     options: { maxWorkers: 2 },
   },
-  // Real processes and sockets on this host. A file needs about half a core. In CI, the upgrade runs
-  // beside them, and with more files at once, nodes would miss their heartbeats.
+  // Real processes and sockets on this host. A file needs about half a core. In CI, one file of
+  // `upgrade` or `sockets` runs beside them. With more at once, nodes would miss their heartbeats.
   {
     need: 'processes',
-    paths: [
-      'test/e2e/**',
-      'test/**/*-process.*test.ts',
-      'test/{cabinet,runtime}/**/*.ci.test.ts',
-      'test/transport/udp-tcp*.test.ts',
-    ],
+    paths: ['test/e2e/**', 'test/**/*-process.*test.ts', 'test/transport/udp-tcp!(*.ci).test.ts'],
     options: { maxWorkers: 5 },
     ciOptions: { maxWorkers: 2 },
+  },
+  // Real sockets, files and timers, mostly within the test's own process. The excluded files only
+  // compute.
+  {
+    need: 'sockets',
+    paths: [
+      'test/cabinet/**/!(any-*|sabotage|shared-faces).ci.test.ts',
+      'test/runtime/**/*.ci.test.ts',
+      'test/transport/udp-tcp*.ci.test.ts',
+    ],
+    options: { maxWorkers: 1 },
   },
   // XState's own interpreter replaces the compiled machines.
   {

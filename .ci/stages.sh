@@ -111,8 +111,9 @@ run() {
   printf '%-10s %s %5d s\n' "$1" "$result" $((SECONDS - started)) | tee -a "$logs/results"
 }
 
-# Runs a stage in the background. `await_started` waits for such stages and prints their output.
-start() { run "$1" >"$logs/$1.background" & }
+# Runs stages in the background, one after another. `await_started` waits for all such stages and
+# prints their output.
+start() { for stage in "$@"; do run "$stage"; done >"$logs/$1.background" & }
 await_started() {
   wait
   cat "$logs"/*.background

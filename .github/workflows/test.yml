@@ -10,6 +10,11 @@ on:
     - cron: '17 2 * * 6'
   workflow_dispatch:
 
+# A newer push to the same branch replaces a run that has not finished.
+concurrency:
+  group: ${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: true
+
 permissions:
   contents: read
 
@@ -40,10 +45,10 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        stages: [git-url source quick, programs, network, virtual, upgrade, processes, browser, alone]
+        stages: [source quick, programs, network, virtual, upgrade sockets, processes, browser, alone]
     runs-on: ubuntu-latest
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       # The tests create network namespaces and mount file systems.
       options: --privileged --init
     timeout-minutes: 60
@@ -64,7 +69,7 @@ jobs:
         part: [1, 2, 3, 4, 5, 6]
     runs-on: ubuntu-latest
     container:
-      image: node:20-bookworm
+      image: node:24-bookworm
       options: --privileged --init
     timeout-minutes: 120
     steps:
