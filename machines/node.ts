@@ -6,6 +6,7 @@
 
 import { emit, fromCallback, type NonReducibleUnknown, setup } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
+import { VOLATILE_STORE } from '../protocol/cluster/roster.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection, Link } from '../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../protocol/district/plan.ts';
@@ -168,6 +169,9 @@ const reasonOf = (event: { readonly type: string }): string => {
 export const isApplicationMember = ({ isObserver, intersection }: NodeInput): boolean =>
   !isObserver && intersection === null;
 
+const isStoredMember = (input: NodeInput): boolean =>
+  isApplicationMember(input) && !input.features?.includes(VOLATILE_STORE);
+
 const baseInput = ({ id, store, contract }: NodeInput) => ({ id, store, timing: contract.timing });
 const statusOf = ({ stored, description, waitForDistrict = false }: NodeInput) =>
   deriveStatus({ stored, agreed: description?.agreed, waitForDistrict });
@@ -274,6 +278,7 @@ export const nodeMachine = setup({
           systemId: 'merge',
           input: ({ context }) => ({
             ...memberInput(context),
+            ...(isStoredMember(context) && { isStoredMember: true }),
             district: context.district,
             ...(context.intersection &&
               !context.isObserver && { intersection: context.intersection.id }),

@@ -368,7 +368,7 @@ export const detectorSetup = setup({
       const { refusedBy = [] } = context;
       if (why !== 'refused' || valueAt(refusedBy, peer) === entry.incarnation) return;
       enqueue.assign({ refusedBy: withPair(refusedBy, peer, entry.incarnation).slice(-VIEW_MAX) });
-      const reason = 'connection refused: the host is reachable, but the process is not running';
+      const reason = 'connection refused: the process is not running, or a firewall rejects it';
       const record = lookUp(context.peers, peer);
       if (record?.status === 'trusted') {
         const arrivals = intervalStatsOf(context.timing, record);

@@ -15,6 +15,7 @@ import { stopsSignals } from '../replicated-state/order-values.ts';
 import { toRecords, toValues } from '../replicated-state/register-values.ts';
 import {
   computeWeight,
+  countMembers,
   hasReceipt,
   listCommandValues,
   type Source,
@@ -45,6 +46,7 @@ const NOT_HELD =
 const LEADER_WAITS =
   'the leader of the other cluster still waits for its district: if this cluster is the district, ' +
   'start its voters or recover it; otherwise start that leader without --wait-for-district';
+const SMALLER = 'A smaller cluster has a leader, but this member waits for its stored one';
 
 const findServed = (state: State, node: string) =>
   intersectionsOf(state).find((one) => nodesOf(one).includes(node));
@@ -81,9 +83,29 @@ const decideDirection = (
   return { command, ...(version && !yields && { reply: 'invite' }) };
 };
 
+/**
+ * True if the member that asks has a stored cluster that is larger, and may still elect a leader. It
+ * cannot once half of its voters are on this roster, or once it has begun to move here.
+ */
+const keepsItsCluster = (
+  { group, weight = 0, storedVoters = [] }: Request,
+  { state }: Source,
+  committed: CommittedMerges,
+): boolean => {
+  const hasYielded = committed.merges.directions.some((one) => one.group === group && !one.yields);
+  const moved = storedVoters.filter((id) => state.members.some(({ node }) => node === id));
+  return (
+    !hasYielded &&
+    countMembers(weight) > state.members.length &&
+    2 * moved.length < storedVoters.length
+  );
+};
+
 /** The members of an application's cluster hand nothing over, so only the direction is decided. */
 export const decideMemberResponse: typeof decideResponse = (request, own, committed) =>
-  decideDirection(request, own, committed) ?? { reply: 'welcome' };
+  keepsItsCluster(request, own, committed)
+    ? { reply: 'refuse', reason: SMALLER }
+    : (decideDirection(request, own, committed) ?? { reply: 'welcome' });
 
 /** @param own The state at the end of the leader's log. */
 export const decideResponse = (

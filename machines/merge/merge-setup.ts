@@ -8,6 +8,7 @@ import type {
   Message,
   Stamped,
 } from '../../protocol/cluster/event.ts';
+import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { ALL, type Write } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { buildOfferedState, exceedsOffer } from '../compatibility/state-offer.ts';
@@ -45,6 +46,8 @@ export interface MergeInput extends StatusInput {
   /** The id of the node's intersection. An observer has none, and hands nothing over. */
   readonly intersection?: string;
   readonly isApplicationMember?: boolean;
+  /** True for an application's member whose store is on a disk. */
+  readonly isStoredMember?: boolean;
   readonly stored?: StartupRecord & {
     readonly log: StoredLog;
     readonly orders?: StoredCountdowns;
@@ -64,6 +67,8 @@ export interface Context extends Omit<MergeInput, 'stored' | keyof StatusInput> 
    */
   readonly address: { readonly host: string; readonly port: number } | null;
   readonly group: string;
+  /** The voters before the first entry of the log. */
+  readonly firstVoters: readonly Voter[];
   readonly leader: string | null;
   /** Local time since which this node has had no leader. */
   readonly leaderlessSinceAt: number;
@@ -98,7 +103,7 @@ const UNBLOCK_ANNOUNCEMENTS = 4;
 const describeObstacle = (event: Events): string => {
   switch (event.type) {
     case 'membership.sighted':
-      return 'this recovered cluster has no leader: start its voters, or run "greenwave recover" again';
+      return 'this recovered cluster has no leader: check the network and start its voters; if they are lost, run "greenwave recover" again';
     case 'merge.refuse':
       return event.reason;
     default:
@@ -129,6 +134,9 @@ const readSource = ({ log, group, status }: Context): Source => ({
   group,
   lacksFiles: withholdsFile(status),
 });
+
+const listVoterIds = ({ log, firstVoters }: Context): string[] =>
+  replayLog(log, firstVoters).state.voters.map(({ node }) => node);
 
 const holdsCommands = (context: Context) =>
   context.intersection !== undefined && listCommandValues(readSource(context)).length > 0;
@@ -262,7 +270,12 @@ export const mergeSetup = setup({
           version: versionOf(source),
           follows: listFollowed(source, { id, intersection }),
         }),
-        ...(isLeaderless(context, askedAt) && { isLeaderless: true }),
+        ...(isLeaderless(context, askedAt) && {
+          isLeaderless: true,
+          ...(context.isStoredMember && {
+            storedVoters: listVoterIds(context),
+          }),
+        }),
       };
       enqueue.emit({ type: 'wire.send', to: ALL, message });
     }),

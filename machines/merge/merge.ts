@@ -7,7 +7,8 @@
  * generation, that cluster then decides in its log, once, which of the two yields: it does so itself
  * if the other is more established. There is one decision for each pair, so two clusters never yield
  * to each other. A node that has had no leader for longer than an election can take may join any
- * cluster, except one of an earlier generation.
+ * cluster, except one of an earlier generation. An application's member with a stored log is refused
+ * by a smaller cluster, because the id of its own is a part of its fencing tokens.
  *
  * *State transfer.* The node offers the state at the end of its stored log, because it cannot know
  * which entries are committed. The other leader appends what is new (`consensus/takeover.ts`), and
@@ -57,6 +58,7 @@ export const mergeMachine = mergeSetup.createMachine({
     ...withStatus(input),
     address: null,
     group: '',
+    firstVoters: [],
     leader: null,
     leaderlessSinceAt: 0,
     targetCluster: '',
@@ -126,6 +128,7 @@ export const mergeMachine = mergeSetup.createMachine({
           target: 'watching',
           actions: assign({
             group: ({ event }) => event.group,
+            firstVoters: ({ event }) => event.voters ?? [],
             leaderlessSinceAt: ({ event }) => event.at,
           }),
         },

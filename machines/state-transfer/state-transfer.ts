@@ -46,6 +46,9 @@ export const listCommandValues = ({ state, group, term, index }: Source): Value[
 export const computeWeight = (source: Source): number =>
   2 * source.state.members.length + (listCommandValues(source).length > 0 ? 1 : 0);
 
+/** Returns the size of the roster of a cluster that has this weight. */
+export const countMembers = (weight: number): number => Math.floor(weight / 2);
+
 export const versionOf = (source: Source): StateTransferVersion => {
   const { state, term, index } = source;
   const values = [...listCommandValues(source), ...listFileValues(state)];

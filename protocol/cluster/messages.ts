@@ -420,6 +420,7 @@ export const messages = {
       weight: Type.Optional(count),
       version: Type.Optional(stateTransferVersionSchema),
       isLeaderless: Type.Optional(Type.Boolean()),
+      storedVoters: Type.Optional(Type.Array(nameSchema, { maxItems: VOTERS_MAX + 1 })),
       follows: Type.Optional(followsSchema),
     }),
   },

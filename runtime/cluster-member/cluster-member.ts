@@ -32,7 +32,7 @@ export const clusterMember: CallbackActorLogic<EventObject, ClusterMemberInput> 
     const { cluster, id, inspect, onError = console.error } = input;
     const key = JSON.stringify([cluster, id]);
     const role = createActor(memberRoleMachine, { input: { id }, ...(inspect && { inspect }) });
-    role.on('*', (event) => (event.type === 'warning' ? onError(event.message) : sendBack(event)));
+    role.on('*', sendBack);
     role.start();
     let isStopped = false;
     const onFailed = (reason: string) => {

@@ -23,6 +23,7 @@ import { depart } from '../departure/depart.ts';
 import { type HostedNode, type HostSystem, openHost, startNode } from '../host/node-host.ts';
 import type { RunNodeOptions } from '../host/run-node.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
+import { FaultWatch } from './fault-watch.ts';
 import { createMemberEvents } from './member-events.ts';
 import { applyMemberRules } from './member-rules.ts';
 
@@ -70,7 +71,10 @@ export interface JoinClusterOptions
    * names this member, `election.lost` follows when it no longer leads, also if it stops or fails.
    */
   readonly onEvent?: (event: Fact) => void;
-  /** Receives warnings, and the reason if the node fails. Defaults to `console.error`. */
+  /**
+   * Receives warnings, such as a fault of the network that has lasted for 30 s, and the reason if the
+   * node fails. An ordinary failover causes none. Defaults to `console.error`.
+   */
   readonly onError?: (message: string) => void;
   /** XState's option `inspect`, for the machines of the node. */
   readonly inspect?: Observer<InspectionEvent> | ((event: InspectionEvent) => void) | undefined;
@@ -149,6 +153,8 @@ export const startMember = async (
   if (owner !== undefined)
     onError(`${data} holds the vote of ${owner}, not of ${id}; give each id its own directory`);
   let left: Promise<void> | undefined;
+  const isLeaving = () => left !== undefined;
+  const faults = new FaultWatch(clock, (message) => isLeaving() || onError(message));
   let supervisor: AnyActorRef;
   const started: Promise<HostedNode> = startNode(host, {
     configure: ({ store }) => ({
@@ -164,9 +170,16 @@ export const startMember = async (
     onCreated: (node, io) => {
       events.forgetPeers();
       node.watch(events.forward);
-      const isLeaving = () => left !== undefined;
       if (!isObserver)
-        applyMemberRules(node, { ...io, supervisor, clock, isLeaving, warn: onError, fail });
+        applyMemberRules(node, {
+          ...io,
+          supervisor,
+          clock,
+          faults,
+          isLeaving,
+          warn: onError,
+          fail,
+        });
     },
   });
   const running = await started;

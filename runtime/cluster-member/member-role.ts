@@ -17,11 +17,6 @@ export type ClusterEvent =
   /** This member could not join, or has stopped for good. Invoke the actor again to retry. */
   | { type: 'cluster.failed'; reason: string };
 
-type Warning = { type: 'warning'; message: string };
-
-/** Several times as long as a bootstrap or an election takes. */
-const LEADERLESS_WARNING_MS = 30_000;
-
 interface Context {
   readonly id: string;
   readonly cluster: string;
@@ -34,9 +29,8 @@ export const memberRoleMachine = setup({
     input: { id: string };
     context: Context;
     events: Fact;
-    emitted: ClusterEvent | Warning;
+    emitted: ClusterEvent;
   },
-  delays: { leaderlessWarning: LEADERLESS_WARNING_MS },
   guards: {
     isSelfElected: ({ context, event }) => {
       assertEvent(event, 'election.elected');
@@ -75,14 +69,6 @@ export const memberRoleMachine = setup({
       type: 'cluster.following' as const,
       leader: event.type === 'election.elected' ? event.leader : null,
     })),
-    warnLeaderless: emit(({ context: { id } }) => ({
-      type: 'warning' as const,
-      message:
-        `${id} has had no leader for ${LEADERLESS_WARNING_MS / 1000} s. An election needs a majority ` +
-        'of the voters: start the missing ones with their ids, and with their data if they had ' +
-        'any. If they cannot return, stop all members, and start them with empty stores to form ' +
-        'a new cluster',
-    })),
   },
 }).createMachine({
   id: 'memberRole',
@@ -118,15 +104,7 @@ export const memberRoleMachine = setup({
     },
   },
   states: {
-    leaderless: {
-      description: 'This member knows no leader.',
-      after: {
-        leaderlessWarning: {
-          description: 'Warns the application once.',
-          actions: 'warnLeaderless',
-        },
-      },
-    },
+    leaderless: { description: 'This member knows no leader.' },
     following: { description: 'Another member leads.' },
     elected: {
       description: 'The new leader waits for a commit in its own term.',

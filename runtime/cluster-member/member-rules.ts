@@ -1,12 +1,14 @@
 /**
  * Applies the rules of an application's members to one incarnation. They do what an operator does in
- * a district: retire those that leave, make room on the roster, and replace a useless store.
+ * a district: retire those that leave, make room on the roster, replace a useless store, and read
+ * the alarms.
  */
 import type { AnyActorRef } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node.ts';
 import { createRequestListener } from '../departure/retirement-requests.ts';
 import type { IncarnationIo } from '../host/node-host.ts';
+import type { FaultWatch } from './fault-watch.ts';
 import { watchForRejoin } from './rejoin-watch.ts';
 import { createEvictionListener } from './roster-eviction.ts';
 
@@ -19,6 +21,7 @@ const OWNER = 'rejoin';
 interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
   readonly supervisor: AnyActorRef;
   readonly clock: Clock;
+  readonly faults: FaultWatch;
   /** A member that is leaving is retired on purpose, and does not join again. */
   readonly isLeaving: () => boolean;
   readonly warn: (message: string) => void;
@@ -26,11 +29,17 @@ interface Options extends Pick<IncarnationIo, 'store' | 'restart'> {
 }
 
 export const applyMemberRules = (node: GreenwaveNode, options: Options): void => {
-  const { store, restart, supervisor, clock, isLeaving, warn, fail } = options;
+  const { store, restart, supervisor, clock, faults, isLeaving, warn, fail } = options;
+  const onEnded = (stop: () => void) => supervisor.subscribe({ complete: stop, error: stop });
+  onEnded(faults.attach(node));
   node.watch(createRequestListener(node, clock, { retiresDeadVoters: false }));
   node.watch(createEvictionListener(node, clock));
   node.watch((event) => {
     if (event.type === 'enrolment.refused') fail(`${node.id} was refused: ${event.reason}`);
+    if (event.type === 'merge.yielded' && !store.isVolatile)
+      warn(
+        `${node.id} leaves its stored cluster, and joins ${event.group}, whose terms are unrelated`,
+      );
     // Deferred until the bus is idle.
     if (event.type === 'storage.written' && event.owner === OWNER)
       clock.setTimeout(restart.onConfigurationChanged, 0);
@@ -45,5 +54,5 @@ export const applyMemberRules = (node: GreenwaveNode, options: Options): void =>
       .get('storage')
       ?.send({ type: 'storage.reset', owner: OWNER, ticket: 1, puts: [] });
   });
-  supervisor.subscribe({ complete: stopWatching, error: stopWatching });
+  onEnded(stopWatching);
 };

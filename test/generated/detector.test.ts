@@ -265,10 +265,10 @@ given('a node; membership.joined', `
   detector.ask → stays; says wire.send {to: a, message: detector.probe {for: a}}
   wire.lost → stays; says wire.send {to: a, message: detector.probe}
   wire.lost, why refused → stays
-    says detector.suspected {peer: a, reason: "connection refused: the host is reachable, but the
-      process is not running", phi: 0, code: connectionRefused}
-    says detector.failed {peer: a, reason: "connection refused: the host is reachable, but the
-      process is not running"}
+    says detector.suspected {peer: a, reason: "connection refused: the process is not running, or a
+      firewall rejects it", phi: 0, code: connectionRefused}
+    says detector.failed {peer: a, reason: "connection refused: the process is not running, or a
+      firewall rejects it"}
     refusedBy = [[a, 1]]
   wait → stays
     says detector.suspected {peer: a, reason: "no heartbeat for 1038 ms, expected every 320 ± 80 ms,
@@ -465,8 +465,8 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   wire.lost, why refused → stays
-    says detector.failed {peer: a, reason: "connection refused: the host is reachable, but the
-      process is not running"}
+    says detector.failed {peer: a, reason: "connection refused: the process is not running, or a
+      firewall rejects it"}
     refusedBy = [[a, 1]]
 `);
 

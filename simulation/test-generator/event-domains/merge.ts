@@ -28,6 +28,7 @@ export const merge: EventDomain = {
     'a node': node,
     'a node with an order': withOrder,
     'a node with too much to hand over': { ...withOrder, handoverBytesMax: 10 },
+    'a stored member': { ...node, store: 'sb', isApplicationMember: true, isStoredMember: true },
   },
   leaves: ['replica.committed', 'replica.restored', 'storage.write', 'wire.keysChanged'],
   events: [
@@ -60,6 +61,7 @@ export const merge: EventDomain = {
     'genesis.formed group': [OWN],
     'membership.sighted group': [HIGHER, OWN, LOWER, EARLIER, ''],
     'merge.ask wanted': [OWN, LOWER],
+    'merge.ask storedVoters': [undefined],
     'merge.ask group': [LOWER, HIGHER],
     'merge.invite group': [HIGHER, EARLIER],
     'merge.invite part': [undefined, 0, 1],

@@ -6,6 +6,7 @@ import { lastIndexOf, lastTermOf } from '../../../machines/consensus/log.ts';
 import { type Replica, votersOf } from '../../../machines/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { watchSilentFaults } from './silent-faults.ts';
 import { isUp, type Member, replicaOf, type SimulatedMembers } from './simulated-members.ts';
 
 const CHECK_MS = 250;
@@ -27,7 +28,7 @@ const logEndOf = (member: Member) => {
 export class Oracle {
   readonly violations: string[] = [];
   /** How often each of the situations that the oracle is about has occurred. */
-  readonly counts = { commits: 0, retirements: 0, abandonments: 0, merges: 0 };
+  readonly counts = { commits: 0, retirements: 0, abandonments: 0, merges: 0, refusals: 0 };
   readonly #members: SimulatedMembers;
   /** The process that has opened each store last. */
   readonly #owners = new Map<string, Member>();
@@ -55,6 +56,10 @@ export class Oracle {
         every(ms, act);
       }, ms);
     every(CHECK_MS, () => this.#checkProgress());
+    every(
+      CHECK_MS,
+      watchSilentFaults(members, (text) => this.#violate(text)),
+    );
     every(COMMAND_MS, () => {
       for (const member of members.up.filter((one) => isActive(one) && one.leader === one.id))
         void member.handle?.currentNode.propose({ kind: 'timetable.set' });
@@ -145,6 +150,7 @@ export class Oracle {
     const { id, cluster } = member;
     const store = replicaOf(member)?.store;
     if (store !== undefined) this.#owners.set(store, member);
+    if (event.type === 'merge.blocked') this.counts.refusals += 1;
     if (event.type === 'election.elected') {
       const term = `term ${event.term} of ${cluster}`;
       const known = this.#leaders.get(term) ?? event.leader;

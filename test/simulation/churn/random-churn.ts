@@ -2,11 +2,19 @@
 import { expect } from 'vitest';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { Oracle } from './oracle.ts';
-import { type Member, replicaOf, SimulatedMembers } from './simulated-members.ts';
+import {
+  type Filter,
+  isUp,
+  type Member,
+  replicaOf,
+  SimulatedMembers,
+} from './simulated-members.ts';
 
 const MEMBERS_MAX = 7;
 const STEPS = 20;
 const SETTLE_MS = 60_000;
+/** Longer than the oracle waits for a warning. */
+const FILTER_MS = 70_000;
 
 /** True if the members that run have one leader, and are all on its roster. */
 export const haveOneLeader = ({ up }: SimulatedMembers): boolean => {
@@ -25,13 +33,39 @@ export const expectNoViolation = (members: SimulatedMembers, { violations }: Ora
   expect([...violations, ...failures], members.history.join('\n')).toEqual([]);
 };
 
-/** Every third seed adds partitions, and every fourth loses 1 % of the packets. */
-export const runChurn = async (seed: number): Promise<Oracle['counts']> => {
+/** Blocks TCP, multicast or both: on every link, to or from one member, or on a single link. */
+const chooseFilter = (
+  random: ReturnType<typeof createRandom>,
+  members: SimulatedMembers,
+): Filter => {
+  const drops = random.pick(['tcp', 'reject', 'udp', 'udp', 'all'] as const);
+  const [one, other] = [random.pick(members.up).id, random.pick(members.up).id];
+  const links = {
+    [`to ${one}`]: (_, to) => to === one,
+    [`from ${one}`]: (from) => from === one,
+    [`from ${one} to ${other}`]: (from, to) => from === one && to === other,
+    ...(drops === 'all'
+      ? { 'to lower ids': (from, to) => from > to }
+      : { everywhere: () => true, [`to and from ${one}`]: (...ids) => ids.includes(one) }),
+  } satisfies Record<string, Filter['applies']>;
+  const [name, applies] = random.pick(Object.entries<Filter['applies']>(links));
+  members.note(`filter: ${drops} ${name}`);
+  return { drops, applies };
+};
+
+/**
+ * Every third seed adds partitions, and every fourth loses 1 % of the packets. With `hasFilter`, a
+ * firewall or a one-way link appears at some step instead of partitions, and outlasts the churn.
+ */
+export const runChurn = async (
+  seed: number,
+  { hasFilter = false } = {},
+): Promise<Oracle['counts']> => {
   const random = createRandom(seed, 'churn');
   const members = new SimulatedMembers(seed, { lossRatio: seed % 4 === 0 ? 0.01 : 0 });
   const oracle = new Oracle(members);
-  const hasPartitions = seed % 3 === 0;
-  const size = 1 + random.below(MEMBERS_MAX);
+  const hasPartitions = seed % 3 === 0 && !hasFilter;
+  const size = Math.max(1 + random.below(MEMBERS_MAX), hasFilter ? 2 : 1);
   const dataRatio = random.pick([0, 0, 0.4, 1]);
   const reuseRatio = random.pick([0, 0.5, 1]);
   const start = () => {
@@ -68,13 +102,24 @@ export const runChurn = async (seed: number): Promise<Oracle['counts']> => {
     ...(hasPartitions ? [() => setSides(2), () => setSides(1)] : []),
   ];
   oracle.expectsProgress = !hasPartitions;
-  for (let step = 0; step < size + STEPS; step += 1) {
+  const steps = size + (hasFilter ? STEPS / 4 : STEPS);
+  const filterStep = hasFilter ? random.below(steps) : undefined;
+  for (let step = 0; step < steps; step += 1) {
     const staying = members.up.filter(({ status }) => status === 'running').length;
     if (random.chance(staying < size ? 0.7 : 0.25) || staying === 0) start();
     else random.pick(faults)();
+    if (step === filterStep) {
+      if (members.up.length === 0) start();
+      oracle.expectsProgress = false;
+      members.setFilter(chooseFilter(random, members));
+    }
     await members.run(random.between(0, random.pick([100, 1_000, 3_000, 12_000])));
   }
   if (hasPartitions) setSides(1);
+  if (hasFilter) {
+    await members.run(FILTER_MS);
+    members.setFilter();
+  }
   const isSettled = () =>
     members.up.every((one) => one.status === 'running' && !one.isFrozen) && haveOneLeader(members);
   const commits = oracle.counts.commits;
@@ -89,4 +134,30 @@ export const runChurn = async (seed: number): Promise<Oracle['counts']> => {
   if (isLed && !hasSettled) oracle.violations.push('a member stays outside a cluster that commits');
   expectNoViolation(members, oracle);
   return oracle.counts;
+};
+
+/** Starts, stops and kills members one at a time, and keeps a majority. Returns their warnings. */
+export const runOrdinaryChurn = async (seed: number): Promise<string[]> => {
+  const random = createRandom(seed, 'ordinary');
+  const members = new SimulatedMembers(seed);
+  const oracle = new Oracle(members);
+  const hasData = seed % 2 === 0;
+  const ids = [...'abcde'].slice(0, 3 + random.below(3));
+  for (const id of ids) {
+    members.start(id, { hasData });
+    await members.run(random.between(0, random.pick([100, 2_000])));
+  }
+  for (let step = 0; step < STEPS / 2; step += 1) {
+    await members.run(random.between(4_000, 8_000));
+    const leaders = members.up.filter(({ id, leader }) => leader === id);
+    const victim = random.pick([...members.up, ...leaders, ...leaders]);
+    if (!oracle.canSpare(victim)) continue;
+    if (random.chance(0.5)) members.stop(victim);
+    else members.crash(victim, { isSilent: random.chance(0.5) });
+    await members.run(20_000, () => !isUp(victim));
+    await members.run(random.between(0, 5_000));
+    members.start(victim.id, { hasData });
+  }
+  expectNoViolation(members, oracle);
+  return members.all.flatMap(({ warnings }) => warnings);
 };

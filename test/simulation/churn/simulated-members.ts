@@ -22,6 +22,13 @@ import type { Transport } from '../../../transport/transport.ts';
 const PROMISE_TURNS = 16;
 const START_WALL_MS = 1_000_000_000_000;
 
+/** Drops one kind of traffic on some directed links, also those of members that start later. */
+export interface Filter {
+  /** `reject` refuses TCP connections instead of dropping their packets. */
+  readonly drops: 'tcp' | 'reject' | 'udp' | 'all';
+  readonly applies: (from: string, to: string) => boolean;
+}
+
 /** One process, from its start to its exit. */
 export interface Member {
   readonly id: string;
@@ -31,6 +38,9 @@ export interface Member {
   readonly disk: Disk;
   readonly warnings: string[];
   readonly failures: string[];
+  /** When a message last arrived, by the address of its sender. */
+  readonly heardMs: Map<string, number>;
+  address?: string;
   status: 'running' | 'stopping' | 'stopped' | 'crashed';
   isFrozen: boolean;
   hasPaused?: boolean;
@@ -55,6 +65,7 @@ export interface Listener {
   /** Called when a member resets its store, before the next incarnation starts. */
   onReset?(member: Member): void;
   onStopped?(member: Member): void;
+  onWarning?(member: Member, message: string): void;
 }
 
 export class SimulatedMembers {
@@ -66,6 +77,7 @@ export class SimulatedMembers {
   readonly history: string[] = [];
   readonly #seed: number;
   readonly #directories = new Map<string, Disk>();
+  #filter: Filter | undefined;
 
   constructor(seed: number, faults: Partial<Faults> = {}) {
     this.#seed = seed;
@@ -97,6 +109,7 @@ export class SimulatedMembers {
       side,
       warnings: [],
       failures: [],
+      heardMs: new Map(),
       status: 'running',
       isFrozen: false,
       cluster: null,
@@ -105,6 +118,7 @@ export class SimulatedMembers {
     };
     this.all.push(member);
     this.partition();
+    this.#applyFilter();
     this.note(`${id} starts${hasData ? ' with data' : ''}`);
     void this.#join(member);
     return member;
@@ -152,6 +166,14 @@ export class SimulatedMembers {
     );
   }
 
+  /** Replaces the filter of the network, or removes it. */
+  setFilter(filter?: Filter): void {
+    this.#filter = filter;
+    this.network.heal();
+    this.partition();
+    this.#applyFilter();
+  }
+
   /** Advances time by `ms`, or until the condition holds. Returns whether it does. */
   async run(ms: number, until = () => false): Promise<boolean> {
     const endMs = this.clock.now() + ms;
@@ -160,6 +182,18 @@ export class SimulatedMembers {
       if (until()) return true;
     } while (this.clock.step(endMs));
     return false;
+  }
+
+  #applyFilter(): void {
+    if (!this.#filter) return;
+    const { drops, applies } = this.#filter;
+    for (const from of this.all) {
+      for (const to of this.all.filter((one) => one !== from && applies(from.id, one.id))) {
+        if (drops === 'all') this.network.cut(from.host, to.host);
+        else if (drops === 'reject') this.network.reject(from.host, to.host);
+        else this.network.block(from.host, to.host, drops);
+      }
+    }
   }
 
   #end(member: Member, status: 'stopped' | 'crashed'): void {
@@ -174,6 +208,7 @@ export class SimulatedMembers {
     const onError = (message: string) => {
       member.warnings.push(message);
       this.note(message);
+      for (const listener of this.listeners) listener.onWarning?.(member, message);
     };
     const onEvent = (event: Fact) => this.#record(member, event);
     const options = {
@@ -207,11 +242,14 @@ export class SimulatedMembers {
     });
   }
 
-  #connect({ host, loop }: Member): Transport {
+  #connect({ host, loop, heardMs }: Member): Transport {
     return {
       open: (handlers) =>
         this.network.transport(host).open({
-          heard: (bytes, origin) => loop.enqueue(() => handlers.heard(bytes, origin)),
+          heard: (bytes, origin) => {
+            heardMs.set(origin.host, this.clock.now());
+            loop.enqueue(() => handlers.heard(bytes, origin));
+          },
           lost: (to, why) => loop.enqueue(() => handlers.lost(to, why)),
           troubled: (message) => loop.enqueue(() => handlers.troubled(message)),
         }),
@@ -220,6 +258,7 @@ export class SimulatedMembers {
 
   #record(member: Member, event: Fact): void {
     const { id } = member;
+    if (event.type === 'wire.opened') member.address = event.host;
     if (event.type === 'genesis.formed') {
       member.cluster = event.group;
       this.note(`${id} joins ${event.group}`);

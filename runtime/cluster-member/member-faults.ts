@@ -1,0 +1,60 @@
+/**
+ * Words the faults of the network and of the leadership for an application. The diagnosis is that of
+ * the node's alarms. Only the advice that differs from a cabinet's is added here.
+ */
+import type { GreenwaveNode } from '../../actors/node.ts';
+import { readQuorumStatus } from '../../actors/roster-view.ts';
+import type { AlarmKind } from '../../protocol/alarms.ts';
+import { DURATION_MS, type Fault } from './fault-reports.ts';
+
+type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
+
+const VOTER_ADVICE =
+  'If the network works, start the missing voters with their ids, and with their data if they had ' +
+  'any. If they cannot return, stop all members that have no leader, and start them with empty ' +
+  'stores';
+const PAUSE_ADVICE = 'Move synchronous work to a worker thread';
+
+/** The alarms that are passed on. `nodeLost` is not among them, because a departure raises it too. */
+const TIMING_BY_ALARM: Partial<Record<string, Fault['timing']>> = {
+  nodeOutsideCluster: 'lasting',
+  nodeUnreachable: 'lasting',
+  leaderStalled: 'lasting',
+  commitsStalled: 'unexplained',
+  processPaused: 'immediate',
+} satisfies Partial<Record<AlarmKind, Fault['timing']>>;
+
+export const listAlarmFaults = ({ id, alarms }: Node): Fault[] =>
+  alarms.standing().flatMap(({ alarm, about = id, reason }) => {
+    const timing = TIMING_BY_ALARM[alarm];
+    if (!timing) return [];
+    const subject = alarm === 'nodeUnreachable' ? `${id} cannot fully reach ${about}` : id;
+    const message =
+      alarm === 'processPaused' ? `${reason}. ${PAUSE_ADVICE}` : `${subject}: ${reason}`;
+    return { key: `${alarm} ${about}`, timing, message };
+  });
+
+/** @param sinceAt When the member last had a leader. */
+export const describeLeaderless = ({ id, alarms, getSnapshot }: Node, sinceAt: number): Fault => {
+  const reasonOf = (kind: AlarmKind) =>
+    alarms.standing().find(({ alarm }) => alarm === kind)?.reason;
+  const voters = readQuorumStatus(getSnapshot)?.voters ?? [];
+  const missing = voters.filter(({ isLive }) => !isLive);
+  // A node raises the alarm only once it has a cluster.
+  const cause = reasonOf('leaderless') ?? 'check the network, then the other members';
+  const sentences = [
+    `${id} has had no leader for ${DURATION_MS / 1000} s: ${cause}`,
+    reasonOf('mergeBlocked'),
+    missing.length > 0 && 2 * missing.length >= voters.length && VOTER_ADVICE,
+  ];
+  const message = sentences.filter(Boolean).join('. ');
+  return { key: `leaderless ${sinceAt}`, timing: 'immediate', message };
+};
+
+export const describeLeaderLoss = ({ id }: Node, leader: string): Fault => ({
+  key: 'leaderLost',
+  timing: 'unexplained',
+  message:
+    `${id} keeps losing leaders that still run, most recently ${leader}; check the network for ` +
+    'lost packets, and the members for a blocked event loop or an overloaded host',
+});

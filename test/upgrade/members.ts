@@ -1,0 +1,84 @@
+/** Runs members of an application's cluster from this release and an earlier one, on real sockets. */
+import { mkdtempSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished } from 'vitest';
+import * as current from '../../cluster.ts';
+import { votersOf } from '../../machines/consensus/replica-state.ts';
+import { buildRevision, RELEASES } from '../../tools/releases/releases.ts';
+import { nextPort } from '../ports.ts';
+import { removeFolder } from '../remove-folder.ts';
+
+type Build = Pick<typeof current, 'joinCluster'>;
+type Release = keyof typeof RELEASES;
+export const IDS = ['a', 'b', 'c'];
+
+export const loadRelease = (release: Release): Build =>
+  createRequire(import.meta.url)(join(buildRevision(RELEASES[release]), 'dist/cluster.js'));
+
+export const createCluster = (hasData: boolean) => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-members-'));
+  const discovery = { port: nextPort() };
+  const running = new Map<string, Awaited<ReturnType<Build['joinCluster']>>>();
+  /** Every cluster that any member has joined. */
+  const clusters = new Set<string>();
+  /** What the members of this release have passed to `onError`. */
+  const warnings: string[] = [];
+  const replicaOf = (id: string) => running.get(id)?.currentNode.getSnapshot('replica')?.context;
+  const start = async ({ joinCluster }: Build, id: string) => {
+    const onEvent = (event: current.Fact) =>
+      event.type === 'genesis.formed' && clusters.add(event.group);
+    const data = hasData && { data: join(folder, id) };
+    const onError = (message: string) =>
+      joinCluster === current.joinCluster && warnings.push(message);
+    running.set(
+      id,
+      await joinCluster({ cluster: 'upgrade', id, discovery, onEvent, onError, ...data }),
+    );
+  };
+  const stop = async (id: string) => {
+    await running.get(id)?.stop();
+    running.delete(id);
+  };
+  const findLeader = () =>
+    [...running.keys()].find((id) =>
+      running.get(id)?.currentNode.getSnapshot('election')?.matches('leader'),
+    );
+  /** Returns the running members whose vote is committed, according to the leader. */
+  const listVoters = () => {
+    const leader = replicaOf(findLeader() ?? '');
+    if (!leader || votersOf(leader).index > leader.commit) return [];
+    return leader.state.voters.flatMap(({ node, store }) =>
+      replicaOf(node)?.store === store ? node : [],
+    );
+  };
+  const listRoster = () => replicaOf(findLeader() ?? '')?.state.members.map(({ node }) => node);
+  const expectComplete = async (ids: readonly string[]) => {
+    await expect.poll(listRoster).toEqual(ids);
+    await expect.poll(() => listVoters().length).toBe(ids.length < 3 ? 1 : 3);
+  };
+  onTestFinished(async () => {
+    await Promise.all([...running.keys()].map(stop));
+    await removeFolder(folder);
+  });
+  return { running, clusters, warnings, replicaOf, start, stop, findLeader, expectComplete };
+};
+
+/** Replaces three members one at a time, and expects a leader and three voters after each. */
+export const upgradeMembers = async (release: Release, { hasData = false }) => {
+  const { clusters, warnings, start, stop, findLeader, expectComplete } = createCluster(hasData);
+  const earlier = loadRelease(release);
+  await start(earlier, 'a');
+  await expectComplete(['a']);
+  for (const id of ['b', 'c']) await start(earlier, id);
+  await expectComplete(IDS);
+  // The leader goes second, so that a leader of each release admits a member of this one.
+  for (const id of ['b', findLeader() ?? '', 'c']) {
+    await stop(id);
+    await start(current, id);
+    await expectComplete(IDS);
+  }
+  expect(clusters.size).toBe(1);
+  expect(warnings).toEqual([]);
+};
