@@ -26,6 +26,11 @@ const TOLERANCE_MS = 10;
 /** How long the checker retains the record of a right-of-way lease after the lease expires. */
 const RETENTION_MS = 120_000;
 /**
+ * How long greens may end early after a preemption call, an order or a loss of cluster time. The
+ * checker does not model when such a cause takes effect, as a call may wait for another one.
+ */
+const EXEMPTION_MS = 120_000;
+/**
  * Maximum delay between the commit of a right-of-way lease and the resulting lamp change. Includes
  * the time for one retry if the lamp driver rejects the command.
  */
@@ -38,7 +43,8 @@ export const rightOfWayInvariants = {
   'greens have a right':
     'a signal group of a shared intersection is green or amber only during a committed right-of-way lease, within the clock error bound',
   'greens are kept':
-    'once a node knows its scheduled green interval, the green lasts for that whole interval, even if other nodes fail',
+    'once a node knows its scheduled green interval, the green lasts for that whole interval, even if other nodes fail; ' +
+    `not checked within ${EXEMPTION_MS / 1000} s of a preemption call, an order or the node's loss of cluster time, or while its description allows no green`,
 } as const;
 export type RightOfWayInvariant = keyof typeof rightOfWayInvariants;
 
@@ -156,18 +162,18 @@ export class RightOfWayChecker {
     for (const scale of this.#timescales.values()) if (scale.keeper === id) scale.isLost = true;
   }
 
-  /** Checks the next event of a node. `group` is the id of the node's cluster. */
-  heard(node: ObservedNode, group: string, event: Emitted): void {
+  /** Checks the next event of a node. `cluster` is the id of the node's cluster. */
+  heard(node: ObservedNode, cluster: string, event: Emitted): void {
     if (this.#intersections.size === 0) return;
     if (event.type === 'timekeeper.kept') {
       const { offsetMs } = event;
-      this.#timescales.set(`${group} ${event.term}`, {
+      this.#timescales.set(`${cluster} ${event.term}`, {
         now: () => node.now() + offsetMs,
         keeper: node.id,
         isLost: false,
       });
     } else if (event.type === 'timekeeper.synced') {
-      const scale = this.#timescales.get(`${group} ${event.term}`);
+      const scale = this.#timescales.get(`${cluster} ${event.term}`);
       const known = this.#syncedTimescales.get(node.id) ?? new Set();
       if (scale) this.#syncedTimescales.set(node.id, known.add(scale));
     } else if (event.type === 'holder.changed') {
@@ -177,7 +183,7 @@ export class RightOfWayChecker {
       if (event.allowsGreen) this.#blockedNodes.delete(node.id);
       else this.#blockedNodes.add(node.id);
     } else if (event.type === 'timekeeper.voided') this.#timeLostAtMs.set(node.id, this.#now());
-    else if (event.type === 'replica.committed') this.#observeCommitted(node, group, event);
+    else if (event.type === 'replica.committed') this.#observeCommitted(node, cluster, event);
   }
 
   /** Checks the lamps of a whole intersection after a change in the cabinet of `node`. */
@@ -201,11 +207,11 @@ export class RightOfWayChecker {
 
   #observeCommitted(
     node: ObservedNode,
-    group: string,
+    cluster: string,
     { index, command }: Extract<Emitted, { type: 'replica.committed' }>,
   ): void {
-    const isNew = index > (this.#lastCounted.get(group) ?? 0);
-    if (isNew) this.#lastCounted.set(group, index);
+    const isNew = index > (this.#lastCounted.get(cluster) ?? 0);
+    if (isNew) this.#lastCounted.set(cluster, index);
     if (command.kind === 'right.release' && isNew) this.counts.releases += 1;
     // Preemption calls and operator overrides may both end greens early.
     if (command.kind === 'preempt.call' || command.kind === 'order.give') {
@@ -214,11 +220,11 @@ export class RightOfWayChecker {
     if (command.kind === 'right.rest') {
       const groups = this.#intersections.get(command.intersection)?.intersection.groups ?? [];
       const grants = groups.map(({ id }) => ({ ...command, group: id }));
-      this.#observeGrant(node, group, { ...command, grants });
+      this.#observeGrant(node, cluster, { ...command, grants });
     }
     if (command.kind === 'right.grant') {
       if (isNew) this.counts.grants += 1;
-      this.#observeGrant(node, group, command);
+      this.#observeGrant(node, cluster, command);
     }
   }
 
@@ -226,13 +232,13 @@ export class RightOfWayChecker {
    * Records a committed right-of-way lease, even if the nodes ignore it. Recording an ignored lease
    * can hide a violation, but never causes a false positive.
    */
-  #observeGrant(node: ObservedNode, group: string, command: GrantRecord): void {
+  #observeGrant(node: ObservedNode, cluster: string, command: GrantRecord): void {
     const state = this.#intersections.get(command.intersection);
-    const scale = this.#timescales.get(`${group} ${command.term}`);
+    const scale = this.#timescales.get(`${cluster} ${command.term}`);
     if (!state || !scale) return;
     const { nodes = {} } = state.intersection;
     for (const grant of command.grants) {
-      const key = `${group} ${command.term} ${grant.group} ${grant.fromMs}`;
+      const key = `${cluster} ${command.term} ${grant.group} ${grant.fromMs}`;
       const { fromMs, untilMs } = grant;
       const known = state.rights.get(key);
       const right = known ?? {
@@ -275,10 +281,10 @@ export class RightOfWayChecker {
       }
     }
     const hasRight = [...rights.values()].some(({ scale, group, fromMs, untilMs }) => {
-      const groupMs = scale.now();
+      const clusterMs = scale.now();
       if (scale.isLost) return group === id;
       return (
-        group === id && groupMs >= fromMs - this.#boundMs && groupMs <= untilMs + this.#boundMs
+        group === id && clusterMs >= fromMs - this.#boundMs && clusterMs <= untilMs + this.#boundMs
       );
     });
     if (!hasRight)
@@ -318,16 +324,20 @@ export class RightOfWayChecker {
       );
     }
     const sinceMs = this.#followingSinceMs.get(node) ?? Number.POSITIVE_INFINITY;
-    const exemptionMs = Math.max(
+    const exemptSinceMs = Math.max(
       this.#timeLostAtMs.get(node) ?? Number.NEGATIVE_INFINITY,
       this.#lastInterruptionMs.get(intersection.id) ?? Number.NEGATIVE_INFINITY,
     );
-    if (nowMs - exemptionMs < RETENTION_MS || this.#blockedNodes.has(node)) return;
+    if (nowMs - exemptSinceMs < EXEMPTION_MS || this.#blockedNodes.has(node)) return;
     for (const { scale, fromMs, knownUntilMs, knownMs } of groupRights) {
-      const groupMs = scale.now();
-      const remainingMs = knownUntilMs - tail - this.#boundMs - groupMs;
+      const clusterMs = scale.now();
+      const remainingMs = knownUntilMs - tail - this.#boundMs - clusterMs;
       if (scale.isLost || !this.#syncedTimescales.get(node)?.has(scale)) continue;
-      if (remainingMs <= 0 || groupMs < fromMs || nowMs - Math.max(knownMs, sinceMs) < REACTION_MS)
+      if (
+        remainingMs <= 0 ||
+        clusterMs < fromMs ||
+        nowMs - Math.max(knownMs, sinceMs) < REACTION_MS
+      )
         continue;
       const message = `the green of ${group.id} ended ${remainingMs.toFixed(0)} ms before the scheduled end that its node had received`;
       this.#onViolation('greens are kept', node, message);

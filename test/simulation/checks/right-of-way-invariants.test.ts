@@ -47,15 +47,18 @@ const setUp = (rules: Partial<Intersection> = {}) => {
     emit(id, { type: 'timekeeper.synced', term: 1, ...known });
   }
   let index = 0;
+  const commit = (command: Command) => {
+    index += 1;
+    for (const { id } of nodes) emit(id, { type: 'replica.committed', index, term: 1, command });
+  };
   /**
    * Makes both nodes commit a log entry that grants a signal group the right of way for the given
    * interval of virtual time.
    */
   const grant = (group: string, fromMs: number, untilMs: number) => {
-    index += 1;
     const right = { group, permissive: false, fromMs: fromMs + 1_000, untilMs: untilMs + 1_000 };
     const last = { stage: 'ns', fromMs, greenUntilMs: untilMs, plannedMs: untilMs };
-    const command: Command = {
+    commit({
       kind: 'right.grant',
       intersection: 'x1',
       term: 1,
@@ -63,8 +66,7 @@ const setUp = (rules: Partial<Intersection> = {}) => {
       present: [],
       last,
       grants: [right],
-    };
-    for (const { id } of nodes) emit(id, { type: 'replica.committed', index, term: 1, command });
+    });
   };
   const show = (atMs: number, lamps: Partial<Record<string, Lamp>>) => {
     nowMs = atMs;
@@ -72,7 +74,7 @@ const setUp = (rules: Partial<Intersection> = {}) => {
     watched.streets.lamps('x1', { ...red, ...lamps } as Record<string, Lamp>, 'n1e');
   };
   const found = () => watched.violations.map(({ invariant }) => invariant);
-  return { watched, grant, show, emit, found };
+  return { watched, commit, grant, show, emit, found };
 };
 
 test('consecutive greens within their rights of way violate no invariant', () => {
@@ -147,6 +149,18 @@ test('the invariant checker detects a green that ends earlier than its right-of-
   show(1_000, { E: 'green' });
   show(20_000, { E: 'amber' });
   expect(found()).toEqual(['greens are kept']);
+});
+
+test.each([
+  [119_000, []],
+  [121_000, ['greens are kept']],
+])('a green that ends early %i ms after a preemption call violates %j', (endMs, violated) => {
+  const { commit, grant, show, found } = setUp();
+  commit({ kind: 'preempt.call', id: 'c', intersection: 'x1', group: 'N', forS: 10 });
+  grant('E', 100_000, 140_000);
+  show(100_000, { E: 'green' });
+  show(endMs, { E: 'amber' });
+  expect(found()).toEqual(violated);
 });
 
 test.each([
