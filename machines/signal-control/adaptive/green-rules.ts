@@ -4,7 +4,9 @@
  *
  * A rule either decides by itself, or asks the rules below it. It may narrow their limits first, and
  * may overrule their decision afterwards, because some rules depend on the stage that would follow.
- * A higher rule therefore always wins. The planner is the last entry.
+ * The list does not enforce those limits. Each lower rule must honour `favoured` and `holdS` itself,
+ * and `gatedService` may delay a favoured group unless `mayCutQueue` is set. The planner is the last
+ * entry.
  *
  * NTCIP steering and the signal forecast leave out the rules that depend on a timed change, on the
  * node's walks or on an external controller. A steered controller times its own changes and serves
