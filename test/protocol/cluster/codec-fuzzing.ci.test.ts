@@ -1,10 +1,22 @@
-/** Tests that random and damaged bytes are decoded or rejected without an exception. */
+/** Tests that random messages survive a round trip, and that no bytes make the decoder throw. */
 import { describe, expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
 import type { MessageType } from '../../../protocol/cluster/event.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { mutated } from '../fuzz-values.ts';
-import { anyMessage, checkDecode, envelope, sender, types, utf8 } from './codec-samples.ts';
+import {
+  anyMessage,
+  checkDecode,
+  checkRoundTrip,
+  envelope,
+  sender,
+  types,
+  utf8,
+} from './codec-samples.ts';
+
+test.each(types)('%s survives an encoding round trip with further seeds', (type) => {
+  for (let seed = 2; seed < 40; seed += 1) checkRoundTrip(type, seed);
+});
 
 describe('decoding never throws', () => {
   test('for random bytes', () => {

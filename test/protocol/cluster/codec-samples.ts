@@ -1,8 +1,9 @@
 /** Sample messages for the codec's tests. */
 import { expect } from 'vitest';
-import { decode } from '../../../protocol/cluster/codec.ts';
+import { decode, encode } from '../../../protocol/cluster/codec.ts';
 import type { Message, MessageType } from '../../../protocol/cluster/event.ts';
 import { messages } from '../../../protocol/cluster/messages.ts';
+import { seeded } from '../../transport/seeded-random.ts';
 import { example, type Random } from '../fuzz-values.ts';
 
 export const types = Object.keys(messages) as MessageType[];
@@ -36,4 +37,18 @@ export const checkDecode = (bytes: Uint8Array): string => {
   expect(Number.isSafeInteger(decoded.counter)).toBe(true);
   expect(() => JSON.stringify(decoded.message)).not.toThrow();
   return decoded.message.type;
+};
+
+export const checkRoundTrip = (type: MessageType, seed: number): void => {
+  const message = anyMessage(seeded(seed), type);
+  const bytes = encode(message, sender);
+  expect(bytes.includes(10) || bytes.includes(13)).toBe(false);
+  const header = { from: 'n1', group: 'g', incarnation: 3, bytes: bytes.length };
+  const expected = {
+    message: { ...message, ...header },
+    counter: 17,
+    timestamp: 1.5,
+    life: 'n1 3',
+  };
+  expect(decode(bytes)).toEqual(expected);
 };

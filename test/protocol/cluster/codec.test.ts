@@ -3,28 +3,16 @@
  * survives an encoding round trip.
  */
 import { describe, expect, test } from 'vitest';
-import { decode, encode, hasOpenScope, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
+import { decode, hasOpenScope, PROTOCOL_VERSION } from '../../../protocol/cluster/codec.ts';
 import { FRAME_BYTES_MAX } from '../../../transport/transport.ts';
-import { seeded } from '../../transport/seeded-random.ts';
-import { anyMessage, checkDecode, envelope, sender, types, utf8 } from './codec-samples.ts';
+import { checkDecode, checkRoundTrip, envelope, types, utf8 } from './codec-samples.ts';
 
-describe.each(types)('%s', (type) => {
-  test('survives an encoding round trip with its sender, and contains no newline', () => {
-    for (let seed = 0; seed < 40; seed += 1) {
-      const message = anyMessage(seeded(seed), type);
-      const bytes = encode(message, sender);
-      expect(bytes.includes(10) || bytes.includes(13)).toBe(false);
-      const header = { from: 'n1', group: 'g', incarnation: 3, bytes: bytes.length };
-      const expected = {
-        message: { ...message, ...header },
-        counter: 17,
-        timestamp: 1.5,
-        life: 'n1 3',
-      };
-      expect(decode(bytes)).toEqual(expected);
-    }
-  });
-});
+test.each(types)(
+  '%s survives an encoding round trip with its sender, and contains no newline',
+  (type) => {
+    for (let seed = 0; seed < 2; seed += 1) checkRoundTrip(type, seed);
+  },
+);
 
 describe('decoding never throws', () => {
   test.each([
