@@ -49,8 +49,9 @@ export const buildRevision = (revision: string): string => {
   try {
     run(ROOT, 'git', 'archive', '--output', join(draft, 'source.tar'), commit);
     run(draft, 'tar', '-xf', 'source.tar');
-    // The package's `prepare` script runs the build.
-    run(draft, 'npm', 'ci', '--include=dev', '--prefer-offline', '--no-audit', '--no-fund');
+    // The `prepare` script would also write type declarations, which take most of a build's time.
+    run(draft, 'npm', 'ci', '--include=dev', '--ignore-scripts', '--prefer-offline', '--no-audit');
+    run(draft, 'npm', 'run', 'build');
     // Another process may have built the same revision in the meantime.
     if (!existsSync(checkout)) renameSync(draft, checkout);
   } finally {
