@@ -17,7 +17,7 @@ const SILENT_INTERVALS = 3;
 const OUTSIDERS_MAX = 1000;
 const OUTSIDER_ALARMS_MAX = 8;
 
-type Sighting = FactOf<'membership.sighted'>;
+type Sighting = FactOf<'membership.sighted' | 'wire.unproven'>;
 
 /** Another cluster, or a peer that has none. */
 interface Outsider {
@@ -27,10 +27,11 @@ interface Outsider {
   readonly subject: Sighting;
 }
 
-const describeRole = ({ peer, group, leader }: Sighting): string => {
-  if (group === '') return 'has joined no cluster';
+const describeRole = ({ type, peer, group, leader }: Sighting): string => {
+  const isAnswering = type === 'membership.sighted';
+  if (group === '') return isAnswering ? 'has joined no cluster' : 'does not answer';
   const role = leader === peer ? 'leads another cluster' : 'belongs to another cluster';
-  return `${role}, and no merge succeeds`;
+  return `${role}, and ${isAnswering ? 'no merge succeeds' : 'does not answer'}`;
 };
 
 const describe = (subject: Sighting): string =>
@@ -40,7 +41,7 @@ const describe = (subject: Sighting): string =>
 
 export const watchOutsiders = (
   wiring: Pick<NodeWiring, 'watch' | 'onStop'>,
-  { clock, district }: Pick<ResolvedNodeOptions, 'clock' | 'district'>,
+  { id, clock, district }: Pick<ResolvedNodeOptions, 'id' | 'clock' | 'district'>,
   alarms: AlarmTracker,
 ): void => {
   let { announceMs } = district.timing;
@@ -98,6 +99,10 @@ export const watchOutsiders = (
       case 'membership.joined':
         if (outsiders.size === 0) return;
         forget(event.peer);
+        return update();
+      // With keys, a peer that cannot hear this node is never admitted, not even to its own cluster.
+      case 'wire.unproven':
+        if (event.peer !== id) record(event.group === cluster ? { ...event, group: '' } : event);
         return update();
       case 'membership.sighted': {
         const isInside = cluster !== '' && event.group === cluster;

@@ -36,6 +36,7 @@ const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'startup.ask': 'each node, which responds from its log',
   'orders.doubted': 'the alarm tracker',
   'wire.revokedKeyUsed': 'the alarm list',
+  'wire.unproven': 'the alarm list',
   'keys.fetch': 'the network actor, which responds with records',
   'keys.records': 'the network actor, which verifies and keeps them',
   'wire.said': 'web UI: the start of a message arrow',

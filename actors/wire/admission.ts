@@ -6,7 +6,7 @@
  */
 import type { NodeInput } from '../../machines/node.ts';
 import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import { type Command, isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
 import {
@@ -73,6 +73,8 @@ export interface AdmissionOptions {
   readonly onUnknownKey?: () => void;
   /** Called with a message whose key, or lack of one, this node will not accept later either. */
   readonly onKeyRejected?: (bytes: Uint8Array) => void;
+  /** Called with an authentic announcement whose sender has not responded to a challenge yet. */
+  readonly onUnproven?: (announcement: InboundMessageOf<'membership.announce'>) => void;
   readonly onRevokedKey?: (holder: Holder, host: string) => void;
 }
 
@@ -164,6 +166,11 @@ export class Admission {
     const freshness = this.#replayCheck.check(decoded, origin);
     if (freshness === 'repeated') this.#handleDuplicate(message, counter, origin);
     if (freshness === 'unproven') this.#rejectUnproven(message);
+    if (
+      message.type === 'membership.announce' &&
+      (freshness === 'unproven' || freshness === 'neither')
+    )
+      this.#options.onUnproven?.(messageAs<'membership.announce'>(message));
     if (freshness !== 'new') return undefined;
     if (this.#options.keyed) this.#signatureBudget.recordValid(origin.host, this.#options.now());
     if (this.#exceedsRate(message) || this.#isTooFarAhead(message)) return undefined;

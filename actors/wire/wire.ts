@@ -157,6 +157,7 @@ class Wire {
   #isMuted = false;
   readonly #duplicateReports = new ReportLimit();
   readonly #revokedKeyReports = new ReportLimit();
+  readonly #unprovenReports = new ReportLimit();
 
   constructor(node: NodeInput, options: WireOptions) {
     this.#node = node;
@@ -189,6 +190,10 @@ class Wire {
       onDuplicate,
       onUnknownKey: () => this.#introducer?.introduce({ isAsking: true }),
       onKeyRejected: (bytes) => this.#rejectedPeers.onMessage(bytes),
+      onUnproven: ({ from: peer, phase, isRetired, group, leader, host, port }) => {
+        if (phase !== 'member' || isRetired || !this.#unprovenReports.isDue(clock.now())) return;
+        deliver({ type: 'wire.unproven', peer, group, host, port, ...(leader && { leader }) });
+      },
       onRevokedKey: (holder, host) => {
         this.#introducer?.notifyRevoked(holder);
         if (this.#revokedKeyReports.isDue(clock.now()))

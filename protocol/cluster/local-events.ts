@@ -71,6 +71,16 @@ export const facts = {
   /** An incoming message was rejected. `code` is the kind of rejection, as counted in the metrics. */
   'wire.refused': Type.Object({ reason, code: Type.Optional(text), peer: Type.Optional(text) }),
   /**
+   * A member's announcement was authentic, but was dropped because its sender has not responded to a
+   * freshness challenge yet. If that lasts, the sender does not receive this node's datagrams.
+   */
+  'wire.unproven': Type.Object({
+    peer,
+    group: Type.String(),
+    leader: Type.Optional(nameSchema),
+    ...addressFields,
+  }),
+  /**
    * A message was sent. `counter` is the sequence number of the message within the node's current
    * incarnation.
    */

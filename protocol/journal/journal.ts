@@ -30,6 +30,7 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'wire.said',
   'wire.repeated',
   'wire.refused',
+  'wire.unproven',
   'storage.written',
   'clock.due',
   'description.checked',

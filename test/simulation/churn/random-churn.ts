@@ -56,13 +56,17 @@ const chooseFilter = (
 /**
  * Every third seed adds partitions, and every fourth loses 1 % of the packets. With `hasFilter`, a
  * firewall or a one-way link appears at some step instead of partitions, and outlasts the churn.
+ * The members of every second such seed have a key.
  */
 export const runChurn = async (
   seed: number,
   { hasFilter = false } = {},
 ): Promise<Oracle['counts']> => {
   const random = createRandom(seed, 'churn');
-  const members = new SimulatedMembers(seed, { lossRatio: seed % 4 === 0 ? 0.01 : 0 });
+  const members = new SimulatedMembers(seed, {
+    lossRatio: seed % 4 === 0 ? 0.01 : 0,
+    hasKey: hasFilter && seed % 2 === 1,
+  });
   const oracle = new Oracle(members);
   const hasPartitions = seed % 3 === 0 && !hasFilter;
   const size = Math.max(1 + random.below(MEMBERS_MAX), hasFilter ? 2 : 1);
@@ -139,7 +143,7 @@ export const runChurn = async (
 /** Starts, stops and kills members one at a time, and keeps a majority. Returns their warnings. */
 export const runOrdinaryChurn = async (seed: number): Promise<string[]> => {
   const random = createRandom(seed, 'ordinary');
-  const members = new SimulatedMembers(seed);
+  const members = new SimulatedMembers(seed, { hasKey: seed % 4 < 2 });
   const oracle = new Oracle(members);
   const hasData = seed % 2 === 0;
   const ids = [...'abcde'].slice(0, 3 + random.below(3));

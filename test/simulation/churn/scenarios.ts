@@ -5,8 +5,11 @@ import { expectNoViolation, haveOneLeader } from './random-churn.ts';
 import { type Member, replicaOf, SimulatedMembers } from './simulated-members.ts';
 
 /** Starts a cluster, and waits until its voters are complete. */
-export const startCluster = async (ids: readonly string[], { hasData = false, seed = 1 } = {}) => {
-  const members = new SimulatedMembers(seed);
+export const startCluster = async (
+  ids: readonly string[],
+  { hasData = false, hasKey = false, seed = 1 } = {},
+) => {
+  const members = new SimulatedMembers(seed, { hasKey });
   const oracle = new Oracle(members);
   const expectLeader = async (withinMs: number) => {
     const isLed = await members.run(withinMs, () => haveOneLeader(members));

@@ -8,6 +8,7 @@ import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';
 import type { HostedNode } from '../../../runtime/host/node-host.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { Disk } from '../../../simulation/district/simulated-disk.ts';
@@ -21,6 +22,7 @@ import type { Transport } from '../../../transport/transport.ts';
 /** More than the longest chain of promises in a start, a restart or a stop. */
 const PROMISE_TURNS = 16;
 const START_WALL_MS = 1_000_000_000_000;
+const KEYS = { district: [{ secret: Buffer.alloc(32, 1), isSealing: true }] };
 
 /** Drops one kind of traffic on some directed links, also those of members that start later. */
 export interface Filter {
@@ -76,11 +78,16 @@ export class SimulatedMembers {
   /** What happened, for the message of a failed test. */
   readonly history: string[] = [];
   readonly #seed: number;
+  readonly #hasKey: boolean;
   readonly #directories = new Map<string, Disk>();
   #filter: Filter | undefined;
 
-  constructor(seed: number, faults: Partial<Faults> = {}) {
+  constructor(
+    seed: number,
+    { hasKey = false, ...faults }: Partial<Faults> & { hasKey?: boolean } = {},
+  ) {
     this.#seed = seed;
+    this.#hasKey = hasKey;
     const random = createRandom(seed, 'network').next;
     this.network = new MemoryNetwork({ random, later: this.clock.setTimeout, faults });
   }
@@ -211,6 +218,7 @@ export class SimulatedMembers {
       for (const listener of this.listeners) listener.onWarning?.(member, message);
     };
     const onEvent = (event: Fact) => this.#record(member, event);
+    const seal = this.#hasKey ? new Keyring('application-jobs', KEYS) : undefined;
     const options = {
       cluster: 'jobs',
       id,
@@ -235,7 +243,7 @@ export class SimulatedMembers {
         Object.assign(member, { cluster: null, leader: null, lastVoters: [] });
         const transport = withoutEchoes(this.#connect(member));
         return createNode(
-          { ...given, transport, wall, decode: decodeOnce },
+          { ...given, transport, wall, decode: decodeOnce, seal },
           compiledNodeMachines(),
         );
       },

@@ -26,20 +26,39 @@ test.each([2])('failovers and departures cause no warning (seed %i)', async (see
   expect(await runOrdinaryChurn(seed)).toEqual([]);
 });
 
-test.each([501])('no fault of the network is silent (seed %i)', async (seed) => {
+test.each([504])('no fault of the network is silent (seed %i)', async (seed) => {
   await runChurn(seed, { hasFilter: true });
 });
 
-test('a second leader behind a firewall is named with its address, once and after 30 s', async () => {
-  const { members, leader } = await startCluster(['a']);
-  members.setFilter({ drops: 'all', applies: (_, to) => to === 'b' });
-  const hidden = members.start('b');
-  await members.run(30_000);
-  expect(leader.warnings).toEqual([]);
-  await members.run(10_000);
-  expect(leader.warnings).toEqual([matching(`${addressOf(hidden)} .* leads another .* firewalls`)]);
-  await members.run(60_000);
-  expect(listWarnings(members)).toHaveLength(1);
+test.each([false, true])(
+  'a second leader behind a firewall is named once, after 30 s (key: %s)',
+  async (hasKey) => {
+    const { members, leader } = await startCluster(['a'], { hasKey });
+    members.setFilter({ drops: 'all', applies: (_, to) => to === 'b' });
+    const hidden = members.start('b');
+    await members.run(30_000);
+    expect(leader.warnings).toEqual([]);
+    await members.run(10_000);
+    expect(leader.warnings).toEqual([
+      matching(`${addressOf(hidden)} .* leads another .* firewalls`),
+    ]);
+    await members.run(60_000);
+    expect(listWarnings(members)).toHaveLength(1);
+  },
+);
+
+test('a member that returns behind a firewall is named, although it never proves its key', async () => {
+  const { members, oracle, leader, followers } = await startCluster(THREE, {
+    hasData: true,
+    hasKey: true,
+  });
+  oracle.expectsProgress = false;
+  const { id } = followers[0] as Member;
+  members.crash(followers[0] as Member);
+  members.setFilter({ drops: 'all', applies: (_, to) => to === id });
+  const hidden = members.start(id, { hasData: true });
+  await members.run(40_000);
+  expect(leader.warnings).toEqual([matching(`${addressOf(hidden)} is heard, but does not answer`)]);
 });
 
 test('a follower that is heard but cannot be connected is named with its address', async () => {
