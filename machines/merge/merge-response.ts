@@ -45,7 +45,7 @@ const NOT_HELD =
   'the other cluster has no intersection for this node: if it is new, start it without --wait-for-district';
 const LEADER_WAITS =
   'the leader of the other cluster still waits for its district: if this cluster is the district, ' +
-  'start its voters or recover it; otherwise start that leader without --wait-for-district';
+  'check the network, then start its voters or recover it; otherwise start that leader without --wait-for-district';
 const SMALLER = 'A smaller cluster has a leader, but this member waits for its stored one';
 
 const findServed = (state: State, node: string) =>
