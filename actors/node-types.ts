@@ -195,6 +195,8 @@ export interface SurveyOptions {
   readonly alarmChanges?: boolean;
   /** Requests signal forecasts, which arrive as `node.forecast` events. */
   readonly forecasts?: boolean;
+  /** Requests the replicated state of this node, which arrives as `node.state` events. */
+  readonly stateFrom?: string | undefined;
 }
 
 /**

@@ -23,6 +23,7 @@ import type { GreenwaveNode, NodeOptions, Reading } from './node-types.ts';
 import { NodeWiring, type ResolvedNodeOptions } from './node-wiring.ts';
 import { createJournal } from './observability/journal.ts';
 import { RequestClient } from './request-client.ts';
+import { serveState } from './state-responder.ts';
 import { createStatusClient } from './status-client.ts';
 import { createStatusResponder } from './status-responder.ts';
 import { connectVerifier } from './verifier-wiring.ts';
@@ -73,6 +74,7 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
   const statusClient = createStatusClient(wiring, options.district.name);
   const description = connectDescription(wiring, options);
   const { alarms, forecast } = createStatusResponder(wiring, options, description);
+  if (!options.isObserver) serveState(wiring, options.id);
   const requests = new RequestClient(wiring.sendTimeSensitive);
   wiring.watch(requests.onEvent);
   const submitter = new CommandSubmitter({

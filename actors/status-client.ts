@@ -18,7 +18,7 @@ export const createStatusClient = (
   return {
     survey: (forMs: number, optionsOrAlarms?: SurveyOptions | boolean, withForecasts?: boolean) => {
       if (!reply) return;
-      const { alarms, alarmChanges, forecasts }: SurveyOptions =
+      const { alarms, alarmChanges, forecasts, stateFrom }: SurveyOptions =
         optionsOrAlarms && typeof optionsOrAlarms === 'object'
           ? optionsOrAlarms
           : { alarms: optionsOrAlarms === true, forecasts: withForecasts === true };
@@ -29,6 +29,7 @@ export const createStatusClient = (
         ...((alarms || alarmChanges) && { alarms: true }),
         ...(alarmChanges && { alarmChanges }),
         ...(forecasts && { forecast: true }),
+        ...(stateFrom !== undefined && { stateFrom }),
       });
     },
     acknowledge: (about, by, alarm) => {

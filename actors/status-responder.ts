@@ -26,6 +26,7 @@ import { watchPauses } from './pause-alarm.ts';
 import { readRetimingExclusions } from './retiming-view.ts';
 import { watchRoster } from './roster-alarms.ts';
 import { readQuorumStatus } from './roster-view.ts';
+import { readServedPreemption } from './served-preemption.ts';
 
 interface ReplyAddress {
   readonly host: string;
@@ -74,6 +75,7 @@ export const createStatusResponder = (
     const arrivals = wiring.stateOf('arrivals')?.context as Arrivals | undefined;
     return {
       ...intersectionStatus.getDetails(arrivals?.sensors ?? []),
+      ...readServedPreemption(wiring.stateOf),
       ...(description && { description: description.status }),
     };
   };

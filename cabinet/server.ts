@@ -411,6 +411,7 @@ class CabinetServer implements Cabinet {
     const intersections = [...this.drivers].map(([intersection, driver]) => ({
       intersection,
       ...driver.status(),
+      hasNode: [...this.#clients].some(({ registrations }) => registrations.has(intersection)),
     }));
     return { type: 'lamps.status', process: readProcessMetrics(lateMs), intersections };
   }

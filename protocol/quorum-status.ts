@@ -40,10 +40,10 @@ export const countToleratedFailures = (voters: readonly VoterStatus[]): number =
 
 const formatVoter = ({ node, isLive, cannotWrite, hasNewStore }: VoterStatus): string => {
   if (isLive) return node;
-  return `${node} (${cannotWrite ? 'cannot write' : hasNewStore ? 'store lost' : 'down'})`;
+  return `${node} (${cannotWrite ? 'cannot write' : hasNewStore ? 'store lost' : 'unreachable'})`;
 };
 
-/** Formats the voters, such as `n1, n2, n3 (down); tolerates 0 failures`. */
+/** Formats the voters, such as `n1, n2, n3 (unreachable); tolerates 0 failures`. */
 export const formatVoters = (voters: readonly VoterStatus[]): string => {
   const names = voters.map(formatVoter).sort();
   const count = countToleratedFailures(voters);

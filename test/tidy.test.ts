@@ -58,6 +58,7 @@ const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'holder.changed': 'journal readers: the holder of the right of way at a shared intersection',
   'phases.tell': 'operator commands, which subscribe to the event bus of their observer node',
   'node.alarms': 'greenwave status: the active alarms of each node',
+  'node.state': 'the operator command that requested the state',
   'node.forecast': 'the operator command or gateway that requested the forecast',
   'node.acknowledge': 'the alarm list of each node',
 };
@@ -238,8 +239,8 @@ describe('the layers', () => {
         )
         .map(({ path }) => path),
     );
-    // `incarnations.ts`, `departure.ts` and `rejoin.ts` belong to the process.
-    expect(files.size).toBe(Object.keys(concerns).length + 3);
+    // `incarnations.ts`, `departure.ts`, `rejoin.ts` and `command.ts` belong to a process.
+    expect(files.size).toBe(Object.keys(concerns).length + 4);
     const forbidden = imports.filter(
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && from !== 'machines/node.ts',

@@ -4,17 +4,15 @@
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import { formatNames } from '../../protocol/alarm-rows.ts';
 import { toAuditName } from '../../protocol/cluster/audit.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import {
-  AlarmAcknowledgement,
-  recordAcknowledgement,
-} from '../../runtime/operator/alarm-acknowledgement.ts';
-import { findUserName, withDistrict } from '../options/district-connection.ts';
+import { acknowledgeAlarms } from '../../runtime/operator/alarm-acknowledgement.ts';
+import { findUserName, runInDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { warn } from '../options/operator-command.ts';
 import { districtArgument, operatorOptions } from '../options/options.ts';
-import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly interface: string;
@@ -34,7 +32,8 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
     notes: [
       'The alarm stays active until its cause is resolved. The operator’s name appears in ' +
         '`greenwave status`, the journal and the metrics, so that other operators know that ' +
-        'the alarm is being handled. If the alarm recurs, it must be acknowledged again.',
+        'the alarm is being handled. If the alarm recurs, it must be acknowledged again. Without a leader, the nodes in reach are told, but the ' +
+        'history is not.',
     ],
     examples: [
       {
@@ -51,19 +50,20 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
   })
   .action(async (about: string, file: string, options: Options) => {
     const by = toAuditName(options.by || findUserName());
-    const acknowledgement = new AlarmAcknowledgement(about, by);
-    const connectOptions = { ...options, onEvent: acknowledgement.record };
-    const alarms = await withDistrict(readDistrict(file), connectOptions, async (client) => {
-      const confirmed = await acknowledgement.send(client);
-      if (confirmed.length > 0 && !(await recordAcknowledgement(client, about, { user: by }))) {
-        process.stderr.write('greenwave: the acknowledgement may be missing from the history\n');
-      }
-      return confirmed;
-    });
+    const { result, finish } = await runInDistrict(
+      readDistrict(file),
+      { ...options, needs: 'peer' },
+      { prepare: (session) => acknowledgeAlarms(session, about, by) },
+    );
+    const { alarms, isRecorded, leaderless } = result;
+    if (leaderless.length > 0)
+      warn(
+        `there is no leader, so this answer comes only from ${formatNames(leaderless)}, and may be old`,
+      );
+    if (alarms.length > 0 && !isRecorded)
+      warn('the acknowledgement may be missing from the history');
     const list = alarms.map(({ alarm, nodes }) => `${alarm} (${nodes.join(', ')})`).join(', ');
     const text =
       alarms.length > 0 ? `${by} acknowledged ${about}: ${list}` : `no active alarm for ${about}`;
-    printResult({ about, by, alarms }, options, () => text);
-    // Exit explicitly, because the timers of the network transport would keep the process alive.
-    process.exit(alarms.length > 0 ? 0 : 1);
+    finish(alarms.length > 0 ? 0 : 1, { about, by, alarms }, text);
   });

@@ -2,12 +2,13 @@
  * `greenwave call`: places a pedestrian call at the cabinet on this host, as a push button would.
  */
 
-import { formatDuration } from '../../runtime/durations.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
-import { setCabinetInput } from '../../runtime/operator/cabinet-input.ts';
+import { setCabinetInputs } from '../../runtime/operator/cabinet-input.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { type OutputOptions, runOperatorCommand } from '../options/operator-command.ts';
 import { districtArgument } from '../options/options.ts';
+import { formatGreenDelay } from '../output/preemption-text.ts';
 
 /** Maximum time to wait for the pedestrian green. */
 const WALK_TIMEOUT_MS = 300_000;
@@ -28,27 +29,25 @@ export const callCommand: DocumentedCommand = new DocumentedCommand('call')
       {
         does: 'Request a pedestrian green at a1',
         run: 'greenwave call a1 N-ped',
-        prints: `green after 11.5 s`,
+        prints: `a1 N-ped: call placed
+green after 11.5 s`,
       },
     ],
     exits: {
       0: 'the crossing turned green',
-      1: 'the crossing did not turn green within five minutes',
+      1: 'the crossing did not turn green within five minutes, or an obstacle ended the wait',
       2: 'invalid arguments or input file, or no lamp driver is running on this host',
     },
   })
-  .action(async (intersection: string, group: string, file: string, { json }: { json?: true }) => {
+  .action(async (intersection: string, group: string, file: string, options: OutputOptions) => {
     const district = readDistrict(file);
     selectIntersections(file, district, [intersection]);
-    const walkMs = await setCabinetInput({
-      district,
-      input: { intersection, input: 'call', group, active: true },
-      isDone: (lamps) => lamps[group] === 'green',
-      limitMs: WALK_TIMEOUT_MS,
+    const input = { input: 'call', active: true, limitMs: WALK_TIMEOUT_MS } as const;
+    const command = setCabinetInputs(district, [{ intersection, group }], input);
+    const { result, finish } = await runOperatorCommand(command, options, {
+      committed: () => `${intersection} ${group}: call placed`,
+      inForce: () => 'The call is not withdrawn, and may still be served.',
     });
-    const text =
-      walkMs === null ? 'timed out waiting for green' : `green after ${formatDuration(walkMs)}`;
-    const output = json ? JSON.stringify({ intersection, group, walkMs }) : text;
-    process.stdout.write(`${output}\n`);
-    process.exit(walkMs === null ? 1 : 0);
+    const walkMs = result[0]?.greenMs ?? null;
+    finish(walkMs === null ? 1 : 0, { intersection, group, walkMs }, formatGreenDelay(walkMs));
   });

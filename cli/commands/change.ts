@@ -7,12 +7,11 @@ import { describeUnreviewed, isUnreviewed } from '../../protocol/district/review
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { createPrinter } from '../../runtime/io/process-io.ts';
 import { changeIntersection, proposeChange } from '../../runtime/operator/intersection-change.ts';
 import type { JoinOptions } from '../../runtime/operator/observer.ts';
-import { OrderReports } from '../../runtime/operator/order-reports.ts';
-import { withDistrict } from '../options/district-connection.ts';
+import { readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import { DocumentedCommand, UNKNOWN_OUTCOME } from '../options/documented-command.ts';
+import { createProgressPrinter } from '../options/operator-command.ts';
 import { insecureOption, keyFileOption, networkOptions } from '../options/options.ts';
 import { formatChangeProposal, formatChangeResult } from '../output/change-text.ts';
 
@@ -63,20 +62,27 @@ export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
     const district = readDistrict(file);
     const [next] = selectIntersections(file, district, [id]);
     if (!next) throw new OperatorError(`${file} has no intersection ${id}`);
-    const { dryRun, confirm, json } = options;
+    const { dryRun, confirm } = options;
     if (!dryRun && isUnreviewed(next, district)) throw new OperatorError(describeUnreviewed(next));
-    const print = createPrinter();
-    const reports = new OrderReports();
-    const joinOptions = { ...options, onEvent: reports.record, onlyWatches: dryRun === true };
-    const outcome = await withDistrict(district, joinOptions, async (client) => {
-      const proposal = proposeChange(client, next);
-      if (!json) print(formatChangeProposal(proposal));
-      const result = dryRun
-        ? undefined
-        : await changeIntersection({ client, reports }, { next, proposal, confirm });
-      if (json) print(JSON.stringify({ ...proposal, ...result }));
-      else if (result) print(formatChangeResult(id, result));
-      return result?.outcome;
+    if (dryRun) {
+      const { result, finish } = await readDistrictState(district, options, (session) =>
+        proposeChange(session.state(), next),
+      );
+      return finish(0, result, formatChangeProposal(result));
+    }
+    const { result, finish } = await runInDistrict(district, options, {
+      about: [id],
+      prepare: async (session) => {
+        const proposal = proposeChange(session.state(), next);
+        createProgressPrinter(options)(formatChangeProposal(proposal));
+        const dispatch = await changeIntersection(session, { next, proposal, confirm });
+        return { ...dispatch, result: () => ({ ...proposal, ...dispatch.result() }) };
+      },
+      committed: ({ index }) => (index === undefined ? undefined : `committed as entry ${index}`),
+      inForce: ({ index }) =>
+        index === undefined
+          ? 'The agreed description stays in force.'
+          : 'The change stays in force. To restore the previous description, repeat the change with the previous file.',
     });
-    process.exit(outcome === 'pending' ? 1 : 0);
+    finish(result.outcome === 'pending' ? 1 : 0, result, formatChangeResult(id, result));
   });

@@ -5,15 +5,18 @@
  * `--accept-lost-orders`, it instead asks the node to end its wait at start-up.
  */
 
+import { formatObstacle } from '../../protocol/obstacle.ts';
 import { isWaiting } from '../../protocol/startup-status.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
-import { clearLatch } from '../../runtime/operator/clear-latch.ts';
+import { type ClearResult, clearLatch } from '../../runtime/operator/clear-latch.ts';
+import { withoutLink } from '../../runtime/operator/command-runner.ts';
 import { endWait, findLocalNode } from '../../runtime/operator/end-wait.ts';
+import { findCabinetObstacles } from '../../runtime/operator/obstacles.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { runOperatorCommand } from '../options/operator-command.ts';
 import { districtArgument, keyFileOption, parseSocketPath } from '../options/options.ts';
 import { formatClearResult, formatEndWaitResult } from '../output/clear-text.ts';
-import { printResult } from '../output/result.ts';
 
 interface Options {
   readonly socket?: string;
@@ -74,21 +77,34 @@ Cleared: the intersection shows steady red, then resumes normal control.`,
     const district = readDistrict(file);
     selectIntersections(file, district, [id]);
     if (options.acceptLostOrders) {
-      const result = await endWait(district, id, options);
-      printResult(result, options, formatEndWaitResult);
-      if (result.refused !== undefined) process.exitCode = 1;
-      return;
+      const { result, finish } = await runOperatorCommand(endWait(district, id, options), options);
+      return finish(result.refused === undefined ? 0 : 1, result, formatEndWaitResult(result));
     }
-    const result = await clearLatch(district, id, options);
-    const { status: startup = '', awaitsAddress } = (await findLocalNode(district, id)) ?? {};
-    printResult(
-      {
-        ...result,
-        ...(isWaiting(startup) && { startup }),
-        ...(awaitsAddress && { awaitsAddress }),
-      },
-      options,
-      formatClearResult,
+    let cleared: ClearResult = {
+      intersection: id,
+      isRunning: false,
+      reason: null,
+      isCleared: false,
+    };
+    const send = async () => {
+      cleared = await clearLatch(district, id, options);
+    };
+    const prepare = () => ({ send, result: () => cleared, undo: [`flash ${id}`] });
+    const { finish } = await runOperatorCommand({ connect: withoutLink, prepare }, options, {
+      file,
+    });
+    const node = await findLocalNode(district, id);
+    const { status: startup = '', awaitsAddress } = node ?? {};
+    // An order keeps the signals flashing or dark, with or without a latch.
+    const obstacles = findCabinetObstacles({ id, node, driver: undefined }).filter(
+      ({ kind }) => kind === 'order',
     );
-    if (result.refused !== undefined) process.exitCode = 1;
+    const result = {
+      ...cleared,
+      ...(isWaiting(startup) && { startup }),
+      ...(awaitsAddress && { awaitsAddress }),
+      ...(obstacles.length > 0 && { obstacles }),
+    };
+    const text = [formatClearResult(result), ...obstacles.map(formatObstacle)].join('\n');
+    finish(result.refused === undefined ? 0 : 1, result, text);
   });

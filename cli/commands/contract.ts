@@ -6,20 +6,23 @@
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { createPrinter } from '../../runtime/io/process-io.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import {
   type ContractStep,
   changeContract,
+  withActiveContract,
   withdrawContract,
 } from '../../runtime/operator/contract-change.ts';
 import { readContract } from '../../runtime/operator/contract-file.ts';
+import { connectDirectly, type DistrictSession } from '../../runtime/operator/district-session.ts';
+import type { Observer } from '../../runtime/operator/observer.ts';
 import { byOption, findUserName } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
+import { createProgressPrinter, runOperatorCommand } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { formatContractResult, formatContractStep } from '../output/contract-text.ts';
 
@@ -78,15 +81,19 @@ the new configuration is in effect`,
       );
     }
     const proposed = readContract(file, districtFile);
-    const print = createPrinter();
-    const onStep = (step: ContractStep) => {
-      if (!options.json) for (const line of formatContractStep(step)) print(line);
-    };
+    const print = createProgressPrinter(options);
+    const onStep = (step: ContractStep) => print(formatContractStep(step).join('\n'));
     const joinOptions = { ...options, user: options.by ?? findUserName() };
-    const result = options.withdraw
-      ? await withdrawContract(proposed, joinOptions)
-      : await changeContract(proposed, joinOptions, onStep);
-    print(options.json ? JSON.stringify(result) : formatContractResult(result));
-    const isDone = ['changed', 'same'].includes(result.outcome);
-    process.exit(isDone || (options.withdraw && result.outcome === 'withdrawn') ? 0 : 1);
+    const prepare = (session: DistrictSession<Observer>) =>
+      options.withdraw
+        ? withdrawContract(session)
+        : { ...changeContract(session, proposed, onStep), undo: [`contract --withdraw ${file}`] };
+    const { result, finish } = await withActiveContract(proposed.district, (district) =>
+      runOperatorCommand({ connect: connectDirectly(district, joinOptions), prepare }, options, {
+        file: districtFile,
+        inForce: ({ outcome }) => (outcome === 'half-way' ? 'Step 1 stays in force.' : undefined),
+      }),
+    );
+    const doneOutcomes = options.withdraw ? ['withdrawn'] : ['changed', 'same'];
+    finish(doneOutcomes.includes(result.outcome) ? 0 : 1, result, formatContractResult(result));
   });

@@ -2,8 +2,10 @@
 import { cabinetSocket } from '../../cabinet/host/address.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { type CabinetFlashResult, flashAtCabinet } from '../../runtime/operator/cabinet-flash.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { runOperatorCommand } from '../options/operator-command.ts';
 import { districtArgument, parseSocketPath } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
 
@@ -39,7 +41,7 @@ export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')
       {
         does: 'Switch a3 to flash',
         run: 'greenwave flash a3',
-        prints: 'a3 flashes until you run: greenwave clear a3',
+        prints: '…a3 flashes until you run: greenwave clear a3',
       },
     ],
     exits: { 0: 'the signals flash', 1: 'the lamp driver rejected the request or did not respond' },
@@ -47,7 +49,21 @@ export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')
   .action(async (id: string, file: string, options: Options) => {
     const district = readDistrict(file);
     selectIntersections(file, district, [id]);
-    const result = await flashAtCabinet(options.socket ?? cabinetSocket(district, id), id);
-    printResult(result, options, formatResult);
-    if (!result.isFlashing) process.exitCode = 1;
+    const command = flashAtCabinet(options.socket ?? cabinetSocket(district, id), id);
+    try {
+      const { result, finish } = await runOperatorCommand(command, options, {
+        file,
+        committed: ({ isFlashing }) => (isFlashing ? undefined : `${id}: the greens are ending`),
+        inForce: () => 'The request stays in force: the signals flash once the greens have ended.',
+      });
+      finish(result.isFlashing ? 0 : 1, result, formatResult(result));
+    } catch (error) {
+      if (!(error instanceof OperatorError)) throw error;
+      printResult(
+        { intersection: id, isFlashing: false, refused: error.message },
+        options,
+        formatResult,
+      );
+      process.exitCode = 1;
+    }
   });

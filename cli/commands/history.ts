@@ -4,11 +4,10 @@ import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { withDistrict } from '../options/district-connection.ts';
+import { readDistrictState } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { districtArgument, integerInRange, operatorOptions } from '../options/options.ts';
 import { formatHistory } from '../output/history-text.ts';
-import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly interface: string;
@@ -39,11 +38,8 @@ export const historyCommand: DocumentedCommand = new DocumentedCommand('history'
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
-    const history = await withDistrict(
-      district,
-      { ...options, onlyWatches: true },
-      async (client) => (client.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
+    const { result: history, finish } = await readDistrictState(district, options, (session) =>
+      (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
     );
-    printResult({ history }, options, () => formatHistory(history, district.timeZone));
-    process.exit(0);
+    finish(0, { history }, formatHistory(history, district.timeZone));
   });

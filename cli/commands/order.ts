@@ -4,30 +4,36 @@
  */
 
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import { listCalls } from '../../protocol/cluster/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
-import { UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { activeOrders, isForcing, type OrderSpec } from '../../runtime/operator/order-commands.ts';
+import type { DistrictSession } from '../../runtime/operator/district-session.ts';
+import { activeOrders, type OrderSpec } from '../../runtime/operator/order-commands.ts';
 import {
   computeOrderDuration,
   computeOrderExpiry,
   type LocalDeadline,
+  measureClockOffsetMs,
 } from '../../runtime/operator/order-expiry.ts';
-import { OrderReports } from '../../runtime/operator/order-reports.ts';
 import { submitOrder } from '../../runtime/operator/order-submission.ts';
-import { byOption, withDistrict } from '../options/district-connection.ts';
+import { byOption, readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
+import { warn } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { parseOrderArguments } from '../options/order-arguments.ts';
 import { parseEndTime, parseLongDuration } from '../options/order-expiry.ts';
-import { formatOrderList, formatOrderResult } from '../output/order-text.ts';
+import {
+  formatOrderCommit,
+  formatOrderEffect,
+  formatOrderInForce,
+  formatOrderList,
+} from '../output/order-text.ts';
 import { formatTimestamp } from '../output/orders-table.ts';
-import { printResult } from '../output/result.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly all?: true;
@@ -66,7 +72,8 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
         'are `flash` (the file’s flash display), `dark` (lamps off), `stage STAGE` or `stage --next` ' +
         '(manual control: the stage is held until the next command), and `fixed` (fixed-time ' +
         'control, ignoring sensors). `normal` ends these overrides. `flash`, `dark` and ' +
-        '`stage` replace each other.',
+        '`stage` replace each other, and the command names what it replaces. A timed override only ' +
+        'suspends the `flash` or `dark` of another author, which returns afterwards.',
       '**If people are working in the intersection:** `flash` and `dark` stay active until ' +
         'they expire or until any operator ends them. They survive a leader failure, a ' +
         'restart of a node or its host, and a power cut. Without `--for` or `--until`, only ' +
@@ -93,7 +100,8 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
       {
         does: 'Set a3 to yellow flash during roadworks',
         run: 'greenwave order a3 flash --for 2h',
-        prints: 'a3 yellow flash: committed as entry 45 after 12 ms, shown after 9.4 s, until …',
+        prints:
+          'a3 yellow flash: committed as entry 45 after 12 ms, until …\na3: shown after 9.4 s',
       },
       {
         does: 'List the active overrides',
@@ -106,14 +114,15 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
       {
         does: 'Return to normal control',
         run: 'greenwave order a3 normal',
-        prints: 'a3 normal: committed as entry 46 after 12 ms, shown after 9.4 s',
+        prints:
+          'a3 normal: committed as entry 46 after 12 ms\na3: ends yellow flash by …\na3: shown after 9.4 s',
       },
       {
         does: 'Advance a1 to the next stage under manual control, then return to normal',
         run: 'greenwave order a1 stage --next\ngreenwave order a1 normal',
         prints:
-          'a1 stage s…: committed as entry 47 after 12 ms, shown ' +
-          'after 9.4 s, until further notice\na1 normal: …',
+          'a1 stage s…: committed as entry 47 after 12 ms, until further notice\n' +
+          'a1: shown after 9.4 s\na1 normal: …',
       },
     ],
     exits: {
@@ -128,34 +137,42 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
     const district = readDistrict(file);
     if (!spec) return listOrders(district, options);
     const target = intersection === undefined ? {} : { intersection };
-    const results = await giveOrder(district, { ...target, spec }, options).catch((error) => {
-      throw error instanceof UnknownOutcomeError ? addRemedy(error, intersection, spec) : error;
+    const { result: orders, finish } = await runInDistrict(district, options, {
+      file,
+      about:
+        intersection === undefined ? district.intersections.map(({ id }) => id) : [intersection],
+      prepare: prepareOrder(district, { ...target, spec }, options),
+      committed: (results) => formatOrderCommit(results, district),
+      settled: (results, id) =>
+        results.filter((one) => one.intersection === id).map(formatOrderEffect)[0],
+      inForce: formatOrderInForce,
     });
-    const isDone = results.every(({ outcome }) => outcome === 'done');
-    printResult({ outcome: isDone ? 'done' : 'pending', orders: results }, options, () =>
-      results.map((result) => formatOrderResult(result, district)).join('\n'),
-    );
-    process.exit(isDone ? 0 : 1);
+    const isDone = orders.every(({ outcome }) => outcome === 'done');
+    finish(isDone ? 0 : 1, { outcome: isDone ? 'done' : 'pending', orders });
   });
 
-const listOrders = async (district: District, options: Options): Promise<never> => {
-  const list = await withDistrict(district, { ...options, onlyWatches: true }, async (client) => {
-    await client.catchUp?.();
-    const orders = activeOrders(client.state());
+const listOrders = async (district: District, options: Options): Promise<void> => {
+  const { result: list, finish } = await readDistrictState(district, options, async (session) => {
+    const { client, reports } = session;
+    if (client.leader() !== null) await client.catchUp?.();
+    const ids = [...session.intersections().keys()];
+    const obstacles = await session.surveyObstacles(ids, { ignores: ['order', 'startUp'] });
+    const orders = activeOrders(session.state());
     const tentative = activeOrders(client.tentativeState?.() ?? client.state());
     const known = new Set(orders.map(({ requestId }) => requestId));
-    return { orders, uncommitted: tentative.filter(({ requestId }) => !known.has(requestId)) };
+    const uncommitted = tentative.filter(({ requestId }) => !known.has(requestId));
+    const calls = listCalls([...reports.byNode.values()], session.state());
+    return { orders, uncommitted, calls, obstacles };
   });
-  const { orders, uncommitted } = list;
-  printResult({ orders, ...(uncommitted.length > 0 && { uncommitted }) }, options, () =>
+  const filled = Object.entries(list).filter(([, items]) => items.length > 0);
+  finish(
+    0,
+    { orders: [], ...Object.fromEntries(filled) },
     formatOrderList(list, district.timeZone),
   );
-  process.exit(0);
 };
 
-const warn = (message: string): void => void process.stderr.write(`greenwave: ${message}\n`);
-
-const giveOrder = (
+const prepareOrder = (
   district: District,
   request: { readonly intersection?: string; readonly spec: OrderSpec },
   options: Options,
@@ -163,12 +180,9 @@ const giveOrder = (
   const expiryOptions = { ...options, for: options.for?.ms };
   const forMs = computeOrderDuration(request.spec, district, expiryOptions);
   const computedAt = performance.now();
-  const reports = new OrderReports();
-  const joinOptions = { ...options, onEvent: reports.record, reportsWaits: true };
-  return withDistrict(district, joinOptions, async (observer) => {
-    const session = { observer, reports, district };
+  return async (session: DistrictSession) => {
     if (forMs === undefined) return submitOrder(session, { ...request, expiry: undefined });
-    const offsetMs = await reports.measureClockOffsetMs(observer);
+    const offsetMs = await measureClockOffsetMs(session);
     // A time of day has come closer while the command was connecting.
     const leftMs = options.until
       ? Math.max(0, Math.ceil(forMs - (performance.now() - computedAt)))
@@ -183,14 +197,5 @@ const giveOrder = (
       );
     }
     return submitOrder(session, { ...request, expiry });
-  });
-};
-
-const addRemedy = ({ message }: Error, intersection = '--all', spec: OrderSpec): Error => {
-  const isEnd = spec.order === 'normal' || (isForcing(spec) && spec.on === undefined);
-  const forced = isForcing(spec) ? `${spec.order} ${spec.of} ` : '';
-  const remedy = isEnd
-    ? 'To keep the override, give it again'
-    : `To cancel it, run \`greenwave order ${intersection} ${forced}normal\``;
-  return new UnknownOutcomeError(`${message}. \`greenwave order\` lists the overrides. ${remedy}`);
+  };
 };

@@ -21,17 +21,22 @@ import {
   releasePlan,
 } from '../../runtime/operator/plan-change.ts';
 import { readPlanFile } from '../../runtime/operator/plan-file.ts';
-import { byOption, withDistrict } from '../options/district-connection.ts';
+import { byOption, runInDistrict } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
 import { positiveDurationUpTo } from '../options/durations.ts';
+import type { Completion } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { parseOffsets, parseSplits } from '../options/plan-options.ts';
-import { formatPlanRelease, formatPlanResult } from '../output/plan-text.ts';
-import { printResult } from '../output/result.ts';
+import {
+  formatPlanCommit,
+  formatPlanEffect,
+  formatPlanRelease,
+  formatPlanResult,
+} from '../output/plan-text.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly plan?: string;
@@ -100,6 +105,7 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
         does: 'Apply the plan from the district file',
         run: 'greenwave plan districts/arterial.json',
         prints: `plan progression committed as entry 44 of term 1, after 12 ms
+…
   received by   6 of 6 nodes after 14 ms (p50 13 ms, p99 14 ms)
   in effect at  6 of 6 nodes after 20.3 s (p50 12.2 s, p99 20.3 s)
 …`,
@@ -131,19 +137,36 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
     assertNoConflicts(isChange, districtFile, options);
     const district = readDistrict(file ?? shippedDistrict);
     if (automatic) {
-      const result = await withDistrict(district, options, releasePlan);
-      printResult(result, options, formatPlanRelease);
-      process.exit(0);
+      const { result, finish } = await runInDistrict(district, options, {
+        file,
+        prepare: releasePlan,
+        committed: ({ released, ...commit }) => formatPlanCommit(`${released} released`, commit),
+        inForce: () => 'The release stays in force, and the leader selects a plan shortly.',
+      });
+      return finish(0, result, formatPlanRelease(result));
     }
-    const result = await withDistrict(district, options, async (observer) => {
-      await observer.catchUp?.();
-      const state = observer.state();
-      const plan = buildOperatorPlan(state, { cycleS, offsets, splits });
-      const adoption = { plan, ...deriveFrom(state.plan) };
-      return adoptPlan(observer, adoption, (problems) => planChangeError(plan, problems));
+    const completion = await runInDistrict(district, options, {
+      ...TEXTS,
+      file,
+      prepare: async (session) => {
+        await session.client.catchUp?.();
+        const state = session.state();
+        const plan = buildOperatorPlan(state, { cycleS, offsets, splits });
+        const adoption = { plan, ...deriveFrom(state.plan) };
+        return adoptPlan(session, adoption, (problems) => planChangeError(plan, problems));
+      },
     });
-    finish(result, options);
+    finishAdoption(completion);
   });
+
+const TEXTS = {
+  committed: (result: PlanResult) => formatPlanCommit(`plan ${result.plan} committed`, result),
+  settled: formatPlanEffect,
+  inForce: ({ plan, replacedBy }: PlanResult) =>
+    replacedBy === undefined
+      ? `The plan ${plan} stays in force, and takes effect as soon as nothing stands in its way.`
+      : undefined,
+};
 
 /**
  * Rejects arguments, such as a plan file, that cannot be combined with `--cycle`, `--offset`,
@@ -163,11 +186,9 @@ const assertNoConflicts = (
   }
 };
 
-/** Prints the result and exits the process. */
-const finish = (result: PlanResult, options: Options): never => {
+const finishAdoption = ({ result, finish }: Completion<PlanResult>): never => {
   const outcome = findUnconfirmed(result).length === 0 ? 'done' : 'pending';
-  printResult({ outcome, ...result }, options, formatPlanResult);
-  process.exit(outcome === 'done' ? 0 : 1);
+  return finish(outcome === 'done' ? 0 : 1, { outcome, ...result }, formatPlanResult(result));
 };
 
 const adoptFile = async (
@@ -181,16 +202,20 @@ const adoptFile = async (
     );
   }
   const { plan, hours, list, district } = readPlanFile(file, districtFile, options);
-  const result = await withDistrict(district, options, (observer) =>
-    adoptPlan(observer, { plan }, (problems) =>
-      problemsError(file, list(problems), 'nothing was proposed'),
-    ),
-  );
+  const completion = await runInDistrict(district, options, {
+    ...TEXTS,
+    // A district file serves as both.
+    file: districtFile ?? (district.plans.includes(plan) ? file : undefined),
+    prepare: (session) =>
+      adoptPlan(session, { plan }, (problems) =>
+        problemsError(file, list(problems), 'nothing was proposed'),
+      ),
+  });
   if (hours) {
     const { from, to } = hours;
     process.stderr.write(
       `greenwave: ${plan.id} is now active at all times, not only from ${from} to ${to}\n`,
     );
   }
-  finish(result, options);
+  finishAdoption(completion);
 };

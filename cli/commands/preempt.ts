@@ -7,26 +7,29 @@
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { Obstacle } from '../../protocol/obstacle.ts';
 import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
+import { setCabinetInputs } from '../../runtime/operator/cabinet-input.ts';
 import { parseRoute, resolveLegs } from '../../runtime/operator/command-targets.ts';
-import type { DistrictClient } from '../../runtime/operator/district-client.ts';
-import { clearCalls, preemptLocally } from '../../runtime/operator/preemption.ts';
-import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
-import { byOption, withDistrict } from '../options/district-connection.ts';
+import { clearCalls } from '../../runtime/operator/preemption.ts';
+import { GREEN_TIMEOUT_MS, trackCalls } from '../../runtime/operator/preemption-tracking.ts';
+import { byOption, runInDistrict } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
+import { runOperatorCommand } from '../options/operator-command.ts';
 import { operatorOptions, parseShortDuration } from '../options/options.ts';
 import {
-  formatClearedCall,
+  formatCallCommit,
+  formatCallsInForce,
+  formatClearedCalls,
   formatLocalCall,
   formatPreemptionCall,
 } from '../output/preemption-text.ts';
-import { printResult } from '../output/result.ts';
 
 const DEFAULT_DURATION_S = 60;
 
@@ -72,7 +75,8 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
       'The lamps change safely: every green completes its minimum time, amber and red ' +
         'clearance. A stage that contains GROUP then stays green until the call is cleared or ' +
         'expires. A second call for the same intersection and group replaces the first. The ' +
-        'command exits when the lamps are green, and the call stays active.',
+        'command exits when the lamps are green, and the call stays active. A call that cannot be ' +
+        'served stays in force only until it expires.',
       'With `--route`, each intersection is preempted early enough to turn green before ' +
         'the vehicle arrives, based on the link lengths and speeds in the district file. An ' +
         'intersection without a known link is preempted immediately.',
@@ -91,7 +95,8 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
       {
         does: 'Preempt a3 for a fire engine approaching from the west',
         run: 'greenwave preempt a3 W-sr',
-        prints: `a3 W-sr: committed as entry 45 after 12 ms, green after 4.7 s`,
+        prints: `a3 W-sr: committed as entry 45 after 12 ms
+a3 W-sr: green after 4.7 s`,
       },
       {
         does: 'Clear the call',
@@ -101,9 +106,11 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
       {
         does: 'Preempt a route',
         run: 'greenwave preempt --route a1:W-s,a2:W-sr,a3:W-sr',
-        prints: `a1 W-s: committed as entry 47 after 12 ms, green after 4.7 s
-a2 W-sr: committed as entry 48 after 13 ms, …
-a3 W-sr: committed as entry 49 after 13 ms, starts after 19.2 s, green after 26.3 s`,
+        prints: `a1 W-s: committed as entry 47 after 12 ms
+a2 W-sr: committed as entry 48 after 13 ms…
+a3 W-sr: committed as entry 49 after 13 ms, starts after 19.2 s
+…
+a3 W-sr: green after 26.3 s…`,
       },
     ],
     exits: {
@@ -121,13 +128,8 @@ a3 W-sr: committed as entry 49 after 13 ms, starts after 19.2 s, green after 26.
       );
     }
     const district = await selectDistrict(file, options);
-    if (options.local) process.exitCode = await runLocal(district, route, options);
-    else {
-      process.exitCode = await withDistrict(district, options, (observer) =>
-        runInDistrict(observer, route, options),
-      );
-    }
-    process.exit();
+    const run = options.local ? runLocal : options.clear ? runClear : runCalls;
+    await run({ district, file, route }, options);
   });
 
 const parseRouteArguments = (args: readonly string[], { route }: Options) => {
@@ -149,43 +151,60 @@ const parseRouteArguments = (args: readonly string[], { route }: Options) => {
   return { route: [{ intersection, group }], file };
 };
 
-/**
- * Sets or clears the preemption inputs of the cabinets on this host. Prints the result and returns
- * the exit code.
- */
-const runLocal = async (
-  district: District,
-  route: readonly Stop[],
-  options: Options,
-): Promise<number> => {
+interface Request {
+  readonly district: District;
+  readonly file: string | undefined;
+  readonly route: readonly Stop[];
+}
+
+const exitCodeOf = (calls: readonly { readonly greenMs: number | null }[]): number =>
+  calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
+
+/** Sets or clears the preemption inputs of the cabinets on this host. */
+const runLocal = async ({ district, file, route }: Request, options: Options) => {
   const active = options.clear !== true;
-  const calls = await preemptLocally(district, route, { active, forMs: options.for * 1000 });
-  printResult({ local: true, cleared: !active, calls }, options, () =>
-    calls.map((call) => formatLocalCall(call, { district, active })).join('\n'),
-  );
-  return calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
+  const input = { input: 'preempt', active, forMs: options.for * 1000 } as const;
+  const command = setCabinetInputs(district, route, { ...input, limitMs: GREEN_TIMEOUT_MS });
+  const endMs = performance.now() + input.forMs;
+  const { result: calls, finish } = await runOperatorCommand(command, options, {
+    file,
+    committed: () =>
+      active
+        ? route.map((stop) => `${stop.intersection} ${stop.group}: input set`).join('\n')
+        : undefined,
+    settled: (all, k) => all.map((call) => formatLocalCall(call, { district, active }))[Number(k)],
+    inForce: () =>
+      performance.now() < endMs
+        ? `The input stays set until its ${options.for} s have passed.`
+        : undefined,
+  });
+  finish(exitCodeOf(calls), { local: true, cleared: !active, calls });
 };
 
-/**
- * Places or clears the calls through the district's replicated log. Prints the result and returns
- * the exit code.
- */
-const runInDistrict = async (
-  observer: DistrictClient,
-  route: readonly Stop[],
-  options: Options,
-): Promise<number> => {
-  const legs = resolveLegs(observer.state(), route, options.for);
-  if (options.clear) {
-    const calls = await clearCalls(observer, legs);
-    printResult({ local: false, cleared: true, calls }, options, () =>
-      calls.map(formatClearedCall).join('\n'),
-    );
-    return 0;
-  }
-  const calls = await trackCalls(observer, legs);
-  printResult({ local: false, cleared: false, calls }, options, () =>
-    calls.map(formatPreemptionCall).join('\n'),
-  );
-  return calls.every(({ greenMs }) => greenMs !== null) ? 0 : 1;
+const runClear = async ({ district, file, route }: Request, options: Options) => {
+  const { result: calls, finish } = await runInDistrict(district, options, {
+    file,
+    about: route.map(({ intersection }) => intersection),
+    prepare: (session) => clearCalls(session, resolveLegs(session.state(), route, options.for)),
+    committed: (cleared) => formatClearedCalls(cleared, route),
+  });
+  finish(0, { local: false, cleared: true, calls });
+};
+
+const adviseLocal = ({ kind, intersection }: Obstacle): string | undefined =>
+  intersection === undefined || kind === 'nodeLost'
+    ? 'If the cabinet’s own node runs, "greenwave preempt --local" there needs no network or majority, except at a shared intersection'
+    : undefined;
+
+const runCalls = async ({ district, file, route }: Request, options: Options) => {
+  const { result: calls, finish } = await runInDistrict(district, options, {
+    file,
+    about: route.map(({ intersection }) => intersection),
+    prepare: (session) => trackCalls(session, resolveLegs(session.state(), route, options.for)),
+    committed: (all) => all.map(formatCallCommit).join('\n'),
+    settled: (all, k) => all.map(formatPreemptionCall)[Number(k)],
+    inForce: formatCallsInForce,
+    advise: adviseLocal,
+  });
+  finish(exitCodeOf(calls), { local: false, cleared: false, calls });
 };

@@ -9,14 +9,13 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
-import { byOption, withDistrict } from '../options/district-connection.ts';
+import { byOption, runInDistrict } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
 import { districtArgument, operatorOptions, parseShortDuration } from '../options/options.ts';
-import { printResult } from '../output/result.ts';
 
 const DEFAULT_DURATION_S = 45;
 
@@ -54,27 +53,38 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
       {
         does: 'Give priority to a bus approaching a5 from the west',
         run: 'greenwave priority a5 W-sr',
-        prints: `a5 W-sr: committed as entry 54 after 12 ms, green started or extended after 14.8 s`,
+        prints: `a5 W-sr: committed as entry 54 after 12 ms
+a5 W-sr: green started or extended after 14.8 s`,
       },
     ],
     exits: {
-      0: 'the signal group received an early or extended green',
-      1: 'the request expired without a green',
+      0: 'the signal group received an early or extended green, or is held in green',
+      1: 'the request expired without a green, or an obstacle ended the wait',
       2: USAGE_OR_DISTRICT_ERROR,
       5: UNKNOWN_OUTCOME,
     },
   })
   .action(async (intersection: string, group: string, file: string, options: Options) => {
     const call = { id: `transit-${newStoreId()}`, intersection, group, forS: options.for };
-    const result = await withDistrict(readDistrict(file), options, (observer) =>
-      requestPriority(observer, call),
-    );
-    const { index, commitMs, greenMs } = result;
-    const outcome =
-      greenMs === null
-        ? `no green within ${options.for} s`
-        : `green started or extended after ${formatDuration(greenMs)}`;
-    const text = `${intersection} ${group}: committed as entry ${index} after ${formatDuration(commitMs)}, ${outcome}`;
-    printResult({ ...call, ...result }, options, () => text);
-    process.exit(greenMs === null ? 1 : 0);
+    const subject = `${intersection} ${group}`;
+    let endMs = 0;
+    const hasExpired = () => performance.now() >= endMs;
+    const { result, finish } = await runInDistrict(readDistrict(file), options, {
+      about: [intersection],
+      prepare: (session) => requestPriority(session, call),
+      committed: ({ index, commitMs }) => {
+        endMs = performance.now() + call.forS * 1000 - commitMs;
+        return `${subject}: committed as entry ${index} after ${formatDuration(commitMs)}`;
+      },
+      settled: ({ greenMs, isHeld }) => {
+        if (greenMs === null)
+          return `${subject}: no green ${hasExpired() ? `within ${call.forS} s` : 'so far'}`;
+        return `${subject}: ${isHeld ? 'is held in green' : `green started or extended after ${formatDuration(greenMs)}`}`;
+      },
+      inForce: () =>
+        hasExpired()
+          ? undefined
+          : `The request stays in force until ${call.forS} s after its commit.`,
+    });
+    finish(result.greenMs === null ? 1 : 0, result);
   });

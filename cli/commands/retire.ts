@@ -1,7 +1,6 @@
 /** `greenwave retire`: removes nodes or intersections from the roster of a running district. */
 
 import { Option } from 'commander';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import {
@@ -12,25 +11,30 @@ import {
 import { KeyReports, KeySession } from '../../runtime/keys/administration/key-session.ts';
 import type { Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';
-import { type JoinOptions, withObserver } from '../../runtime/operator/observer.ts';
-import { OrderReports } from '../../runtime/operator/order-reports.ts';
+import type { Dispatch } from '../../runtime/operator/command-runner.ts';
+import { connectDirectly, type DistrictSession } from '../../runtime/operator/district-session.ts';
+import type { JoinOptions, Observer } from '../../runtime/operator/observer.ts';
 import {
   commitRetirement,
   previewRetirement,
   resolveRetirement,
   waitUntilInformed,
 } from '../../runtime/operator/retirement.ts';
-import { byOption, findUserName } from '../options/district-connection.ts';
+import { byOption, findUserName, readDistrictState } from '../options/district-connection.ts';
 import { DocumentedCommand, UNKNOWN_OUTCOME } from '../options/documented-command.ts';
 import { KEY_WAIT_S } from '../options/key-options.ts';
+import { runOperatorCommand, warn } from '../options/operator-command.ts';
 import {
   districtArgument,
   insecureOption,
   keyFileOption,
   networkOptions,
 } from '../options/options.ts';
-import { printResult } from '../output/result.ts';
-import { formatRetirement, type RetirementReport } from '../output/retirement-text.ts';
+import {
+  formatRetirement,
+  formatRetirementOutcome,
+  type RetirementReport,
+} from '../output/retirement-text.ts';
 
 interface Options extends JoinOptions {
   readonly kind?: 'node' | 'intersection';
@@ -90,32 +94,58 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
     const district = readDistrict(file);
     const keyring = loadKeyring(district.name, options.interface, options);
     if (keyring?.holder && !dryRun) assertAdministrator(keyring, 'retire');
-    const [reports, keyReports] = [new OrderReports(), new KeyReports()];
-    const onEvent = (event: Emitted) => {
-      reports.record(event);
-      keyReports.record(event);
+    const preview = (session: DistrictSession) => {
+      warnOfRetiredKeys(keyring, session.state());
+      const retirement = resolveRetirement(session.state(), ids.split(','), kind);
+      return { retirement, effect: previewRetirement(session.state(), retirement) };
+    };
+    if (dryRun) {
+      const { result, finish } = await readDistrictState(
+        district,
+        { ...options, keyring },
+        preview,
+      );
+      return finish(0, result.effect, formatRetirement(result.effect));
+    }
+    const reports = new KeyReports();
+    const prepare = async (
+      session: DistrictSession<Observer>,
+    ): Promise<Dispatch<RetirementReport>> => {
+      const { retirement, effect } = preview(session);
+      const dispatch = await commitRetirement(session, retirement);
+      let keys: RetirementReport['keys'];
+      const followUp = async () => {
+        if (keyring?.registry.root === undefined) return;
+        // A node whose vote is still needed keeps its key.
+        const { voting } = dispatch.result();
+        const nodes = effect.nodes.filter((node) => !voting.includes(node));
+        await waitUntilInformed(session, nodes);
+        const link = { observer: session.client, reports };
+        const keySession = new KeySession(district, keyring, link, {
+          ...options,
+          wait: KEY_WAIT_S,
+        });
+        keys = await revokeBoards(keySession, { nodes, retired: effect.nodes });
+      };
+      return {
+        ...dispatch,
+        followUp,
+        result: () => ({ ...effect, ...dispatch.result(), ...(keys && { keys }) }),
+      };
     };
     const user = options.by ?? findUserName();
-    const joinOptions = { ...options, user, keyring, onEvent, onlyWatches: dryRun };
-    const result = await withObserver(
-      district,
-      joinOptions,
-      async (client): Promise<RetirementReport> => {
-        warnOfRetiredKeys(keyring, client.state());
-        const retirement = resolveRetirement(client.state(), ids.split(','), kind);
-        const effect = previewRetirement(client.state(), retirement);
-        if (dryRun) return effect;
-        const committed = await commitRetirement({ client, reports }, retirement);
-        if (keyring?.registry.root === undefined) return { ...effect, ...committed };
-        // A node whose vote is still needed keeps its key.
-        const nodes = effect.nodes.filter((node) => !committed.voting.includes(node));
-        await waitUntilInformed({ client, reports }, nodes);
-        const link = { observer: client, reports: keyReports };
-        const session = new KeySession(district, keyring, link, { ...options, wait: KEY_WAIT_S });
-        const keys = await revokeBoards(session, { nodes, retired: effect.nodes });
-        return { ...effect, ...committed, keys };
-      },
-    );
-    printResult(result, options, formatRetirement);
-    process.exit(result.outcome === 'pending' ? 1 : 0);
+    const connect = connectDirectly(district, {
+      ...options,
+      user,
+      keyring,
+      onEvent: reports.record,
+    });
+    const { result, finish } = await runOperatorCommand({ connect, prepare }, options, {
+      committed: formatRetirement,
+      inForce: () =>
+        'The retirement stays in force. A retired node joins again only with an empty data directory.',
+    });
+    if (keyring?.holder && !result.keys)
+      warn('the retirement is in force, but its keys may still be valid; see greenwave key list');
+    finish(result.outcome === 'pending' ? 1 : 0, result, formatRetirementOutcome(result));
   });

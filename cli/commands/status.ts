@@ -7,6 +7,7 @@
 import pc from 'picocolors';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { formatObstacle } from '../../protocol/obstacle.ts';
 import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
@@ -59,7 +60,7 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
         'φ reaches 8. `contract` identifies the cluster configuration, the timing parameters ' +
         'that all nodes of a district share. The table is followed by the control modes, the ' +
         'intersections that the leader does not retime, the ' +
-        'times to green, active alarms and active overrides, if there are any.',
+        'times to green, active alarms, active overrides, calls, and what stands in the way of commands, if there are any.',
     ],
     examples: [
       {
@@ -79,12 +80,14 @@ voters …; tolerates 2 failures
   })
   .action(async (file: string | undefined, options: Options) => {
     const district = await selectDistrict(file, options);
-    const surveyed = await survey(district, options);
-    const { received, warnings: surveyWarnings, rejections, silenceAdvice } = surveyed;
     // If no district file was given, also show other districts that use the same multicast address.
     const isDefault = file === undefined || file === shippedDistrict;
-    const status = computeStatus(received, isDefault ? undefined : district);
+    const surveyed = await survey(district, { ...options, asksAll: isDefault });
+    const { received, warnings: surveyWarnings, rejections, silenceAdvice } = surveyed;
+    const status = computeStatus(received, isDefault ? undefined : district, district);
     const warnings = [
+      // Programs look here for a lost majority.
+      ...status.obstacles.filter(({ intersection }) => !intersection).map(formatObstacle),
       ...surveyWarnings,
       ...findStatusWarnings(received, status.nodes),
       ...findRosterWarnings(received, status),
@@ -112,7 +115,10 @@ voters …; tolerates 2 failures
  * Collects the status of the nodes: from the gateway with `--nats`, otherwise by listening on the
  * network.
  */
-const survey = async (district: District, options: Options): Promise<Survey> => {
+const survey = async (
+  district: District,
+  options: Options & { readonly asksAll: boolean },
+): Promise<Survey> => {
   const { nats } = options;
   if (nats === undefined) return surveyNodes(district, { ...options, forMs: options.for * 1000 });
   const { fetchRemoteNodeStatus: nodesOver } = await import(

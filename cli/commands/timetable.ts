@@ -8,15 +8,18 @@ import { formatDuration } from '../../runtime/durations.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { AUTOMATIC_PLAN, parseTimetable } from '../../runtime/operator/timetable-rows.ts';
-import { byOption, withDistrict } from '../options/district-connection.ts';
+import {
+  AUTOMATIC_PLAN,
+  formatTimetableRows,
+  parseTimetable,
+} from '../../runtime/operator/timetable-rows.ts';
+import { byOption, readDistrictState, runInDistrict } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
 import { operatorOptions } from '../options/options.ts';
-import { printResult } from '../output/result.ts';
 import { formatTimetable } from '../output/timetable-text.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
@@ -70,26 +73,31 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     if (set && fromFile) throw new OperatorError('--set and --from-file cannot be used together');
     const district = readDistrict(file ?? shippedDistrict);
     if (!set && !fromFile) {
-      const connectOptions = { ...options, onlyWatches: true };
-      const timetable = await withDistrict(
+      const { result, finish } = await readDistrictState(
         district,
-        connectOptions,
-        async (observer) => observer.state().timetable,
+        options,
+        (session) => session.state().timetable,
       );
-      printResult({ timetable: timetable ?? null }, options, () =>
-        formatTimetable(timetable, district),
-      );
-      process.exit(0);
+      return finish(0, { timetable: result ?? null }, formatTimetable(result, district));
     }
     const timetable = set && parseTimetable(set, district);
     const command = { kind: 'timetable.set' as const, ...(timetable && { timetable }) };
-    const { index, ms } = await withDistrict(district, options, (observer) =>
-      observer.commit(command),
-    );
-    printResult(
-      { timetable: timetable ?? null, index, commitMs: ms },
-      options,
-      () => `committed as entry ${index} after ${formatDuration(ms)}`,
-    );
-    process.exit(0);
+    const { result, finish } = await runInDistrict(district, options, {
+      file,
+      prepare: ({ client }) => {
+        const former = client.state().timetable;
+        const rows = former && formatTimetableRows(former).map((row) => `--set "${row.join(' ')}"`);
+        let committed = { index: 0, ms: 0 };
+        const send = async () => {
+          committed = await client.commit(command);
+        };
+        return {
+          send,
+          result: () => committed,
+          undo: [`timetable ${rows?.join(' ') ?? '--from-file'}`],
+        };
+      },
+      committed: ({ index, ms }) => `committed as entry ${index} after ${formatDuration(ms)}`,
+    });
+    finish(0, { timetable: timetable ?? null, index: result.index, commitMs: result.ms });
   });

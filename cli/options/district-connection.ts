@@ -6,13 +6,24 @@
 import { userInfo } from 'node:os';
 import { Option } from 'commander';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
-import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import type { DistrictClient } from '../../runtime/operator/district-client.ts';
-import { type JoinOptions, withObserver } from '../../runtime/operator/observer.ts';
-import { WaitingNodes } from '../../runtime/operator/waiting-nodes.ts';
-
-export type DistrictConnectionOptions = JoinOptions & Partial<NatsOptions>;
+import { formatObstacle } from '../../protocol/obstacle.ts';
+import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
+import type { Dispatch, OperatorCommand } from '../../runtime/operator/command-runner.ts';
+import {
+  connectDirectly,
+  DistrictSession,
+  type SessionOptions,
+} from '../../runtime/operator/district-session.ts';
+import type { JoinOptions } from '../../runtime/operator/observer.ts';
+import { isStartUpWait } from '../../runtime/operator/obstacles.ts';
+import {
+  type CommandTexts,
+  type Completion,
+  type OutputOptions,
+  runOperatorCommand,
+  warn,
+} from './operator-command.ts';
 
 /** Creates `--by`, for commands that appear in the district's history. */
 export const byOption = (): Option =>
@@ -29,48 +40,78 @@ export const findUserName = (): string => {
   }
 };
 
-interface CommandOptions extends DistrictConnectionOptions {
+interface CommandOptions
+  extends JoinOptions,
+    Partial<NatsOptions>,
+    OutputOptions,
+    Pick<SessionOptions, 'needs'> {
   readonly by?: string;
-  /** True if the command's result names the waiting nodes that matter to it. */
-  readonly reportsWaits?: boolean;
 }
 
-/**
- * Connects to the district, runs `callback`, and disconnects even if `callback` throws. Then warns of
- * each node that waits at start-up, because a result or an error can only call it absent or silent.
- */
-export const withDistrict = async <T>(
+interface DistrictCommand<R> extends CommandTexts<R> {
+  readonly prepare: OperatorCommand<DistrictSession, R>['prepare'];
+  /** The intersections that the command is about. If it is refused, their obstacles are named. */
+  readonly about?: readonly string[];
+}
+
+/** Runs a command in the district, as `runOperatorCommand` does. */
+export const runInDistrict = <R>(
   district: District,
-  { reportsWaits = false, ...options }: CommandOptions,
-  callback: (client: DistrictClient) => Promise<T>,
-): Promise<T> => {
-  const waiting = new WaitingNodes();
-  const onEvent: CommandOptions['onEvent'] = (event) => {
-    waiting.record(event);
-    options.onEvent?.(event);
+  { by: user = findUserName(), ...options }: CommandOptions,
+  { prepare, about = [], ...texts }: DistrictCommand<R>,
+): Promise<Completion<R>> => {
+  const { nats, needs } = options;
+  const connect: OperatorCommand<DistrictSession, R>['connect'] = async (use) => {
+    if (nats === undefined) return connectDirectly(district, { ...options, user })(use);
+    const { withRemote } = await import('../../integrations/nats/client/remote-access.ts');
+    return withRemote(district, { ...options, user, nats }, (client) =>
+      DistrictSession.use(client, { district, needs }, use),
+    );
   };
-  const warnOfWaits = () => {
-    for (const text of waiting.describe((node) => intersectionOf(district, node)?.id))
-      process.stderr.write(`greenwave: ${text}\n`);
+  const prepareAndExplain = async (session: DistrictSession): Promise<Dispatch<R>> => {
+    const explain = async (error: unknown): Promise<never> => {
+      if (error instanceof OperatorError && !(error instanceof UnknownOutcomeError))
+        await warnOfObstacles(session, about);
+      throw error;
+    };
+    const { send, ...dispatch } = await Promise.resolve(session).then(prepare).catch(explain);
+    return { ...dispatch, ...(send && { send: () => send().catch(explain) }) };
   };
-  try {
-    const result = await connect(district, { ...options, onEvent }, callback);
-    if (!reportsWaits) warnOfWaits();
-    return result;
-  } catch (error) {
-    warnOfWaits();
-    throw error;
-  }
+  return runOperatorCommand({ connect, prepare: prepareAndExplain }, options, texts);
 };
 
-const connect = async <T>(
+/** A refusal can only call a node that waits at start-up unknown or absent, so those are named too. */
+const warnOfObstacles = async (session: DistrictSession, about: readonly string[]) => {
+  const obstacles = await session.surveyObstacles(about, { ignores: ['startUp'] });
+  const others = [...session.intersections().keys()].filter((id) => !about.includes(id));
+  const waits = others.flatMap((id) => session.findObstacle(id) ?? []).filter(isStartUpWait);
+  for (const obstacle of [...obstacles, ...waits]) warn(formatObstacle(obstacle));
+};
+
+/** Runs a command that only reads, which needs no leader. Says so if the answer may be old. */
+export const readDistrictState = async <R>(
   district: District,
-  { by: user = findUserName(), ...rest }: CommandOptions,
-  callback: (client: DistrictClient) => Promise<T>,
-): Promise<T> => {
-  const options = { ...rest, user };
-  const { nats } = options;
-  if (nats === undefined) return withObserver(district, options, callback);
-  const { withRemote } = await import('../../integrations/nats/client/remote-access.ts');
-  return withRemote(district, { ...options, nats }, callback);
+  options: CommandOptions,
+  read: (session: DistrictSession) => R | Promise<R>,
+): Promise<Completion<R>> => {
+  let stateOf: string | undefined;
+  const { result, finish } = await runInDistrict(
+    district,
+    { ...options, onlyWatches: true, needs: 'state' },
+    {
+      prepare: async (session) => {
+        const value = await read(session);
+        stateOf = await session.findStaleSource();
+        return { result: () => value };
+      },
+    },
+  );
+  if (stateOf === undefined) return { result, finish };
+  const note = `This is the state of ${stateOf}, which has no leader, so it may be old.`;
+  if (options.json) warn(note);
+  return {
+    result,
+    finish: (exitCode, document, text) =>
+      finish(exitCode, { ...document, mayBeOld: true, stateOf }, `${note}\n${text}`),
+  };
 };

@@ -23,9 +23,8 @@ export const formatChangeProposal = (proposal: ChangeProposal): string => {
   ].join('\n');
 };
 
-export const formatChangeResult = (id: string, { outcome, index, waiting }: ChangeResult): string =>
+export const formatChangeResult = (id: string, { outcome, waiting }: ChangeResult): string =>
   [
-    ...(index === undefined ? [] : [`committed as entry ${index}`]),
     outcome === 'done' ? `done: every cabinet of ${id} runs this description` : 'pending:',
     ...waiting.map((reason) => `  ${reason}`),
   ].join('\n');

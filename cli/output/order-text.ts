@@ -1,32 +1,44 @@
 /** Formats the results of `greenwave order`. */
 
-import { describeFallback } from '../../protocol/cabinet/fallback-notice.ts';
-import { formatOrderDuration, formatOverride } from '../../protocol/cluster/order-text.ts';
+import { formatAuthor } from '../../protocol/cluster/audit.ts';
+import type { CallStatus } from '../../protocol/cluster/calls.ts';
+import {
+  formatOrderDuration,
+  formatOverride,
+  formatTargets,
+} from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { describeWait } from '../../protocol/startup-status.ts';
+import type { Obstacle } from '../../protocol/obstacle.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { isForcing } from '../../runtime/operator/order-commands.ts';
 import type { OrderResult, PendingReason } from '../../runtime/operator/order-submission.ts';
+import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatExpiry, formatOrdersTable } from './orders-table.ts';
 
+interface OrderList {
+  readonly orders: readonly Order[];
+  readonly uncommitted: readonly Order[];
+  readonly calls: readonly CallStatus[];
+  readonly obstacles: readonly Obstacle[];
+}
+
 export const formatOrderList = (
-  { orders, uncommitted }: { orders: readonly Order[]; uncommitted: readonly Order[] },
+  { orders, uncommitted, calls, obstacles }: OrderList,
   timeZone: string | undefined,
-): string => {
-  const active =
-    orders.length === 0
-      ? 'No active overrides: all intersections are under normal control.'
-      : formatOrdersTable(orders, timeZone);
-  if (uncommitted.length === 0) return active;
-  return `Not committed yet, but may still take effect:\n${formatOrdersTable(uncommitted, timeZone)}\n${active}`;
-};
+): string =>
+  [
+    ...(uncommitted.length > 0
+      ? ['Not committed yet, but may still take effect:', formatOrdersTable(uncommitted, timeZone)]
+      : []),
+    orders.length === 0 ? 'No active overrides.' : formatOrdersTable(orders, timeZone),
+    ...formatCalls(calls),
+    ...formatObstacles(obstacles),
+  ].join('\n');
 
 const PENDING_TEXTS: Readonly<Record<PendingReason, (intersection: string) => string>> = {
-  absent: (id) => `a node of ${id} is stopped. The command takes effect when the node returns`,
-  silent: (id) =>
-    `${id} did not respond. It may be disconnected from the district and may not have received ` +
-    'the override; check it on site',
+  absent: (id) => `a node of ${id} is absent. The command takes effect when the node returns`,
+  silent: (id) => `${id} has not confirmed it, and may not have received it; check it on site`,
   waiting: (id) => `${id} follows the command once its wait at start-up has ended`,
   lamps: () => 'the lamps do not show it yet',
   ended: () => 'it expired or was replaced before the lamps showed it',
@@ -40,28 +52,46 @@ const describeUnstored = ({ intersection, unstoredAt }: OrderResult): string =>
       'could show green until it reaches its district. Free up space or repair that disk: the ' +
       'node then stores the override, and its alarm storeFailed ends';
 
-export const formatOrderResult = (result: OrderResult, { timeZone }: District): string => {
-  const { intersection, order, of, on, untilMs, index, commitMs, knownMs, lampsMs, reason } =
-    result;
-  const isEnded = order !== 'normal' && isForcing(result) && on === undefined;
+const isEnd = (result: OrderResult): boolean =>
+  result.order === 'normal' || (isForcing(result) && result.on === undefined);
+
+/** Formats the commit, which all results share, and what the order displaces at each intersection. */
+export const formatOrderCommit = (
+  results: readonly OrderResult[],
+  { timeZone }: District,
+): string => {
+  const [first] = results;
+  if (!first) return '';
+  const { intersection, order, of, untilMs, index, commitMs } = first;
+  const targets = formatTargets({ intersection, alsoAt: results.map((one) => one.intersection) });
+  const ended = order === 'normal' ? order : `${order} ${of} normal`;
   const description =
-    order === 'normal'
-      ? order
-      : isEnded
-        ? `${order} ${of} normal`
-        : formatOverride({ ...result, order });
-  const committed = `${intersection} ${description}: committed as entry ${index} after ${formatDuration(commitMs)}`;
-  const duration = result.forMs === undefined ? '' : ` (${formatOrderDuration(result).trim()})`;
-  const end =
-    order === 'normal' || isEnded ? '' : `, until ${formatExpiry(untilMs, timeZone)}${duration}`;
-  if (reason !== undefined) {
-    const label = reason === 'ended' ? 'Not shown' : 'Pending';
-    const cycling = result.mayStillCycle ? `. The ${describeFallback(intersection)}` : '';
-    const waits = (result.waiting ?? []).map((wait) => `. ${describeWait(wait, intersection)}`);
-    return `${committed}${end}. ${label}: ${PENDING_TEXTS[reason](intersection)}${cycling}${describeUnstored(result)}${waits.join('')}`;
-  }
-  const effect = isForcing(result)
-    ? `received after ${formatDuration(knownMs ?? 0)}`
-    : `shown after ${formatDuration(lampsMs ?? 0)}`;
-  return `${committed}, ${effect}${end}`;
+    order === 'normal' || isEnd(first) ? ended : formatOverride({ ...first, order });
+  const duration = first.forMs === undefined ? '' : ` (${formatOrderDuration(first).trim()})`;
+  const end = isEnd(first) ? '' : `, until ${formatExpiry(untilMs, timeZone)}${duration}`;
+  const describe = (one: Order) =>
+    `${formatOverride(one)} by ${formatAuthor(one.by)}, given until ${formatExpiry(one.untilMs, timeZone)}`;
+  return [
+    `${targets} ${description}: committed as entry ${index} after ${formatDuration(commitMs)}${end}`,
+    ...results.flatMap(({ intersection: id, replaced = [], suspended = [] }) => [
+      ...replaced.map((one) => `${id}: ${isEnd(first) ? 'ends' : 'replaces'} ${describe(one)}`),
+      ...suspended.map((one) => `${id}: suspends ${describe(one)}, which returns afterwards`),
+    ]),
+  ].join('\n');
 };
+
+export const formatOrderEffect = (result: OrderResult): string => {
+  const { intersection, outcome, knownMs, lampsMs, reason = 'silent' } = result;
+  if (outcome === 'pending') {
+    const label = reason === 'ended' ? 'Not shown' : 'Pending';
+    return `${intersection}: ${label}: ${PENDING_TEXTS[reason](intersection)}${describeUnstored(result)}`;
+  }
+  return isForcing(result) || result.order === 'fixed'
+    ? `${intersection}: received after ${formatDuration(knownMs ?? 0)}`
+    : `${intersection}: shown after ${formatDuration(lampsMs ?? 0)}`;
+};
+
+export const formatOrderInForce = (results: readonly OrderResult[]): string | undefined =>
+  results.some(({ outcome, reason }) => outcome === 'pending' && reason !== 'ended')
+    ? 'The command stays in force, and takes effect as soon as nothing stands in its way.'
+    : undefined;

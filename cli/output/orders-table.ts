@@ -1,6 +1,7 @@
 /** Formats the table of active overrides for `greenwave order` and `greenwave status`. */
 
 import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
+import { withSuspended } from '../../machines/replicated-state/orders.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { ReportedOrder } from '../../runtime/operator/district-status.ts';
@@ -13,12 +14,14 @@ export const formatOrdersTable = (
 ): string =>
   formatFittedTable(
     ['intersection', 'order', 'until', 'by'],
-    orders.map((order) => [
-      order.intersection,
-      `${formatOverride(order)}${order.isPending ? ' (pending)' : ''}`,
-      formatExpiry(order.untilMs, timeZone),
-      formatAuthor(order.by),
-    ]),
+    orders.flatMap((order) =>
+      withSuspended(order).map((one, k) => [
+        one.intersection,
+        `${formatOverride(one)}${k > 0 ? ' (suspended)' : order.isPending ? ' (pending)' : ''}`,
+        formatExpiry(one.untilMs, timeZone),
+        formatAuthor(one.by),
+      ]),
+    ),
   );
 
 /** Formats a time as `2026-12-24 17:30:05` in the district's time zone. */

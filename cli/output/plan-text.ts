@@ -6,15 +6,22 @@ import { findUnconfirmed, type PlanResult } from '../../runtime/operator/plan-ad
 import type { PlanReleaseResult } from '../../runtime/operator/plan-change.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
-export const formatPlanRelease = ({
-  released,
-  index,
-  term,
-  commitMs,
-  plan,
-}: PlanReleaseResult): string =>
-  `${released} released as entry ${index} of term ${term}, ` +
-  `after ${formatDuration(commitMs)}. Active plan: ${plan}`;
+export const formatPlanCommit = (
+  subject: string,
+  { index, term, commitMs }: Pick<PlanResult, 'index' | 'term' | 'commitMs'>,
+): string => `${subject} as entry ${index} of term ${term}, after ${formatDuration(commitMs)}`;
+
+export const formatPlanRelease = ({ plan }: PlanReleaseResult): string => `Active plan: ${plan}`;
+
+/** Returns a line for an intersection that has confirmed the plan. */
+export const formatPlanEffect = (result: PlanResult, id: string): string | undefined => {
+  if (findUnconfirmed(result).includes(id)) return undefined;
+  const nodes = result.nodes.filter(({ intersection }) => intersection === id);
+  const litMs = nodes.flatMap((node) => node.litMs ?? []);
+  return litMs.length > 0
+    ? `${id}: in effect after ${formatDuration(Math.max(...litMs))}`
+    : `${id}: received`;
+};
 
 const formatUncoordinated = ({ uncoordinated }: PlanResult): string[] =>
   [...new Set(uncoordinated.map(({ control }) => control))].map((control) => {
@@ -27,11 +34,11 @@ const formatUncoordinated = ({ uncoordinated }: PlanResult): string[] =>
   });
 
 export const formatPlanResult = (result: PlanResult): string => {
-  const { plan, index, term, commitMs, nodes } = result;
+  const { nodes } = result;
   const pending = findUnconfirmed(result);
   const cause = result.replacedBy
     ? `another operator has applied a different plan, ${result.replacedBy}, before this one was confirmed. Check whether it includes your change.`
-    : `${pending.join(', ')} did not confirm the plan in time. A node that is absent or waits at start-up adopts it later.`;
+    : `${pending.join(', ')} did not confirm the plan.`;
   const table = new Table({
     head: ['node', 'intersection', 'received after', 'in effect after', 'first stage'],
     style: { head: [], border: [] },
@@ -42,7 +49,6 @@ export const formatPlanResult = (result: PlanResult): string => {
     table.push([node, intersection, formatOptionalDuration(takenMs), lit, stage ?? '–']);
   }
   return [
-    `plan ${plan} committed as entry ${index} of term ${term}, after ${formatDuration(commitMs)}`,
     `  received by   ${formatNodeTimes(nodes.map(({ takenMs }) => takenMs))}`,
     `  in effect at  ${formatNodeTimes(nodes.map(({ litMs }) => litMs))}`,
     String(table),

@@ -1,23 +1,41 @@
 /** Formats the results of `greenwave preempt`. */
 
 import Table from 'cli-table3';
+import { formatAuthor } from '../../protocol/cluster/audit.ts';
+import type { Stop } from '../../protocol/cluster/route.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatDuration } from '../../runtime/durations.ts';
-import type { ClearedCall, LocalCall } from '../../runtime/operator/preemption.ts';
-import { type CallOutcome, GREEN_TIMEOUT_MS } from '../../runtime/operator/preemption-tracking.ts';
+import type { LocalCall } from '../../runtime/operator/cabinet-input.ts';
+import type { ClearedCall } from '../../runtime/operator/preemption.ts';
+import type { CallOutcome } from '../../runtime/operator/preemption-tracking.ts';
 import { formatOptionalDuration } from './node-times.ts';
+
+export const formatCallCommit = (call: CallOutcome): string => {
+  const { intersection, group, index, commitMs, afterS } = call;
+  const when = afterS > 0 ? `, starts after ${afterS} s` : '';
+  return `${intersection} ${group}: committed as entry ${index} after ${formatDuration(commitMs)}${when}`;
+};
+
+export const formatCallsInForce = (calls: readonly CallOutcome[]): string | undefined => {
+  const waiting = calls.filter((one) => one.greenMs === null && !one.isCleared && !one.hasExpired);
+  if (waiting.length === 0) return undefined;
+  return waiting
+    .map(({ intersection, group, afterS, forS, isOverdue }) =>
+      isOverdue
+        ? `The call for ${intersection} ${group} has outlasted its time, but stays in force: a node of an earlier release would still serve it.`
+        : `The call for ${intersection} ${group} stays in force until ${Math.ceil(afterS + forS)} s after its commit, and is served if that becomes possible.`,
+    )
+    .join('\n');
+};
 
 /**
  * Formats the outcome of a preemption call. For a shared intersection, adds a table with one row
  * per node.
  */
 export const formatPreemptionCall = (call: CallOutcome): string => {
-  const { intersection, group, index, commitMs, afterS, nodes } = call;
-  const when = afterS > 0 ? ` starts after ${afterS} s,` : '';
-  const line =
-    `${intersection} ${group}: committed as entry ${index} after ` +
-    `${formatDuration(commitMs)},${when} ${formatOutcome(call)}`;
+  const { intersection, group, nodes } = call;
+  const line = `${intersection} ${group}: ${formatOutcome(call)}`;
   if (nodes.length < 2) return line;
   const table = new Table({
     head: ['node', 'received after', 'conflicting green ended after', 'green after'],
@@ -34,9 +52,10 @@ export const formatPreemptionCall = (call: CallOutcome): string => {
   return `${line}\n${formatConflicts(call)}\n${table}`;
 };
 
-const formatOutcome = ({ greenMs, isCleared, group }: CallOutcome): string => {
+const formatOutcome = ({ greenMs, isCleared, hasExpired, clearedBy }: CallOutcome): string => {
+  if (hasExpired) return 'the call expired without a green';
   if (isCleared)
-    return `then cleared: no node that controls ${group} is available, or an operator cleared the call`;
+    return `${clearedBy ? formatAuthor(clearedBy) : 'the district'} cleared the call before its green`;
   return formatGreenDelay(greenMs);
 };
 
@@ -59,12 +78,18 @@ const formatConflicts = ({ waitedFor: waited, nodes }: CallOutcome): string => {
 };
 
 export const formatGreenDelay = (greenMs: number | null): string =>
-  greenMs === null
-    ? `no green within ${GREEN_TIMEOUT_MS / 1000} s`
-    : `green after ${formatDuration(greenMs)}`;
+  greenMs === null ? 'no green so far' : `green after ${formatDuration(greenMs)}`;
 
-export const formatClearedCall = ({ intersection, group, index, commitMs }: ClearedCall): string =>
-  `${intersection} ${group}: cleared as entry ${index} after ${formatDuration(commitMs)}`;
+export const formatClearedCalls = (calls: readonly ClearedCall[], route: readonly Stop[]): string =>
+  route
+    .map(({ intersection, group }) => {
+      const call = calls.find((one) => one.intersection === intersection && one.group === group);
+      const outcome = call
+        ? `cleared as entry ${call.index} after ${formatDuration(call.commitMs)}`
+        : 'no active call';
+      return `${intersection} ${group}: ${outcome}`;
+    })
+    .join('\n');
 
 export const formatLocalCall = (
   { intersection, group, greenMs }: LocalCall,

@@ -18,23 +18,26 @@ const formatKeys = (keys: RetiredKeys): string[] => [
 ];
 
 export const formatRetirement = (retirement: RetirementReport): string => {
-  const { intersections, nodes, endedOrders, vacated, index, voting = [] } = retirement;
+  const { intersections, nodes, endedOrders, vacated, index } = retirement;
   const removed = [
     ...intersections.map((id) => `intersection ${id}`),
     ...nodes.map((id) => `node ${id}`),
   ].join(', ');
-  const lines = [
+  return [
     index === undefined ? `would retire ${removed}` : `retired ${removed} as entry ${index}`,
     ...endedOrders.map((one) => `  ends the order at ${one.intersection}: ${formatOverride(one)}`),
     ...vacated.map((id) => `  ${id} stays on the roster: start a replacement, or retire ${id} too`),
-    ...(retirement.keys ? formatKeys(retirement.keys) : []),
-  ];
+  ].join('\n');
+};
+
+export const formatRetirementOutcome = ({ nodes, keys, voting = [] }: RetirementReport): string => {
+  const lines = keys ? formatKeys(keys) : [];
   if (voting.length > 0) {
     lines.push(
       `pending: keep ${voting.join(', ')} running, because the majority needs the vote; ` +
-        'start or retire the voters that `greenwave status` shows as down',
+        'start or retire the voters that `greenwave status` shows as unreachable',
     );
-  } else if (index !== undefined && nodes.length > 0) {
+  } else if (nodes.length > 0) {
     lines.push(`done: stop any services that still run on ${nodes.join(', ')}`);
   }
   return lines.join('\n');

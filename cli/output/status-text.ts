@@ -8,7 +8,7 @@ import { formatMode } from '../../protocol/control-mode.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
-import { describeRemedy, describeStartupStatus, isWaiting } from '../../protocol/startup-status.ts';
+import { describeStartupStatus } from '../../protocol/startup-status.ts';
 import type {
   ClusterStatus,
   DistrictStatus,
@@ -20,6 +20,7 @@ import { pluralise } from '../../runtime/pluralise.ts';
 import { extractStreets, formatIntersection } from '../../visualizer/model/district-view.ts';
 import { fitText, formatFittedTable } from './fitted-text.ts';
 import { formatLogTime } from './journal-text.ts';
+import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
 
@@ -38,6 +39,8 @@ export const formatStatusLines = (
   ...formatForecasts(status.forecasts, district).map(fitText),
   ...formatAlarms(status, district),
   ...formatOrders(status.orders, district),
+  ...formatCalls(status.calls),
+  ...formatObstacles(status.obstacles.filter(({ intersection }) => intersection)),
 ];
 
 /**
@@ -106,10 +109,7 @@ const formatContract = ({ contract, nextContract }: ClusterStatus) => {
 const formatStartup = (nodes: readonly NodeStatus[]): string[] => {
   const rows = [...new Set(nodes.flatMap(({ startup }) => startup ?? []))].map((status) => {
     const found = nodes.filter(({ startup }) => startup === status);
-    const row = `${status} (${describeStartupStatus(status)}): ${found.map(({ node }) => node).join(', ')}`;
-    if (!isWaiting(status)) return row;
-    const only = found.length === 1 ? found[0]?.intersection : undefined;
-    return `${row}\nTo end the wait, ${describeRemedy(status, only ?? undefined)}`;
+    return `${status} (${describeStartupStatus(status)}): ${found.map(({ node }) => node).join(', ')}`;
   });
   return rows.length > 0 ? [`\nStart-up status\n${rows.join('\n')}`] : [];
 };

@@ -4,6 +4,7 @@ import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { departureMachine } from '../../machines/member-lifecycle/departure.ts';
 import { rejoinMachine } from '../../machines/member-lifecycle/rejoin.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
+import { commandMachine } from '../../machines/operator/command.ts';
 import { memberRoleMachine } from '../../runtime/cluster-member/member-role.ts';
 import { corridorMachine } from '../nats/corridor/corridor.ts';
 import { outboxMachine } from '../nats/outbox.ts';
@@ -19,6 +20,7 @@ export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
     departureMachine,
     memberRoleMachine,
     rejoinMachine,
+    commandMachine,
     corridorMachine,
     outboxMachine,
     steeringMachine,

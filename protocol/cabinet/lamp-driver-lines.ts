@@ -540,6 +540,9 @@ export const statusSchema = Type.Object(
             description: 'State of the fallback cycle. Absent if the driver has none.',
           }),
         ),
+        hasNode: Type.Optional(
+          Type.Boolean({ description: 'True if a node of the intersection is connected.' }),
+        ),
         ordered: Type.Optional(
           Type.Enum(['amber', 'dark', 'red'], {
             description: 'The lamp state that an operator override has set with `lamps.flash`.',

@@ -138,6 +138,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       quorum:
         'The voters, and whether each is in the view. Sent by voters and by nodes without a leader.',
       control: 'The control `mode` of the intersection, and the `reason` why it is not adaptive.',
+      preemption:
+        'The `id` and `group` of the preemption that the node serves, also of a cabinet input. Sent with `lamps`.',
       areOrdersStored:
         'Whether the node would follow `orders` again after a power cut. Absent without a data directory.',
       startup: 'The start-up status of the node, such as `verified` or `damagedStore`.',
@@ -157,6 +159,17 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'Names of the sensors that have sent readings. The names are included only in response to a status request (`phases.ask`).',
       description:
         'Which description of its intersection the node runs. Included only in response to a status request (`phases.ask`).',
+    },
+  },
+  'node.state': {
+    from: 'the node that `stateFrom` names',
+    to: 'an operator’s CLI command that finds no leader',
+    via: 'one',
+    when: 'Sent in response to `phases.ask`, once for each chunk.',
+    fields: {
+      offset: 'Position of the chunk, in characters.',
+      total: 'Length of the whole text.',
+      data: 'A part of the JSON text of the state after the node’s whole log.',
     },
   },
   'node.forecast': {
@@ -728,6 +741,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'True if the nodes should also respond with `node.alarms`, even if they have no alarms.',
       alarmChanges: 'True if the nodes should also send `node.alarms` whenever an alarm changes.',
       forecast: 'True if the nodes should also send `node.forecast`.',
+      stateFrom: 'The node that should also respond with `node.state`.',
     },
   },
   'phases.tell': {

@@ -229,6 +229,9 @@ export const messages = {
       notRetimed: Type.Optional(retimingExclusionsSchema),
       quorum: Type.Optional(quorumStatusSchema),
       control: Type.Optional(modeReportSchema),
+      preemption: Type.Optional(
+        Type.Object({ id: Type.String({ maxLength: 210 }), group: entityId }),
+      ),
       /** The start-up status. Later releases may add values. */
       startup: Type.Optional(nameSchema),
       wallMs: Type.Optional(milliseconds),
@@ -239,6 +242,15 @@ export const messages = {
       lamps: Type.Optional(recordOf(lampSchema)),
       sensors: Type.Optional(Type.Array(sensorName, { maxItems: REPORTED_SENSORS_MAX })),
       description: Type.Optional(descriptionStatusSchema),
+    }),
+  },
+  /** One chunk of a node's replicated state, for an operator command that finds no leader. */
+  'node.state': {
+    scope: 'group',
+    payload: Type.Object({
+      offset: count,
+      total: Type.Integer({ minimum: 0, maximum: SNAPSHOT_CHARS_MAX }),
+      data: Type.String({ maxLength: CHUNK_CHARS_MAX }),
     }),
   },
   /**
@@ -737,6 +749,8 @@ export const messages = {
       alarmChanges: Type.Optional(Type.Boolean()),
       /** If true, the sender also subscribes to `node.forecast` for `forMs` milliseconds. */
       forecast: Type.Optional(Type.Boolean()),
+      /** The node with this id also responds with `node.state`. */
+      stateFrom: Type.Optional(nameSchema),
     }),
   },
   /**

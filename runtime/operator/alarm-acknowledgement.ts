@@ -1,19 +1,22 @@
 /**
- * Acknowledges an active alarm, and collects confirmations from the nodes on which it is active.
+ * Acknowledges an active alarm, and collects confirmations from the nodes on which it is active. That
+ * needs no leader. Only the record in the history does.
  */
-
 import type { Audit } from '../../protocol/cluster/audit.ts';
-import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { buildAcknowledgementRecord } from '../../protocol/compatibility/preempt-clear.ts';
+import type { Dispatch } from './command-runner.ts';
 import type { DistrictClient } from './district-client.ts';
+import type { DistrictSession } from './district-session.ts';
 
-/** The acknowledgement is a datagram and may be lost, so it is retried until the timeout. */
+/** The acknowledgement is a datagram and may be lost, so it is repeated. */
 const RETRY_MS = 500;
-const TIMEOUT_MS = 3_000;
+const ATTEMPTS_MAX = 6;
 
-export interface AcknowledgedAlarm {
-  readonly alarm: string;
-  readonly nodes: readonly string[];
+export interface Acknowledgement {
+  readonly alarms: readonly { readonly alarm: string; readonly nodes: readonly string[] }[];
+  readonly isRecorded: boolean;
+  /** The nodes that have responded, if they have no leader. */
+  readonly leaderless: readonly string[];
 }
 
 /**
@@ -30,42 +33,39 @@ export const recordAcknowledgement = (
     () => false,
   );
 
-export class AlarmAcknowledgement {
-  readonly #about: string;
-  readonly #by: string;
-  /** The nodes that confirmed the acknowledgement, by kind of alarm. */
-  readonly #confirmed = new Map<string, Set<string>>();
-
-  /**
-   * The alarm to acknowledge, identified by its intersection, sensor or node (`about`), and the
-   * name of the operator (`by`).
-   */
-  constructor(about: string, by: string) {
-    this.#about = about;
-    this.#by = by;
-  }
-
-  /**
-   * Records the nodes' confirmations of an alarm acknowledgement. Pass this function as the
-   * district client's `onEvent` callback.
-   */
-  record = (event: { readonly type: string }): void => {
-    if (event.type !== 'node.alarms') return;
-    const { from, alarms } = event as InboundMessageOf<'node.alarms'>;
-    for (const { alarm, about = from, by } of alarms) {
-      if (about !== this.#about || by !== this.#by) continue;
-      this.#confirmed.set(alarm, (this.#confirmed.get(alarm) ?? new Set()).add(from));
-    }
+/** Acknowledges the alarms about an intersection, a sensor or a node, in the name of `user`. */
+export const acknowledgeAlarms = (
+  session: DistrictSession,
+  about: string,
+  user: string,
+): Dispatch<Acknowledgement> => {
+  const { client, reports } = session;
+  const listConfirmed = (): Acknowledgement['alarms'] => {
+    const confirmed = [...reports.byNode].flatMap(([node, { alarms }]) =>
+      alarms.flatMap((one) =>
+        (one.about ?? node) === about && one.by === user ? { alarm: one.alarm, node } : [],
+      ),
+    );
+    return [...new Set(confirmed.map(({ alarm }) => alarm))].map((alarm) => ({
+      alarm,
+      nodes: confirmed.flatMap((one) => (one.alarm === alarm ? one.node : [])).sort(),
+    }));
   };
-
-  /**
-   * Resends the alarm acknowledgement until a node confirms it. Returns an empty result on timeout.
-   */
-  async send(client: DistrictClient): Promise<AcknowledgedAlarm[]> {
-    for (let k = 0; k < TIMEOUT_MS / RETRY_MS && this.#confirmed.size === 0; k += 1) {
-      client.acknowledge(this.#about, this.#by);
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-    }
-    return [...this.#confirmed].map(([alarm, nodes]) => ({ alarm, nodes: [...nodes].sort() }));
-  }
-}
+  let [isRecorded, hasLeader] = [false, true];
+  return {
+    send: async () => {
+      for (let k = 0; k < ATTEMPTS_MAX && (k === 0 || listConfirmed().length === 0); k += 1) {
+        client.acknowledge(about, user);
+        await session.waitUntil(() => false, RETRY_MS);
+      }
+      hasLeader = client.leader() !== null && session.findObstacle() === undefined;
+      if (hasLeader && listConfirmed().length > 0)
+        isRecorded = await recordAcknowledgement(client, about, { user });
+    },
+    result: () => ({
+      alarms: listConfirmed(),
+      isRecorded,
+      leaderless: hasLeader ? [] : [...reports.byNode.keys()],
+    }),
+  };
+};

@@ -1,95 +1,134 @@
 /**
- * Sets an input of a cabinet on this host, emulating a hard-wired preemption input or pedestrian
+ * Sets inputs of the cabinets on this host, emulating a hard-wired preemption input or pedestrian
  * push button. This requires only the lamp driver, not a running district.
  */
-
+import { realClock } from '../../actors/bus/clock.ts';
 import { cabinetSocket } from '../../cabinet/host/address.ts';
-import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { connectLocal } from '../../cabinet/host/local-socket.ts';
-import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import {
-  type LampsInput,
-  parseLineFromDriver,
-  serialiseLampLine,
-} from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type { Observation } from '../../machines/operator/command.ts';
+import type { LampsInput } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type { Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { Obstacle } from '../../protocol/obstacle.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import type { Link, OperatorCommand } from './command-runner.ts';
+import { DriverLink } from './driver-link.ts';
+import { findLocalNode, type LocalNode } from './end-wait.ts';
+import { findCabinetObstacles } from './obstacles.ts';
 
-/** Timeout for the lamp driver's response. */
-const RESPONSE_TIMEOUT_MS = 3_000;
+const NODE_INTERVAL_MS = 1_000;
 
-interface InputRequest {
-  readonly district: District;
-  readonly input: Omit<LampsInput, 'type'>;
-  /** Returns true when the lamps show the expected state. */
-  readonly isDone: (lamps: Lamps) => boolean;
-  readonly limitMs: number;
+type Input = Pick<LampsInput, 'input' | 'active' | 'forMs'>;
+
+/** `greenMs` is the time until the green, or null if there has been none. */
+export interface LocalCall extends Stop {
+  readonly greenMs: number | null;
 }
 
-/**
- * Sets a cabinet input. Returns the time in milliseconds until the lamps showed the expected state,
- * or null if they did not do so within `limitMs`.
- */
-export const setCabinetInput = ({
-  district,
-  input,
-  isDone,
-  limitMs,
-}: InputRequest): Promise<number | null> => {
-  const path = cabinetSocket(district, input.intersection);
-  return new Promise((resolve, reject) => {
-    const socket = connectLocal({ path });
-    let startMs = performance.now();
-    const end = (finish: () => void) => {
-      clearTimeout(timer);
-      socket.destroy();
-      finish();
-    };
-    const fail = (message: string) => end(() => reject(new OperatorError(message)));
-    let timer = setTimeout(
-      () => fail(`the lamp driver at ${path} is not responding`),
-      RESPONSE_TIMEOUT_MS,
+/** One input of one cabinet. */
+class CabinetCall {
+  readonly driver: DriverLink;
+  greenMs: number | null = null;
+  readonly #district: District;
+  readonly #line: LampsInput;
+  #startMs = 0;
+  /** Null if no node runs on this host, and undefined until that is known. */
+  #node: LocalNode | null | undefined;
+  #nextProbeMs = 0;
+
+  constructor(district: District, stop: Stop, input: Input) {
+    this.#district = district;
+    this.#line = { type: 'lamps.input', ...stop, ...input };
+    this.driver = new DriverLink(cabinetSocket(district, stop.intersection), stop.intersection);
+  }
+
+  async send(): Promise<void> {
+    this.#startMs = realClock.now();
+    this.driver.pollStatus();
+    const response = await this.driver.request(this.#line);
+    if (response.type === 'lamps.refused') throw new OperatorError(response.reason);
+    if (!this.#line.active) this.greenMs = realClock.now() - this.#startMs;
+  }
+
+  observe(): Observation {
+    const { intersection, group, input, forMs = Infinity } = this.#line;
+    const { lamps, status } = this.driver;
+    if (this.greenMs !== null) return { status: 'done' };
+    this.driver.assertOpen();
+    if (input === 'preempt' && status?.fallback === 'playing') {
+      throw new OperatorError(
+        `${intersection} is running its fallback cycle, which ignores preemption. ` +
+          'The input is set, but has no effect until the node takes over: check its node',
+      );
+    }
+    void this.#probeNode();
+    const obstacle = this.#findObstacle();
+    // Only a node holds a green. Its last sequence and the fallback cycle outlive it.
+    const isUnheld = input === 'preempt' && (this.#node === undefined || !this.#canHold(obstacle));
+    const elapsedMs = realClock.now() - this.#startMs;
+    if (lamps[group] !== 'green' || isUnheld)
+      return { status: elapsedMs < forMs ? 'waiting' : 'failed', obstacle };
+    this.greenMs = elapsedMs;
+    return { status: 'done' };
+  }
+
+  /** True unless the node is lost, or is about to end the green for something else. */
+  #canHold(obstacle: Obstacle | undefined): boolean {
+    if (obstacle?.kind !== 'preemption') return obstacle === undefined;
+    const { intersection, group } = this.#line;
+    const { stages = [] } =
+      this.#district.intersections.find(({ id }) => id === intersection) ?? {};
+    const served = this.#node?.report?.preemption?.group ?? '';
+    const isServedGreen = this.driver.lamps[served] === 'green';
+    return (
+      isServedGreen && stages.some(({ green }) => green.includes(group) && green.includes(served))
     );
-    let isAccepted = false;
-    let isInFallback = false;
-    // A green of the fallback cycle must not be reported as a served preemption.
-    let awaitsStatus = input.input === 'preempt' && input.active;
-    socket.on('error', ({ message }) =>
-      fail(
-        `no lamp driver for ${input.intersection} is running on this host (${message}). ` +
-          'If one is running, run this command as the same user and with the same TMPDIR',
-      ),
-    );
-    socket.on('close', () =>
-      fail(`the lamp driver of ${input.intersection} closed the connection`),
-    );
-    socket.on('connect', () => {
-      startMs = performance.now();
-      if (awaitsStatus) socket.write(serialiseLampLine({ type: 'lamps.status' }));
-      socket.write(serialiseLampLine({ type: 'lamps.input', ...input }));
-    });
-    readSocketLines(socket, (text) => {
-      const line = parseLineFromDriver(text);
-      // A driver of an earlier release rejects the status request.
-      if (line?.type === 'lamps.refused' && !awaitsStatus) fail(line.reason);
-      awaitsStatus = false;
-      if (line?.type === 'lamps.status') {
-        const status = line.intersections.find((one) => one.intersection === input.intersection);
-        isInFallback = status?.fallback === 'playing';
-      }
-      if (line?.type !== 'lamps.showing') return;
-      if (isInFallback) {
-        return fail(
-          `${input.intersection} is running its fallback cycle, which ignores preemption. ` +
-            'The input is set, but has no effect until the node takes over',
-        );
-      }
-      if (!isAccepted) {
-        isAccepted = true;
-        clearTimeout(timer);
-        timer = setTimeout(() => end(() => resolve(null)), limitMs);
-      }
-      if (isDone(line.lamps)) end(() => resolve(performance.now() - startMs));
-    });
-  });
+  }
+
+  #findObstacle(): Obstacle | undefined {
+    const { intersection: id, group, input } = this.#line;
+    const { status } = this.driver;
+    const cabinet = { id, driver: status, node: this.#node ?? undefined };
+    if (input === 'call') {
+      // The fallback cycle serves every crossing.
+      return findCabinetObstacles(cabinet).find(
+        ({ kind }) => kind !== 'nodeLost' || !status?.fallback,
+      );
+    }
+    return findCabinetObstacles({ ...cabinet, ownCall: `local:${group}` })[0];
+  }
+
+  async #probeNode(): Promise<void> {
+    if (realClock.now() < this.#nextProbeMs) return;
+    this.#nextProbeMs = Infinity;
+    this.#node = (await findLocalNode(this.#district, this.#line.intersection)) ?? null;
+    this.#nextProbeMs = realClock.now() + NODE_INTERVAL_MS;
+  }
+}
+
+/** Sets or resets an input at each stop, and waits until its signal group is green. */
+export const setCabinetInputs = (
+  district: District,
+  stops: readonly Stop[],
+  { limitMs, ...input }: Input & { readonly limitMs: number },
+): OperatorCommand<Link, LocalCall[]> => {
+  const calls = stops.map((stop) => new CabinetCall(district, stop, input));
+  const join = async () => void (await Promise.all(calls.map(({ driver }) => driver.join())));
+  const route = stops.map(({ intersection, group }) => `${intersection}:${group}`).join(',');
+  return {
+    connect: (use) =>
+      use({ join }).finally(() => {
+        for (const { driver } of calls) driver.close();
+      }),
+    prepare: () => ({
+      send: () => Promise.all(calls.map((call) => call.send())),
+      targets: stops.map((_, k) => String(k)),
+      limitMs,
+      observe: (k) => calls[Number(k)]?.observe() ?? { status: 'failed' },
+      result: () => stops.map((stop, k) => ({ ...stop, greenMs: calls[k]?.greenMs ?? null })),
+      undo:
+        input.input === 'preempt' && input.active
+          ? [`preempt --route ${route} --local --clear`]
+          : [],
+    }),
+  };
 };

@@ -7,13 +7,7 @@
 import { OPERATOR_KEY_NEEDED } from '../../cabinet/connected-client.ts';
 import { latchFile, readLatch, writeLatch } from '../../cabinet/file-latch.ts';
 import { cabinetSocket, isListening } from '../../cabinet/host/address.ts';
-import { readSocketLines } from '../../cabinet/host/lines.ts';
-import { connectLocal } from '../../cabinet/host/local-socket.ts';
-import {
-  formatClearChallenge,
-  parseLineFromDriver,
-  serialiseLampLine,
-} from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { formatClearChallenge } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { latchFolder } from '../files/state-folder.ts';
@@ -22,9 +16,8 @@ import { clearPermissionAt } from '../keys/clear-permission.ts';
 import { findHolderProblem, findHostProblem, readHostRecords } from '../keys/host-records.ts';
 import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../keys/keyring.ts';
 import { locateDriverKeys } from '../lamp-driver/driver-keys.ts';
+import { DriverLink } from './driver-link.ts';
 
-/** Timeout for the lamp driver's response. */
-const RESPONSE_TIMEOUT_MS = 5_000;
 const OLD_DRIVER_REASON =
   'the lamp driver is too old for the keys of holders; upgrade it, or pass the shared operator key';
 
@@ -62,13 +55,15 @@ export const clearLatch = async (
   const path = options.socket ?? cabinetSocket(district, id);
   const keyring = loadOptionalKeyring(district.name, options);
   assertMayClear(keyring, id, options);
-  if (await isListening(path)) return requestClear(path, id, keyring);
+  if (await isListening(path)) return requestClear(new DriverLink(path, id), id, keyring);
   const folder = options.latch ?? latchFolder(district);
   const latchPath = latchFile(folder, id);
   const reason = await readLatch(latchPath);
   if (reason === undefined) {
     const notFound = `no lamp driver for ${id} is listening at ${path}, and the latch file ${latchPath} does not exist`;
-    throw new OperatorError(`${notFound}; use the same --socket or --latch as the driver`);
+    throw new OperatorError(
+      `${notFound}; run this command at the cabinet, with the same --socket or --latch as the driver`,
+    );
   }
   const common = { intersection: id, isRunning: false, reason };
   const stored = readHostRecords(locateDriverKeys(folder, id));
@@ -96,43 +91,36 @@ export const assertMayClear = (
   if (problem !== undefined) throw new OperatorError(`${options.keyFile}: ${problem}`);
 };
 
-const requestClear = (
-  path: string,
+const requestClear = async (
+  driver: DriverLink,
   intersection: string,
   keyring?: Keyring,
-): Promise<ClearResult> =>
-  new Promise((resolve) => {
-    const socket = connectLocal({ path });
-    const end = (result: Omit<ClearResult, 'intersection' | 'isRunning'>) => {
-      socket.destroy();
-      resolve({ intersection, isRunning: true, ...result });
-    };
-    const fail = (refused: string) => end({ reason: null, isCleared: false, refused });
-    const remedy = 'its process may be suspended; restart it, then clear the latch again';
-    socket.setTimeout(RESPONSE_TIMEOUT_MS, () =>
-      fail(`the lamp driver is not responding; ${remedy}`),
-    );
-    socket.on('error', ({ message }) => fail(`the lamp driver is not responding: ${message}`));
-    socket.on('close', () => fail('the lamp driver closed the connection'));
-    let hasSentGrant = false;
-    readSocketLines(socket, (text) => {
-      const line = parseLineFromDriver(text);
+): Promise<ClearResult> => {
+  const request = { type: 'lamps.clear', intersection } as const;
+  const grant = keyring?.holder && keyring.grant;
+  const common = { intersection, isRunning: true };
+  try {
+    await driver.join();
+    let line = await driver.request(request);
+    if (line.type === 'lamps.prove') {
+      if (!keyring?.isOperator)
+        throw new OperatorError(`${OPERATOR_KEY_NEEDED}: pass it with --key-file`);
+      const proof = keyring.signText(formatClearChallenge(intersection, line.nonce));
+      line = await driver.request({ ...request, proof, ...(grant && { grant }) });
       // A driver of an earlier release rejects the certificate as a malformed line.
-      if (line?.type === 'lamps.refused') fail(hasSentGrant ? OLD_DRIVER_REASON : line.reason);
-      if (line?.type === 'lamps.prove') {
-        if (!keyring?.isOperator) fail(`${OPERATOR_KEY_NEEDED}: pass it with --key-file`);
-        else sendProof(keyring.signText(formatClearChallenge(intersection, line.nonce)));
-      }
-      if (line?.type !== 'lamps.cleared') return;
-      const { reason = null, refused } = line;
-      const isCleared = reason !== null && refused === undefined;
-      end({ reason, isCleared, ...(refused !== undefined && { refused }) });
-    });
-    const sendProof = (proof: string) => {
-      const grant = keyring?.holder && keyring.grant;
-      hasSentGrant = grant !== undefined;
-      const line = { type: 'lamps.clear' as const, intersection, proof, ...(grant && { grant }) };
-      socket.write(serialiseLampLine(line));
-    };
-    socket.write(serialiseLampLine({ type: 'lamps.clear', intersection }));
-  });
+      if (line.type === 'lamps.refused' && grant) throw new OperatorError(OLD_DRIVER_REASON);
+    }
+    if (line.type !== 'lamps.cleared')
+      throw new OperatorError(
+        line.type === 'lamps.refused' ? line.reason : `unexpected ${line.type}`,
+      );
+    const { reason = null, refused } = line;
+    const isCleared = reason !== null && refused === undefined;
+    return { ...common, reason, isCleared, ...(refused !== undefined && { refused }) };
+  } catch (error) {
+    if (!(error instanceof OperatorError)) throw error;
+    return { ...common, reason: null, isCleared: false, refused: error.message };
+  } finally {
+    driver.close();
+  }
+};

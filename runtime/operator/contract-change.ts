@@ -4,6 +4,7 @@
  * switched.
  */
 
+import { realClock } from '../../actors/bus/clock.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command as Agreed, State } from '../../protocol/cluster/log-commands.ts';
 import {
@@ -12,17 +13,15 @@ import {
   listTimingChanges,
 } from '../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../protocol/digest.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { contractDigest, type Timing } from '../../protocol/district/timing.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { onStopSignal } from '../io/process-io.ts';
+import type { Dispatch } from './command-runner.ts';
 import type { ProposedContract } from './contract-file.ts';
 import type { Committed } from './district-client.ts';
-import {
-  ContractMismatchError,
-  type JoinOptions,
-  type Observer,
-  withObserver,
-} from './observer.ts';
+import type { DistrictSession } from './district-session.ts';
+import { ContractMismatchError, type Observer } from './observer.ts';
+import { tolerate } from './obstacles.ts';
 
 /**
  * Timeouts for the two phases of a configuration change: waiting for the nodes to be ready, and
@@ -69,42 +68,20 @@ export type ContractStep =
   | { readonly kind: 'switched'; readonly ms: number; readonly absent: readonly string[] };
 
 /**
- * Joins the district and applies the proposed configuration, or completes an interrupted change.
- * Throws an `OperatorError` if the change is invalid.
+ * Runs a command with the district file. The nodes reject it if that file differs from the active
+ * configuration. In that case, the function retries with the timing parameters from the rejection.
  */
-export const changeContract = (
-  proposed: ProposedContract,
-  joinOptions: JoinOptions,
-  onStep: (step: ContractStep) => void,
-): Promise<ContractResult> =>
-  withActiveContract(proposed, joinOptions, (observer) => applyChange(observer, proposed, onStep));
-
-/**
- * Joins the district and cancels its pending configuration change. Throws an `OperatorError` if no
- * change is pending.
- */
-export const withdrawContract = (
-  proposed: ProposedContract,
-  joinOptions: JoinOptions,
-): Promise<ContractResult> => withActiveContract(proposed, joinOptions, withdraw);
-
-/**
- * Joins the district as an observer and runs `action`. The nodes reject the observer if the
- * operator's district file differs from the active configuration. In that case, the function
- * retries with the timing parameters from the rejection message.
- */
-const withActiveContract = async <T>(
-  { district }: ProposedContract,
-  options: JoinOptions,
-  action: (observer: Observer) => Promise<T>,
+export const withActiveContract = async <T>(
+  district: District,
+  run: (district: District) => Promise<T>,
 ): Promise<T> => {
   try {
-    return await withObserver(district, options, action);
+    return await run(district);
   } catch (error) {
     if (!(error instanceof ContractMismatchError)) throw error;
     const { timing, discovery } = error.contract;
     if (digestOf(discovery) !== digestOf(district.discovery)) throw error;
-    return withObserver({ ...district, timing }, options, action);
+    return run({ ...district, timing });
   }
 };
 
@@ -121,15 +98,20 @@ const getActiveContract = (observer: Observer): ActiveContract => {
   return { state, timing, next: next?.timing };
 };
 
-const withdraw = async (observer: Observer): Promise<ContractResult> => {
-  const { timing, next } = getActiveContract(observer);
+/** Cancels the pending configuration change. Throws an `OperatorError` if there is none. */
+export const withdrawContract = ({
+  client,
+}: DistrictSession<Observer>): Dispatch<ContractResult> => {
+  const { timing, next } = getActiveContract(client);
   if (!next) throw new OperatorError('no contract change is pending');
-  await observer.commit({ kind: 'contract.withdraw', next: digestOf(next) });
   const changes = listTimingChanges(timing, next).map((text) => ({ text, when: 'withdrawn' }));
-  return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
+  return {
+    send: () => client.commit({ kind: 'contract.withdraw', next: digestOf(next) }),
+    result: () => ({ outcome: 'withdrawn', changes, nodes: [], absent: [], timing }),
+  };
 };
 
-/** The progress of a configuration change. Timestamps come from `performance.now`. */
+/** The progress of a configuration change. Timestamps are monotonic. */
 interface ChangeProgress {
   readonly ready: Map<string, number>;
   readonly announced: Map<string, number>;
@@ -138,12 +120,17 @@ interface ChangeProgress {
   isWithdrawn?: true;
 }
 
-const applyChange = async (
-  observer: Observer,
+/**
+ * Applies the proposed configuration, or completes an interrupted change. Throws an `OperatorError`
+ * if the change is invalid.
+ */
+export const changeContract = (
+  session: DistrictSession<Observer>,
   { applyTo, createError, district: { discovery } }: ProposedContract,
   onStep: (step: ContractStep) => void,
-): Promise<ContractResult> => {
-  const { state, timing, next } = getActiveContract(observer);
+): Dispatch<ContractResult> => {
+  const { client } = session;
+  const { state, timing, next } = getActiveContract(client);
   const to = applyTo(timing);
   const isResumed = next !== undefined && digestOf(next) === digestOf(to);
   const keys = (Object.keys(to) as (keyof Timing)[]).filter((key) => to[key] !== timing[key]);
@@ -152,69 +139,89 @@ const applyChange = async (
     when: describeEffectiveTime(key),
   }));
   if (keys.length === 0 && !next) {
-    return { outcome: 'same', changes, nodes: [], absent: [], timing };
+    return { result: () => ({ outcome: 'same', changes, nodes: [], absent: [], timing }) };
   }
   const problems = isResumed ? [] : checkTimingChange(timing, to);
   if (problems.length > 0) throw createError(problems);
   onStep({ kind: 'validated', changes });
   const progress: ChangeProgress = { ready: new Map(), announced: new Map() };
   for (const { node } of state.contract?.next?.ready ?? []) progress.ready.set(node, 0);
-  const startMs = performance.now();
-  const waitUntil = trackChange(observer, {
+  const startMs = realClock.now();
+  const onSwitch = (absent: readonly string[]) =>
+    onStep({ kind: 'switched', ms: realClock.now() - startMs, absent });
+  trackChange(client, {
     progress,
-    digest: contractDigest({ timing: to, discovery }),
     to,
+    digest: contractDigest({ timing: to, discovery }),
+    onSwitch,
   });
-  if (isResumed) onStep({ kind: 'resumed' });
-  else {
-    const committed = await observer.commit({ kind: 'contract.prepare', from: timing, to });
-    onStep({ kind: 'prepared', ...committed });
-  }
   const elapsedUntil = (atMs: number | undefined) =>
     atMs === undefined ? null : Math.max(0, atMs - startMs);
-  await waitUntil(
-    () => progress.switched !== undefined || progress.isWithdrawn === true,
-    READY_TIMEOUT_MS,
+  const members = state.members.map(({ node }) => node);
+  const isConfirmed = (node: string) =>
+    progress.switched !== undefined &&
+    (progress.switched.absent.includes(node) || progress.announced.has(node));
+  const announceMs = Math.max(
+    ANNOUNCE_TIMEOUT_MS_MIN,
+    ANNOUNCE_ROUNDS * to.announceMs * Math.max(1, members.length / 4),
   );
-  if (progress.isWithdrawn) return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
-  if (progress.switched) {
-    const { atMs, absent } = progress.switched;
-    onStep({ kind: 'switched', ms: atMs - startMs, absent });
-  }
-  const members = (observer.state().members ?? []).map(({ node }) => node);
-  const absent = progress.switched?.absent ?? [];
-  const present = members.filter((node) => !absent.includes(node));
-  const haveAllAnnounced = () => present.every((node) => progress.announced.has(node));
-  const announceTimeoutMs = ANNOUNCE_ROUNDS * to.announceMs * Math.max(1, members.length / 4);
-  if (progress.switched)
-    await waitUntil(haveAllAnnounced, Math.max(ANNOUNCE_TIMEOUT_MS_MIN, announceTimeoutMs));
-  const nodes = members.map((node): NodeResult => {
-    const readyMs = elapsedUntil(progress.ready.get(node));
-    return { node, readyMs, inEffectMs: elapsedUntil(progress.announced.get(node)) };
-  });
-  const outcome = progress.switched ? (haveAllAnnounced() ? 'changed' : 'unseen') : 'half-way';
-  return { outcome, changes, nodes, absent, timing: progress.switched ? to : timing };
+  return {
+    send: async () => {
+      if (isResumed) return onStep({ kind: 'resumed' });
+      const committed = await client.commit({ kind: 'contract.prepare', from: timing, to });
+      onStep({ kind: 'prepared', ...committed });
+    },
+    targets: members,
+    limitMs: READY_TIMEOUT_MS + announceMs,
+    observe: (node, elapsedMs) => {
+      const { switched, isWithdrawn } = progress;
+      const id = state.members.find((member) => member.node === node)?.intersection?.id ?? '';
+      // The change completes without a lost node, and needs no lamps.
+      const found = session.findObstacle(id, { nodes: [node] });
+      const obstacle = found?.kind === 'nodeLost' ? tolerate(found) : undefined;
+      if (isConfirmed(node)) return { status: 'done', obstacle };
+      const isLate = switched
+        ? realClock.now() - switched.atMs >= announceMs
+        : elapsedMs >= READY_TIMEOUT_MS;
+      return { status: isLate || isWithdrawn ? 'failed' : 'waiting', obstacle };
+    },
+    result: () => {
+      const { switched, isWithdrawn, ready, announced } = progress;
+      if (isWithdrawn) return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
+      const nodes = members.map((node) => ({
+        node,
+        readyMs: elapsedUntil(ready.get(node)),
+        inEffectMs: elapsedUntil(announced.get(node)),
+      }));
+      const outcome = switched ? (members.every(isConfirmed) ? 'changed' : 'unseen') : 'half-way';
+      return {
+        outcome,
+        changes,
+        nodes,
+        absent: switched?.absent ?? [],
+        timing: switched ? to : timing,
+      };
+    },
+  };
 };
 
 interface ExpectedContract {
   readonly progress: ChangeProgress;
   readonly to: Timing;
   readonly digest: string;
+  readonly onSwitch: (absent: readonly string[]) => void;
 }
 
-/**
- * Records the progress of a configuration change. Returns a function that waits until a condition
- * holds or a timeout expires.
- */
-const trackChange = (observer: Observer, { progress, digest, to }: ExpectedContract) => {
+/** Records the progress of a configuration change. */
+const trackChange = (observer: Observer, { progress, digest, to, onSwitch }: ExpectedContract) => {
   const next = digestOf(to);
-  let check: () => void = () => {};
   const onCommitted = (command: Agreed) => {
-    const atMs = performance.now();
+    const atMs = realClock.now();
     if (command.kind === 'contract.ready' && command.next === next) {
       if (!progress.ready.has(command.node)) progress.ready.set(command.node, atMs);
     }
     if (command.kind === 'contract.switch' && command.next === next) {
+      if (!progress.switched) onSwitch(command.absent);
       progress.switched ??= { atMs, absent: command.absent };
     }
     if (command.kind === 'contract.withdraw' && command.next === next) progress.isWithdrawn = true;
@@ -225,20 +232,8 @@ const trackChange = (observer: Observer, { progress, digest, to }: ExpectedContr
     if (type === 'membership.announce') {
       const { from, contract } = event as unknown as InboundMessageOf<'membership.announce'>;
       if (contract === digest && !progress.announced.has(from)) {
-        progress.announced.set(from, performance.now());
+        progress.announced.set(from, realClock.now());
       }
     }
-    check();
   });
-  return (condition: () => boolean, limitMs: number): Promise<void> =>
-    new Promise((resolve) => {
-      const timer = setTimeout(resolve, limitMs);
-      const end = () => {
-        clearTimeout(timer);
-        resolve();
-      };
-      onStopSignal(end);
-      check = () => condition() && end();
-      check();
-    });
 };

@@ -4,9 +4,12 @@
  * district's NATS gateway (`integrations/nats/client/remote-access.ts`). The command line selects
  * one.
  */
+import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
 import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import type { Keyring } from '../keys/authentication/keyring.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
+import type { DistrictReports } from './district-reports.ts';
 
 export type LampStatus = InboundMessageOf<'phases.tell'>;
 
@@ -20,6 +23,13 @@ export interface Committed {
 
 /** A connection to a running district, independent of the transport. */
 export interface DistrictClient {
+  /** Resolves when the client has the district's state, and rejects if it cannot get it in time. */
+  readonly joined: Promise<void>;
+  readonly reports: DistrictReports;
+  /** Returns the user and the key that the history will name for this client's commands. */
+  readonly author: () => Audit;
+  /** True if the state and the reports come from a gateway, which relays only changes. */
+  readonly isRelayed?: boolean;
   /** Returns this client's copy of the replicated state. */
   state(): State;
   /** Returns the state that results if all known log entries are committed, if the client knows. */
@@ -46,13 +56,13 @@ export interface DistrictClient {
    * before the command was applied.
    */
   onCommit(listener: (command: Command, before: State) => void): void;
-  /** Subscribes to the nodes' lamp status reports, and calls `listener` for each report. */
+  /** Calls `listener` for each lamp status report. `survey` subscribes to them. */
   onLampStatus(listener: (status: LampStatus) => void): void;
   /**
    * Sends one request for the nodes' active overrides and lamp states. The nodes then report
-   * changes for `forMs` milliseconds.
+   * changes for `forMs` milliseconds. The node `stateFrom` also supplies its replicated state.
    */
-  survey(forMs: number): void;
+  survey(forMs: number, stateFrom?: string): void;
   close(): void;
 }
 
@@ -65,3 +75,10 @@ export interface ClientOptions extends KeyOptions {
   /** Receives every event that the client observes, from the start of the connection. */
   readonly onEvent?: (event: Emitted & { at: number }) => void;
 }
+
+export const identifyAuthor = (user: string | undefined, keyring: Keyring | undefined): Audit => {
+  if (!keyring?.isOperator) return readAudit({ user });
+  // Only a verification yields the name of every kind of key.
+  const signer = keyring.verifySigner('author', keyring.signText('author'), keyring.grant);
+  return readAudit({ user, key: signer?.keyName ?? MAIN_KEY_NAME });
+};

@@ -6,13 +6,18 @@
 import { realClock } from '../../actors/bus/clock.ts';
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
 import { type MergedAlarm, mergeAlarms } from '../../protocol/alarm-rows.ts';
+import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
+import { type CallStatus, listCalls } from '../../protocol/cluster/calls.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { lan } from '../../protocol/district/timing.ts';
+import type { Obstacle } from '../../protocol/obstacle.ts';
 import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
+import { findObstacles, type Site } from './obstacles.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
 
 export interface NodeStatus {
@@ -83,13 +88,19 @@ export interface DistrictStatus {
   readonly nodes: readonly NodeStatus[];
   readonly alarms: readonly MergedAlarm[];
   readonly orders: readonly ReportedOrder[];
+  readonly calls: readonly CallStatus[];
+  readonly obstacles: readonly Obstacle[];
   readonly forecasts: readonly NodeForecast[];
 }
 
-/** Summarises the received messages. If `only` is given, other districts are omitted. */
+/**
+ * Summarises the received messages. If `only` is given, other districts are omitted. The
+ * operator's `file` names the intersections of lost nodes.
+ */
 export const computeStatus = (
   received: ReceivedStatuses,
   only: District | undefined,
+  file = only,
 ): DistrictStatus => {
   const { beatMs } = only?.timing ?? lan();
   const nodes = computeNodeStatuses(received, beatMs).filter(
@@ -98,17 +109,53 @@ export const computeStatus = (
   const reports = [...received.alarms.values()].filter(
     (entry) => !only || entry.district === only.name,
   );
+  const groups = summariseClusters(nodes).map((cluster) =>
+    withExclusions(withQuorum(cluster, received), received),
+  );
   return {
-    groups: summariseClusters(nodes).map((cluster) =>
-      withExclusions(withQuorum(cluster, received), received),
-    ),
+    groups,
     nodes,
     alarms: mergeAlarms(
       reports.flatMap(({ from: node, alarms }) => alarms.map((alarm) => ({ ...alarm, node }))),
     ),
     orders: collectOrders(reports),
+    calls: listCalls(reports),
+    obstacles: [...new Set(reports.map(({ district }) => district))].flatMap((name) =>
+      listObstacles(
+        reports.filter(({ district }) => district === name),
+        nodes.filter(({ district }) => district === name),
+        file?.name === name ? file : undefined,
+      ),
+    ),
     forecasts: collectForecasts(received.forecasts.values(), only),
   };
+};
+
+/** Returns the obstacles of one district, and the first obstacle at each of its intersections. */
+const listObstacles = (
+  reports: readonly InboundMessageOf<'node.alarms'>[],
+  nodes: readonly NodeStatus[],
+  file: District | undefined,
+): Obstacle[] => {
+  const [leader] = nodes.filter(({ role }) => role === 'leader').sort((a, b) => b.term - a.term);
+  const evidence = {
+    nowMs: Math.max(...reports.map(({ at }) => at)),
+    reports: new Map(reports.map((report) => [report.from, report])),
+    leader: leader?.node ?? null,
+  };
+  const sites = new Map<string, Site>();
+  for (const one of file?.intersections ?? []) {
+    const hasCycle = file !== undefined && hasFallbackCycle(file, one);
+    sites.set(one.id, { id: one.id, nodes: nodesOf(one), hasFallbackCycle: hasCycle });
+  }
+  for (const { node, intersection: id } of nodes) {
+    if (id === null) continue;
+    const site = sites.get(id) ?? { id, nodes: [], hasFallbackCycle: false };
+    sites.set(id, { ...site, nodes: [...new Set([...site.nodes, node])] });
+  }
+  return [undefined, ...sites.values()].flatMap((site) =>
+    findObstacles(evidence, site).slice(0, 1),
+  );
 };
 
 /**

@@ -15,8 +15,9 @@ import {
   serialiseStartupLine,
 } from '../sockets/startup-socket.ts';
 import { assertMayClear } from './clear-latch.ts';
+import { type Link, type OperatorCommand, withoutLink } from './command-runner.ts';
 
-const STATUS_TIMEOUT_MS = 5_000;
+const STATUS_TIMEOUT_MS = 4_000;
 /** Exceeds the time for which the node waits for its store. */
 const RESULT_TIMEOUT_MS = 15_000;
 const KEY_NEEDED = 'this requires a key with the permission clear: pass it with --key-file';
@@ -35,10 +36,13 @@ export interface EndWaitResult {
   readonly refused?: string;
 }
 
-interface LocalNode {
+export interface LocalNode {
   readonly node: string;
   readonly status: string;
   readonly awaitsAddress: boolean;
+  /** True if its process accepts connections, but does not respond. */
+  readonly isSilent: boolean;
+  readonly report: StartupLine['report'];
 }
 
 /** Returns the node of an intersection on this host, preferring one whose wait can be ended. */
@@ -51,42 +55,60 @@ export const findLocalNode = async (
     .filter(({ id }) => id === intersection)
     .flatMap(nodesOf)) {
     const path = startupSocket(district, node);
-    const { status, awaitsAddress = false }: StartupLine = (await isListening(path))
-      ? await exchange(path)
-      : {};
-    if (status !== undefined) found.push({ node, status, awaitsAddress });
+    if (!(await isListening(path))) continue;
+    const { status, awaitsAddress = false, report } = await exchange(path);
+    found.push({
+      node,
+      status: status ?? '',
+      awaitsAddress,
+      isSilent: status === undefined,
+      report,
+    });
   }
   return found.find(canEndWait) ?? found[0];
 };
 
 /** Lets a cabinet that may have lost an order show greens. Throws if its node does not run here. */
-export const endWait = async (
+export const endWait = (
   district: District,
   intersection: string,
   options: KeyOptions,
-): Promise<EndWaitResult> => {
-  const keyring = loadOptionalKeyring(district.name, options);
-  assertMayClear(keyring, intersection, options);
-  const local = await findLocalNode(district, intersection);
-  if (!local) {
-    throw new OperatorError(
-      `no node of ${intersection} responds on this host: start it, and run this command at its cabinet, with the node's user and TMPDIR`,
-    );
-  }
-  const { node, status: before } = local;
-  const common = {
-    intersection,
-    node,
-    before,
-    ...(local.awaitsAddress && { awaitedAddress: true as const }),
-  };
-  if (!canEndWait(local)) return { ...common, startup: before, isCleared: false };
-  const { status: startup = before, refused } = await exchange(
-    startupSocket(district, node),
-    (nonce) => buildRequest(keyring, intersection, nonce),
-  );
-  return { ...common, startup, isCleared: refused === undefined, ...(refused && { refused }) };
-};
+): OperatorCommand<Link, EndWaitResult> => ({
+  connect: withoutLink,
+  prepare: async () => {
+    const keyring = loadOptionalKeyring(district.name, options);
+    assertMayClear(keyring, intersection, options);
+    const local = await findLocalNode(district, intersection);
+    if (!local || local.isSilent) {
+      throw new OperatorError(
+        `no node of ${intersection} responds on this host: start it, and run this command at its cabinet, with the node's user and TMPDIR`,
+      );
+    }
+    const { node, status: before } = local;
+    const awaited = local.awaitsAddress && { awaitedAddress: true as const };
+    let result: EndWaitResult = {
+      intersection,
+      node,
+      before,
+      ...awaited,
+      startup: before,
+      isCleared: false,
+    };
+    const send = async () => {
+      const { status: startup = before, refused } = await exchange(
+        startupSocket(district, node),
+        (nonce) => buildRequest(keyring, intersection, nonce),
+      );
+      result = {
+        ...result,
+        startup,
+        isCleared: refused === undefined,
+        ...(refused && { refused }),
+      };
+    };
+    return { ...(canEndWait(local) && { send }), result: () => result };
+  },
+});
 
 const buildRequest = (keyring: Keyring | undefined, id: string, nonce?: string): StartupLine => {
   if (nonce === undefined) return {};

@@ -18,25 +18,23 @@ import { isDisputed, mergesOf } from '../../machines/replicated-state/merges.ts'
 import { type Difference, listDifferences } from '../../protocol/change/differences.ts';
 import { hasSameWiring } from '../../protocol/change/wiring.ts';
 import { findUnsupported, listRemovedMembers } from '../../protocol/cluster/features.ts';
-import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { listOutdatedMembers } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import type { DistrictClient } from './district-client.ts';
-import type { OrderReports } from './order-reports.ts';
+import type { Dispatch } from './command-runner.ts';
+import type { DistrictSession } from './district-session.ts';
+import { tolerate } from './obstacles.ts';
 
 /** Time for the nodes to answer, and to notice a file that has just been copied. */
 const PREPARATION_TIMEOUT_MS = 5_000;
 /** Time for the greens to end and the cabinets to change over, in addition to their all-red. */
 const CHANGEOVER_TIMEOUT_MS = 120_000;
+/** Exceeds the all-red of any changeover. */
+const RED_MS_MAX = 600_000;
 const CONFIRMATION_CHARS = 8;
-
-export interface ChangeSession {
-  readonly client: DistrictClient;
-  readonly reports: OrderReports;
-}
 
 /** What a change would do. */
 export interface ChangeProposal {
@@ -62,8 +60,7 @@ export interface ChangeResult {
 }
 
 /** Compares a description with the agreed one. Throws if the district lacks the intersection. */
-export const proposeChange = (client: DistrictClient, next: Intersection): ChangeProposal => {
-  const state = client.state();
+export const proposeChange = (state: State, next: Intersection): ChangeProposal => {
   const agreed = descriptionOf(state, next.id);
   if (!agreed) {
     throw new OperatorError(
@@ -98,34 +95,57 @@ interface ChangeRequest {
 
 /** Commits a change and waits for the cabinets. Throws an `OperatorError` if it is refused. */
 export const changeIntersection = async (
-  session: ChangeSession,
+  session: DistrictSession,
   request: ChangeRequest,
-): Promise<ChangeResult> => {
+): Promise<Dispatch<ChangeResult>> => {
   const { client, reports } = session;
   const { next, proposal } = request;
   const isAgreed = proposal.from === proposal.to && !isDisputed(client.state(), next.id);
   const isAnswering = () => nodesOf(next).every((node) => reports.byNode.has(node));
-  if (isAgreed) await reports.waitUntil(client, isAnswering, PREPARATION_TIMEOUT_MS);
+  if (isAgreed)
+    await session.waitUntil(
+      () => isAnswering() || session.hasLostNode(next.id),
+      PREPARATION_TIMEOUT_MS,
+    );
   const isNeeded = !isAgreed || keepsRevokedCommand(session, next);
-  const index = isNeeded ? await commitChange(session, request) : undefined;
-  const listWaiting = () => listWaitingNodes(session, next);
-  if (await reports.waitUntil(client, isAnswering, PREPARATION_TIMEOUT_MS)) {
-    const limitMs = CHANGEOVER_TIMEOUT_MS + (findChangeover(client.state(), next.id)?.redMs ?? 0);
-    const isOver = () => listWaiting().length === 0 || isStuck(session, next);
-    await reports.waitUntil(client, isOver, limitMs);
-  }
-  const waiting = listWaiting();
-  const outcome = waiting.length === 0 ? 'done' : 'pending';
-  return { outcome, ...(index !== undefined && { index }), waiting };
+  const command = isNeeded ? await buildChange(session, request) : undefined;
+  let index: number | undefined;
+  const send = async () => {
+    if (command) ({ index } = await client.commit(command));
+  };
+  let redMs = 0;
+  return {
+    send,
+    targets: [next.id],
+    limitMs: CHANGEOVER_TIMEOUT_MS + RED_MS_MAX,
+    observe: (id, elapsedMs) => {
+      if (listWaitingNodes(session, next).length === 0) return { status: 'done' };
+      redMs ||= findChangeover(client.state(), id)?.redMs ?? 0;
+      const limitMs = isAnswering() ? CHANGEOVER_TIMEOUT_MS + redMs : PREPARATION_TIMEOUT_MS;
+      const isOver = elapsedMs >= limitMs || isStuck(session, next);
+      // A changeover includes a start-up, and does not need greens.
+      const ignores = ['order', 'preemption', 'startUp'] as const;
+      const obstacle = session.findObstacle(id, { ignores, nodes: nodesOf(next) });
+      return {
+        status: isOver ? 'failed' : 'waiting',
+        obstacle: obstacle?.kind === 'latched' ? tolerate(obstacle) : obstacle,
+      };
+    },
+    result: () => {
+      const waiting = listWaitingNodes(session, next);
+      const outcome = waiting.length === 0 ? 'done' : 'pending';
+      return { outcome, ...(index !== undefined && { index }), waiting };
+    },
+  };
 };
 
 /** The same description, signed with a valid key, ends this alarm without a changeover. */
-const keepsRevokedCommand = ({ reports }: ChangeSession, next: Intersection): boolean =>
+const keepsRevokedCommand = ({ reports }: DistrictSession, next: Intersection): boolean =>
   nodesOf(next).some((node) =>
     reports.byNode.get(node)?.alarms.some(({ alarm }) => alarm === 'commandRevoked'),
   );
 
-const commitChange = async (session: ChangeSession, request: ChangeRequest): Promise<number> => {
+const buildChange = async (session: DistrictSession, request: ChangeRequest): Promise<Command> => {
   const { client, reports } = session;
   const { next, proposal, confirm } = request;
   const member = client.state().members.find(({ intersection }) => intersection?.id === next.id);
@@ -146,21 +166,25 @@ const commitChange = async (session: ChangeSession, request: ChangeRequest): Pro
   const isPrepared = () =>
     nodesOf(next).every((node) => reports.byNode.has(node)) &&
     listUnpreparedNodes(session, request).length === 0;
-  await reports.waitUntil(client, isPrepared, PREPARATION_TIMEOUT_MS);
+  await session.waitUntil(
+    () => isPrepared() || session.hasLostNode(next.id),
+    PREPARATION_TIMEOUT_MS,
+  );
   refuseIfAny(listUnpreparedNodes(session, request));
-  return (await client.commit(command)).index;
+  return command;
 };
 
 /** A member of an earlier release cannot apply its own removal, so it must not be running. */
 export const listRunningOutdated = async (
-  { client, reports }: ChangeSession,
+  session: DistrictSession,
   command: Command,
 ): Promise<string[]> => {
+  const { client, reports } = session;
   const state = client.state();
   const outdated = listOutdatedMembers({ ...state, members: listRemovedMembers(state, command) });
   if (outdated.length === 0) return [];
   const isRunning = (node: string) => node === client.leader() || reports.byNode.has(node);
-  await reports.waitUntil(client, () => outdated.every(isRunning), PREPARATION_TIMEOUT_MS);
+  await session.waitUntil(() => outdated.every(isRunning), PREPARATION_TIMEOUT_MS);
   return outdated.filter(isRunning).map((node) => `${node} runs an earlier release; stop it first`);
 };
 
@@ -179,7 +203,7 @@ const checkConfirmation = ({ confirmation }: ChangeProposal, given: string | und
 };
 
 /** A node that is down changes over when it returns, but would stop a shared intersection. */
-const listUnpreparedNodes = ({ reports }: ChangeSession, { next, proposal }: ChangeRequest) =>
+const listUnpreparedNodes = ({ reports }: DistrictSession, { next, proposal }: ChangeRequest) =>
   nodesOf(next).flatMap((node) => {
     const report = reports.byNode.get(node);
     if (!report) {
@@ -195,20 +219,20 @@ const listUnpreparedNodes = ({ reports }: ChangeSession, { next, proposal }: Cha
       : [];
   });
 
-const findDriverAlarm = ({ reports }: ChangeSession, node: string) =>
+const findDriverAlarm = ({ reports }: DistrictSession, node: string) =>
   reports.byNode
     .get(node)
     ?.alarms.find(({ alarm }) => alarm === 'lampsMismatched' || alarm === 'lampsLost');
 
 /** True if a node runs the new description, but its driver cannot without an operator's help. */
-const isStuck = (session: ChangeSession, next: Intersection): boolean =>
+const isStuck = (session: DistrictSession, next: Intersection): boolean =>
   nodesOf(next).some(
     (node) =>
       session.reports.byNode.get(node)?.description?.running === digestOf(next) &&
       findDriverAlarm(session, node) !== undefined,
   );
 
-const listWaitingNodes = (session: ChangeSession, next: Intersection): string[] => {
+const listWaitingNodes = (session: DistrictSession, next: Intersection): string[] => {
   const unconfirmed = findChangeover(session.client.state(), next.id)?.waiting ?? [];
   return nodesOf(next).flatMap((node) => {
     const description = session.reports.byNode.get(node)?.description;

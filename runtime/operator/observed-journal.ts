@@ -4,7 +4,7 @@
  * journals.
  */
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
-import type { Alarm, AlarmChange } from '../../protocol/alarms.ts';
+import { type Alarm, type AlarmChange, isSameCause } from '../../protocol/alarms.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { withoutState } from '../../protocol/cluster/event.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
@@ -168,7 +168,7 @@ export class ObservedJournal {
     for (const entry of before) if (!findAlarm(alarms, entry)) writeChange(entry, 'ended');
     for (const entry of alarms) {
       const previous = findAlarm(before, entry);
-      if (!previous) writeChange(entry, 'raised');
+      if (!previous || !isSameCause(previous.reason, entry.reason)) writeChange(entry, 'raised');
       if (entry.by !== undefined && entry.by !== previous?.by) writeChange(entry, 'acknowledged');
     }
   }

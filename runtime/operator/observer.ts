@@ -1,8 +1,7 @@
 /**
  * Joins a running district as an observer, on behalf of operator commands. An observer replicates
- * the log like a node and proposes commands to the leader. It requests the nodes' lamp status every
- * two seconds, because a request can be lost and a node can restart. It does not vote, is not in
- * any node's member list, and leaves when the command ends.
+ * the log like a node and proposes commands to the leader. It does not vote, is not in any node's
+ * member list, and leaves when the command ends.
  * Rejected alternative: an operator port on each node, which every node would have to secure.
  */
 
@@ -26,6 +25,7 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
+import { formatObstacle } from '../../protocol/obstacle.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
@@ -40,9 +40,17 @@ import { persistRegistry } from '../keys/registry-file.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
 import { newStoreId } from '../store/level-store.ts';
-import type { ClientOptions, Committed, DistrictClient, LampStatus } from './district-client.ts';
+import {
+  type ClientOptions,
+  type Committed,
+  type DistrictClient,
+  identifyAuthor,
+  type LampStatus,
+} from './district-client.ts';
+import { DistrictReports } from './district-reports.ts';
 import { FailureSignal } from './failure-signal.ts';
 import { createObserverNode } from './observer-node.ts';
+import { findObstacles } from './obstacles.ts';
 import { remedyFor } from './status-listener.ts';
 
 /** Timeout for finding a district and receiving its state. */
@@ -54,13 +62,8 @@ const JOIN_TIMEOUT_MS = 15_000;
 const REJECTION_GRACE_MS = 2_000;
 /** How long to wait for a heartbeat of the leader and for the entries that it announces. */
 const CATCH_UP_TIMEOUT_MS = 2_000;
-/**
- * The duration of a subscription to the nodes' lamp status, and the interval at which it is
- * renewed. Renewal is needed because a request can be lost and subscriptions do not survive a node
- * restart.
- */
-const SUBSCRIPTION_MS = 20_000;
-const REQUEST_INTERVAL_MS = 2_000;
+
+const CLOSED = new OperatorError('the observer has left the district');
 
 export interface Observer extends DistrictClient {
   readonly node: GreenwaveNode;
@@ -110,10 +113,19 @@ const startObserver = async (
   if (!onlyWatches) assertOperator(keyring, keys);
   warnIfInsecure(address, keys);
   if (keyring) persistRegistry(keyring);
-  const watchers: ((event: Emitted & { at: number }) => void)[] = onEvent ? [onEvent] : [];
+  const reports = new DistrictReports();
+  const watchers: ObserverDependencies['watchers'] = [
+    reports.record,
+    ...(onEvent ? [onEvent] : []),
+  ];
   const failure = new FailureSignal();
   const node = createObserverNode({
-    decode,
+    // The node drops the messages of other districts without a trace.
+    decode: (bytes) => {
+      const decoded = decode(bytes);
+      if ('message' in decoded) reports.recordOtherDistrict(decoded.message, district.name);
+      return decoded;
+    },
     id: `operator-${newStoreId()}`,
     // An observer node controls no intersection, and reads the district's description from the
     // replicated log.
@@ -137,28 +149,24 @@ const startObserver = async (
     }
     for (const watch of watchers) watch(event);
   });
-  const observer = new JoinedObserver(node, { watchers, failure, keyring, user });
+  const observer = new JoinedObserver(node, { watchers, reports, failure, keyring, user });
   node.start();
-  if (onJoinError) {
-    // A rejection fails the observer only during the first attempt to join.
-    const endAttempt = () => {
-      hasJoined = true;
-    };
-    observer.waitUntilJoined(district, address, peers).finally(endAttempt).catch(onJoinError);
-    return observer;
-  }
-  try {
-    await observer.waitUntilJoined(district, address, peers);
+  // A rejection fails the observer only during the first attempt to join.
+  observer.joined = observer.waitUntilJoined(district, address, peers).finally(() => {
     hasJoined = true;
-  } catch (error) {
+  });
+  const close = (error: Error) => {
     observer.close();
     throw error;
-  }
+  };
+  if (onJoinError) observer.joined.catch((error) => error !== CLOSED && onJoinError(error));
+  else await observer.joined.catch(close);
   return observer;
 };
 
 interface ObserverDependencies {
   readonly watchers: ((event: Emitted & { at: number }) => void)[];
+  readonly reports: DistrictReports;
   /** Signals that the observer node has failed. */
   readonly failure: FailureSignal;
   readonly keyring: Keyring | undefined;
@@ -167,13 +175,18 @@ interface ObserverDependencies {
 
 class JoinedObserver implements Observer {
   readonly node: GreenwaveNode;
+  readonly reports: DistrictReports;
+  readonly author: Observer['author'];
+  joined = Promise.resolve();
   readonly #watchers: ((event: Emitted & { at: number }) => void)[];
   readonly #failure: FailureSignal;
   readonly #keyring: Keyring | undefined;
   readonly #user: string | undefined;
-  #requestTimer: NodeJS.Timeout | undefined;
 
-  constructor(node: GreenwaveNode, { watchers, failure, keyring, user }: ObserverDependencies) {
+  constructor(node: GreenwaveNode, dependencies: ObserverDependencies) {
+    const { watchers, reports, failure, keyring, user } = dependencies;
+    this.reports = reports;
+    this.author = () => identifyAuthor(user, keyring);
     this.#user = user;
     this.node = node;
     this.#watchers = watchers;
@@ -189,10 +202,7 @@ class JoinedObserver implements Observer {
     const hasJoined = () =>
       (this.#replica()?.leader ?? null) !== null && this.state().voters.length > 0;
     const rejections = new RejectionReasons();
-    const peers = new Set<string>();
-    this.#watchers.push(rejections.record, (event) => {
-      if (event.type === 'membership.sighted' && event.phase !== 'observer') peers.add(event.peer);
-    });
+    this.#watchers.push(rejections.record);
     const notFound = `no leader of the district ${name} was found within ${JOIN_TIMEOUT_MS / 1000} s`;
     const cycling = fallbackCycle
       ? '\nSignals without a node may still cycle; "greenwave flash" at the cabinet stops them.'
@@ -204,12 +214,14 @@ class JoinedObserver implements Observer {
         const { text } = rejections;
         const silence = formatSilenceAdvice(this.#keyring);
         if (text !== '') return `${notFound}${text.startsWith('\n') ? '.' : ''}${text}${silence}`;
-        if (peers.size === 0)
-          return `${notFound}. ${multicastAdvice(address, discovery, seeds)}${silence}${cycling}`;
-        return (
-          `${notFound}, although these nodes responded: ${[...peers].sort().join(', ')}. ` +
-          `Check that a majority of the voters is running${cycling}`
-        );
+        const search = this.reports.describeSearch(name);
+        if (search.peers.length + search.otherDistricts.length === 0)
+          return `${notFound}. Check that the district is running. ${multicastAdvice(address, discovery, seeds)}${silence}${cycling}`;
+        const { byNode: reports } = this.reports;
+        const [obstacle] = findObstacles({ nowMs: realClock.now(), reports, leader: null, search });
+        const failure =
+          obstacle?.kind === 'noConnection' ? `could not join the district ${name}` : notFound;
+        return `${failure}: ${obstacle && formatObstacle(obstacle)}${search.peers.length > 0 ? cycling : ''}`;
       },
     });
     if (isRevoked()) assertKeyIsUsable(this.#keyring);
@@ -273,7 +285,7 @@ class JoinedObserver implements Observer {
     if (result.outcome === 'unknown') {
       throw new UnknownOutcomeError(
         `the command was not committed within ${COMMIT_TIMEOUT_MS / 1000} s, but it may still take ` +
-          'effect. Check with `greenwave status` that a majority of the voters is running, and then ' +
+          'effect. Check with `greenwave status` that a majority of the voters is in reach, and then ' +
           'look for the command in `greenwave history`',
       );
     }
@@ -302,17 +314,15 @@ class JoinedObserver implements Observer {
       const message = event as { type: string };
       if (message.type === 'phases.tell') listener(message as LampStatus);
     });
-    const requestStatus = () => this.node.survey(SUBSCRIPTION_MS);
-    requestStatus();
-    this.#requestTimer = setInterval(requestStatus, REQUEST_INTERVAL_MS);
   }
 
-  survey(forMs: number): void {
-    this.node.survey(forMs, { alarms: true });
+  survey(forMs: number, stateFrom?: string): void {
+    this.node.survey(forMs, { alarms: true, stateFrom });
   }
 
   close(): void {
-    clearInterval(this.#requestTimer);
+    // Ends the waits, whose timers would keep the process alive.
+    this.#failure.fail(CLOSED);
     this.node.kill();
   }
 

@@ -10,12 +10,10 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order, OrderKind } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { orderedFlashOf } from '../../protocol/district/flash-displays.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { servingNodes } from './command-targets.ts';
-import type { DistrictClient } from './district-client.ts';
+import type { DistrictSession } from './district-session.ts';
 import type { OrderExpiry } from './order-expiry.ts';
-import type { OrderReports } from './order-reports.ts';
 
 /** Timeout for a node to report its active overrides and lamp states. */
 export const REPORT_TIMEOUT_MS = 10_000;
@@ -28,28 +26,12 @@ export interface OrderSpec {
   readonly on?: boolean;
 }
 
-export interface OrderSession {
-  readonly observer: DistrictClient;
-  readonly reports: OrderReports;
-  /** The operator's district file, which also lists the intersections whose nodes are stopped. */
-  readonly district: Pick<District, 'intersections' | 'fallbackCycle'>;
-}
-
 export type OrderCommand = Extract<Command, { kind: 'order.give' | 'order.end' }>;
 
 /** Returns the overrides in the replicated state, sorted by intersection. */
 export const activeOrders = ({ orders = [] }: State): Order[] =>
   orders.toSorted((a, b) =>
     a.intersection < b.intersection ? -1 : a.intersection > b.intersection ? 1 : 0,
-  );
-
-/** Returns all intersections by id. A registered description takes precedence over the file. */
-export const listIntersections = ({
-  observer,
-  district,
-}: OrderSession): Map<string, Intersection> =>
-  new Map(
-    [...district.intersections, ...intersectionsOf(observer.state())].map((one) => [one.id, one]),
   );
 
 export const isForcing = ({ order }: OrderSpec): boolean =>
@@ -66,32 +48,41 @@ export const nodesAt = (state: State, intersectionId: string): string[] =>
  * intersection does not have.
  */
 export const resolveOrder = async (
-  session: OrderSession,
+  session: DistrictSession,
   intersectionId: string,
   spec: OrderSpec,
 ): Promise<OrderSpec> => {
-  const { observer, reports } = session;
-  const state = observer.state();
-  const found = listIntersections(session).get(intersectionId);
+  const { reports } = session;
+  const state = session.state();
+  const found = session.intersections().get(intersectionId);
   if (spec.order === 'stage' && spec.of === undefined && found) {
     const active = activeOrders(state).find(
       ({ intersection, order }) => intersection === intersectionId && order === 'stage',
     );
-    const hasReport = () => reports.stages.has(intersectionId);
-    if (!active && !(await reports.waitUntil(observer, hasReport, REPORT_TIMEOUT_MS))) {
+    const readStage = () =>
+      session.nodesAt(intersectionId).flatMap((node) => reports.stages.get(node)?.stage ?? [])[0];
+    const isKnown = () =>
+      readStage() !== undefined ||
+      session.hasLostNode(intersectionId) ||
+      session.findObstacle(intersectionId)?.needsPerson === true;
+    if (!active) await session.waitUntil(isKnown, REPORT_TIMEOUT_MS);
+    const currentStage = active?.of ?? readStage();
+    if (currentStage === undefined) {
       throw new OperatorError(
         `${intersectionId} has not reported which stage is green: specify the next stage explicitly`,
       );
     }
-    const currentStage = active?.of ?? reports.stages.get(intersectionId);
     const planned = state.plan?.intersections.find(({ id }) => id === intersectionId)?.splits;
     const stages = planned?.map(({ stage }) => stage) ?? found.stages.map(({ id }) => id);
-    return { ...spec, of: stages[(stages.indexOf(currentStage ?? '') + 1) % stages.length] ?? '' };
+    return { ...spec, of: stages[(stages.indexOf(currentStage) + 1) % stages.length] ?? '' };
   }
   if (spec.order === 'sensor' && spec.on !== undefined) {
     const nodes = nodesAt(state, intersectionId);
     const hasReport = () => nodes.some((node) => reports.byNode.has(node));
-    await reports.waitUntil(observer, hasReport, REPORT_TIMEOUT_MS);
+    await session.waitUntil(
+      () => hasReport() || session.hasLostNode(intersectionId),
+      REPORT_TIMEOUT_MS,
+    );
     const sensors = nodes.flatMap((node) => reports.byNode.get(node)?.sensors ?? []);
     const lanes = found?.groups.flatMap(({ movements = [] }) => movements.map(({ from }) => from));
     if (hasReport() && ![...sensors, ...(lanes ?? [])].includes(spec.of ?? '')) {

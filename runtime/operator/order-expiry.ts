@@ -2,17 +2,20 @@
  * Computes when an operator override expires: after a duration, or at a given time in the
  * district's time zone.
  */
-import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
+import { createLocalTimeConverter, realClock } from '../../actors/bus/clock.ts';
 import { CLOCK_TOLERANCE_MS } from '../../actors/bus/district-clock.ts';
 import { forcedMsMax } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import type { DistrictSession } from './district-session.ts';
 import { isForcing, type OrderSpec } from './order-commands.ts';
 import { formatTimeOfDay } from './timetable-rows.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;
+/** How long to wait for a report that contains the district's time. */
+const CLOCK_TIMEOUT_MS = 3_000;
 /** Maximum duration of an operator override, in days. */
 export const DAYS_MAX = 366;
 
@@ -90,6 +93,22 @@ export const computeOrderDuration = (
     );
   }
   return durationMs ?? forcedMsMax(district);
+};
+
+/** Waits for the leader's report, and then returns `readClockOffsetMs`. */
+export const measureClockOffsetMs = async (session: DistrictSession): Promise<number> => {
+  const { client, reports } = session;
+  await session.waitUntil(() => reports.byNode.has(client.leader() ?? ''), CLOCK_TIMEOUT_MS);
+  return readClockOffsetMs(session);
+};
+
+/**
+ * Returns how far the district's clock is ahead of this computer's, according to the leader or else
+ * any node. Returns 0 if no node reports its time.
+ */
+export const readClockOffsetMs = ({ client, reports: { byNode } }: DistrictSession): number => {
+  const { wallMs, at = 0 } = byNode.get(client.leader() ?? '') ?? [...byNode.values()][0] ?? {};
+  return wallMs === undefined ? 0 : wallMs + (realClock.now() - at) - Date.now();
 };
 
 /**

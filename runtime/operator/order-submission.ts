@@ -3,27 +3,30 @@
  * their lamps show it. A flash or dark override must also be on the disks of their nodes.
  */
 import { randomUUID } from 'node:crypto';
+import { realClock } from '../../actors/bus/clock.ts';
+import type { Observation } from '../../machines/operator/command.ts';
+import { withSuspended } from '../../machines/replicated-state/orders.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
-import { orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
-import { nodesOf } from '../../protocol/district/queries.ts';
-import { findWait, isWaiting, type NodeWait } from '../../protocol/startup-status.ts';
+import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
+import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
+import { findWait, type NodeWait } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import type { Dispatch } from './command-runner.ts';
+import type { DistrictSession } from './district-session.ts';
 import {
   buildOrderCommand,
   doLampsFollow,
   findEndedOrders,
   isApplied,
-  listIntersections,
   nodesAt,
   type OrderCommand,
-  type OrderSession,
   type OrderSpec,
   REPORT_TIMEOUT_MS,
   resolveOrder,
 } from './order-commands.ts';
-import type { OrderExpiry } from './order-expiry.ts';
+import { type OrderExpiry, readClockOffsetMs } from './order-expiry.ts';
+import { findDisplacedOrders, listUndoCommands, mustSuspend } from './order-undo.ts';
 
 /**
  * Timeout for an override to take effect at the lamps. Minimum green, amber and red clearance times
@@ -54,6 +57,10 @@ export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {
   readonly mayStillCycle?: true;
   /** The nodes that follow a flash or dark override, but would forget it in a power cut. */
   readonly unstoredAt?: readonly string[];
+  /** The overrides that the command has ended or replaced, most recent first. */
+  readonly replaced?: readonly Order[];
+  /** The overrides that return when this one expires, most recent first. */
+  readonly suspended?: readonly Order[];
   readonly index: number;
   readonly commitMs: number;
   /**
@@ -67,40 +74,49 @@ export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {
 
 /** Commits the override, and waits until it takes effect at the lamps of each intersection. */
 export const submitOrder = async (
-  session: OrderSession,
+  session: DistrictSession,
   request: OrderRequest,
-): Promise<OrderResult[]> => {
-  const { observer } = session;
+): Promise<Dispatch<OrderResult[]>> => {
+  const { client } = session;
   const { command, spec } = await prepareCommand(session, request);
-  const before = observer.tentativeState?.() ?? observer.state();
-  const sinceMs = performance.now();
-  const { index, ms: commitMs } = await observer.commit(command);
+  let before = client.tentativeState?.() ?? client.state();
+  client.onCommit((committed, state) => {
+    if (requestIdOf(committed) === requestIdOf(command) && committed.kind === command.kind)
+      before = state;
+  });
   const ended = new Set(findEndedOrders(before, command).map(({ intersection }) => intersection));
-  const changedIds = targetsOf(command).filter((id) => ended.size === 0 || ended.has(id));
-  const descriptions = listIntersections(session);
-  return Promise.all(
-    changedIds.map(async (id) => {
-      const target = { id, description: descriptions.get(id), command, spec, sinceMs };
-      const effect = await withWaits(session, target, await waitForEffect(session, target));
-      const isOutOfReach = effect.reason === 'absent' || effect.reason === 'silent';
-      const mayStillCycle =
-        isOutOfReach &&
-        target.description &&
-        hasFallbackCycle(session.district, target.description);
-      const result = { intersection: id, ...spec, ...request.expiry, index, commitMs, ...effect };
-      return mayStillCycle ? { ...result, mayStillCycle } : result;
-    }),
-  );
+  const targets = targetsOf(command).filter((id) => ended.size === 0 || ended.has(id));
+  const effects = new Map(targets.map((id) => [id, new Effect(session, { id, command, spec })]));
+  const label = command.kind === 'order.give' && command.suspends ? 'suspended' : 'replaced';
+  const results = new Map<string, OrderResult>();
+  return {
+    send: async () => {
+      const { index, ms: commitMs } = await client.commit(command);
+      const displaced = findDisplacedOrders(before, command).flatMap(withSuspended);
+      for (const id of targets) {
+        const local = displaced.flatMap(({ suspended: _, ...one }) =>
+          one.intersection === id ? one : [],
+        );
+        const fields = { intersection: id, ...spec, ...request.expiry, index, commitMs };
+        results.set(id, { ...fields, ...(local.length > 0 && { [label]: local }), ...NO_EFFECT });
+      }
+    },
+    targets,
+    limitMs: LAMPS_TIMEOUT_MS + REPORT_TIMEOUT_MS,
+    observe: (id, elapsedMs) => effects.get(id)?.observe(elapsedMs) ?? { status: 'failed' },
+    result: () => [...results].map(([id, result]) => ({ ...result, ...effects.get(id)?.summary })),
+    undo: listUndoCommands(before, command, Date.now() + readClockOffsetMs(session)),
+  };
 };
 
-const prepareCommand = async (session: OrderSession, request: OrderRequest) => {
-  const { observer } = session;
+const prepareCommand = async (session: DistrictSession, request: OrderRequest) => {
+  const { client } = session;
   const { intersection, expiry } = request;
-  const state = observer.tentativeState?.() ?? observer.state();
+  const state = client.tentativeState?.() ?? client.state();
   const isEnd = request.spec.order === 'normal';
   // An override outlives the removal of its intersection, and must remain cancellable.
   const orderedIds = isEnd ? (state.orders ?? []).map((order) => order.intersection) : [];
-  const knownIds = [...new Set([...listIntersections(session).keys(), ...orderedIds])].sort();
+  const knownIds = [...new Set([...session.intersections().keys(), ...orderedIds])].sort();
   const [first = '', ...alsoAt] = intersection === undefined ? knownIds : [intersection];
   if (!knownIds.includes(first)) {
     throw new OperatorError(
@@ -109,7 +125,8 @@ const prepareCommand = async (session: OrderSession, request: OrderRequest) => {
   }
   const spec = await resolveOrder(session, first, request.spec);
   const built = buildOrderCommand(state, { intersection: first, alsoAt, spec, expiry });
-  const command = { ...built, requestId: randomUUID() };
+  const suspends = mustSuspend(state, built, client.author()) && { suspends: true };
+  const command: OrderCommand = { ...built, ...suspends, requestId: randomUUID() };
   if (command.kind === 'order.give' || findUnsupported(state, command).length === 0) {
     return { command, spec };
   }
@@ -122,104 +139,96 @@ const prepareCommand = async (session: OrderSession, request: OrderRequest) => {
 
 interface Target {
   readonly id: string;
-  readonly description: Intersection | undefined;
   readonly command: OrderCommand;
   readonly spec: OrderSpec;
-  readonly sinceMs: number;
 }
 
-type Effect = Pick<
+type Summary = Pick<
   OrderResult,
-  'outcome' | 'reason' | 'waiting' | 'unstoredAt' | 'knownMs' | 'lampsMs'
+  'outcome' | 'reason' | 'waiting' | 'mayStillCycle' | 'unstoredAt' | 'knownMs' | 'lampsMs'
 >;
 
-/** A node that waits at start-up may look absent or silent, because it does not follow the order yet. */
-const withWaits = async (
-  { observer, reports }: OrderSession,
-  { description }: Target,
-  effect: Effect,
-): Promise<Effect> => {
-  const { reason } = effect;
-  if (!description || !(reason === 'absent' || reason === 'silent' || reason === 'lamps'))
-    return effect;
-  const nodes = nodesOf(description);
-  const haveAllReported = () => nodes.every((node) => reports.byNode.has(node));
-  if (reason === 'absent')
-    await reports.waitUntil(observer, haveAllReported, WAIT_REPORT_TIMEOUT_MS);
-  const waiting = nodes.flatMap((node) => findWait(node, reports.byNode.get(node)?.startup));
-  if (waiting.length === 0) return effect;
-  return { ...effect, waiting, ...(haveAllReported() && { reason: 'waiting' }) };
-};
+const NO_EFFECT: Summary = { outcome: 'pending', knownMs: null, lampsMs: null };
 
-const waitForEffect = async (
-  { observer, reports }: OrderSession,
-  { id, description, command, spec, sinceMs }: Target,
-): Promise<Effect> => {
-  const pending = (reason: PendingReason, knownMs: number | null = null): Effect => ({
-    outcome: 'pending',
-    reason,
-    knownMs,
-    lampsMs: null,
-  });
-  const nodes = description ? nodesOf(description) : [];
-  const present = nodesAt(observer.state(), id);
-  if (!description || !nodes.every((node) => present.includes(node))) return pending('absent');
+/** The effect of an override at one intersection. */
+class Effect {
+  summary = NO_EFFECT;
+  readonly #session: DistrictSession;
+  readonly #target: Target;
+  readonly #startMs = realClock.now();
+  /** A client behind a gateway may receive the commit before the entry. */
+  #wasInState = false;
 
-  // A client behind a gateway may receive the commit before the entry, so wait for the entry first.
-  let wasInState = false;
-  const hasEnded = () => {
-    const isInState = isApplied(command, id, observer.state().orders);
-    wasInState ||= isInState;
-    return wasInState && !isInState;
-  };
-  const nodeReports = () => nodes.map((node) => reports.byNode.get(node));
-  const haveAllReceived = () =>
-    nodeReports().every((report) => report && isApplied(command, id, report.orders));
-  const doLampsMatch = () =>
-    haveAllReceived() &&
-    nodeReports().every((report) => doLampsFollow(spec, report?.lamps ?? {}, description));
+  constructor(session: DistrictSession, target: Target) {
+    this.#session = session;
+    this.#target = target;
+  }
 
-  const isStopped = () =>
-    reports.byNode
-      .get(observer.leader() ?? '')
-      ?.quorum?.stopped.some((node) => nodes.includes(node)) === true;
+  observe(elapsedMs: number): Observation {
+    const session = this.#session;
+    const { id, command, spec } = this.#target;
+    const description = session.intersections().get(id);
+    const nodes = session.nodesAt(id);
+    const reports = nodes.map((node) => session.reports.byNode.get(node));
+    const sinceStartMs = realClock.now() - this.#startMs;
+    const isKnown =
+      nodes.length > 0 && reports.every((one) => one && isApplied(command, id, one.orders));
+    const isShown =
+      isKnown &&
+      reports.every((one) => description && doLampsFollow(spec, one?.lamps ?? {}, description));
+    const knownMs = this.summary.knownMs ?? (isKnown ? sinceStartMs : null);
+    const lampsMs = this.summary.lampsMs ?? (isShown ? sinceStartMs : null);
+    // A node without a data directory, or of an earlier release, does not report on its store.
+    const mustBeStored =
+      command.kind === 'order.give' && orderedLamps([command]) && knownMs !== null;
+    const unstoredAt = nodes.filter(
+      (_, k) => mustBeStored && reports[k]?.areOrdersStored === false,
+    );
+    // Only a stage order gives way to a preemption.
+    const obstacle = session.findObstacle(id, {
+      ignores: ['order', 'startUp', ...(spec.order === 'stage' ? [] : ['preemption' as const])],
+    });
+    if (lampsMs !== null && unstoredAt.length === 0) {
+      this.summary = { outcome: 'done', knownMs, lampsMs };
+      return { status: 'done', obstacle };
+    }
+    const reason = lampsMs === null ? this.#findReason(knownMs !== null) : 'store';
+    // A node that waits at start-up looks absent or silent, because it does not follow the order yet.
+    const waiting = nodes.flatMap((node, k) => findWait(node, reports[k]?.startup));
+    const isWaiting = waiting.length > 0 && reason !== 'store' && reason !== 'ended';
+    const isOnlyWaiting = isWaiting && reports.every(Boolean);
+    const isOutOfReach = (reason === 'absent' || reason === 'silent') && !isOnlyWaiting;
+    this.summary = {
+      outcome: 'pending',
+      reason: isOnlyWaiting ? 'waiting' : reason,
+      knownMs,
+      lampsMs,
+      ...(isWaiting && { waiting }),
+      ...(isOutOfReach &&
+        description &&
+        hasFallbackCycle(session.district, description) && { mayStillCycle: true }),
+      ...(unstoredAt.length > 0 && { unstoredAt }),
+    };
+    const isOver = {
+      ended: true,
+      absent: elapsedMs >= WAIT_REPORT_TIMEOUT_MS,
+      silent: elapsedMs >= REPORT_TIMEOUT_MS,
+      lamps: false,
+      store: sinceStartMs - (lampsMs ?? 0) >= REPORT_TIMEOUT_MS,
+    }[reason];
+    return { status: isOver ? 'failed' : 'waiting', obstacle };
+  }
 
-  await reports.waitUntil(
-    observer,
-    () => hasEnded() || haveAllReceived() || isStopped(),
-    REPORT_TIMEOUT_MS,
-  );
-  if (!haveAllReceived() && isStopped()) return pending('absent');
-  if (!haveAllReceived()) return pending(hasEnded() ? 'ended' : 'silent');
-  const knownMs = performance.now() - sinceMs;
-  const isOver = () => hasEnded() || doLampsMatch();
-  const isAnyWaiting = () => nodeReports().some((report) => isWaiting(report?.startup ?? ''));
-  // A wait at start-up that this order or a peer is about to end needs only a moment.
-  await reports.waitUntil(observer, isOver, REPORT_TIMEOUT_MS);
-  await reports.waitUntil(
-    observer,
-    () => isOver() || isAnyWaiting(),
-    LAMPS_TIMEOUT_MS - REPORT_TIMEOUT_MS,
-  );
-  if (!doLampsMatch() && hasEnded()) return pending('ended', knownMs);
-  const shown: Effect = doLampsMatch()
-    ? { outcome: 'done', knownMs, lampsMs: performance.now() - sinceMs }
-    : pending('lamps', knownMs);
-  if (command.kind !== 'order.give' || !orderedLamps([command])) return shown;
-  const unstoredAt = await listUnstored({ observer, reports }, nodes);
-  if (unstoredAt.length === 0) return shown;
-  return { reason: 'store', ...shown, outcome: 'pending', unstoredAt };
-};
-
-/**
- * Waits for the nodes' disks, and returns the nodes whose overrides are not stored. A node without a
- * data directory, or of an earlier release, does not report that, and counts as confirmed.
- */
-const listUnstored = async (
-  { observer, reports }: Pick<OrderSession, 'observer' | 'reports'>,
-  nodes: readonly string[],
-): Promise<string[]> => {
-  const list = () => nodes.filter((node) => reports.byNode.get(node)?.areOrdersStored === false);
-  await reports.waitUntil(observer, () => list().length === 0, REPORT_TIMEOUT_MS);
-  return list();
-};
+  #findReason(isKnown: boolean): Exclude<PendingReason, 'waiting' | 'store'> {
+    const { client, reports } = this.#session;
+    const { id, command } = this.#target;
+    const isInState = isApplied(command, id, client.state().orders);
+    this.#wasInState ||= isInState;
+    if (this.#wasInState && !isInState) return 'ended';
+    if (isKnown) return 'lamps';
+    const { stopped = [] } = reports.byNode.get(client.leader() ?? '')?.quorum ?? {};
+    const present = nodesAt(client.state(), id).filter((node) => !stopped.includes(node));
+    const nodes = this.#session.nodesAt(id);
+    return nodes.length > 0 && nodes.every((node) => present.includes(node)) ? 'silent' : 'absent';
+  }
+}

@@ -3,16 +3,18 @@
  * effect at the node's lamps.
  */
 
+import { realClock } from '../../actors/bus/clock.ts';
+import { isAutomaticPlan } from '../../machines/replicated-state/plan-ids.ts';
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import { UnknownOutcomeError } from '../files/operator-error.ts';
-import { onStopSignal } from '../io/process-io.ts';
+import type { Dispatch } from './command-runner.ts';
 import { servingNodes } from './command-targets.ts';
 import type { Committed, DistrictClient } from './district-client.ts';
+import type { DistrictSession } from './district-session.ts';
 import type { Problems } from './plan-file.ts';
 
 /**
@@ -78,18 +80,15 @@ export const findUnconfirmed = ({ plan, nodes, replacedBy }: PlanResult): string
 
 type Adoption = Omit<Extract<Command, { kind: 'plan.adopt' }>, 'kind'>;
 
-/**
- * Commits the plan. Waits until it has taken effect at all lamps that follow plans, the timeout
- * expires, or the caller cancels through `onStop`.
- */
-export const adoptPlan = async (
-  observer: DistrictClient,
+/** Commits the plan, and waits until it has taken effect at all lamps that follow plans. */
+export const adoptPlan = (
+  session: DistrictSession,
   adoption: Adoption,
   createError: (problems: Problems) => Error,
-  onStop: (stop: () => void) => void = onStopSignal,
-): Promise<PlanResult> => {
+): Dispatch<PlanResult> => {
+  const { client } = session;
   const { plan } = adoption;
-  const state = observer.state();
+  const state = client.state();
   const knownIntersections = [...new Map(intersectionsOf(state)).values()];
   const problems = [
     ...checkPlan(plan, knownIntersections),
@@ -103,80 +102,82 @@ export const adoptPlan = async (
     .map((server) => ({ ...server, onCall: isOnCall(knownIntersections, server) }));
   const receivedAt = new Map<string, number>();
   const firstGreens = new Map<string, { atMs: number; stage: string | undefined }>();
-  let check: () => void = () => {};
   const modes = new Map<string, string | undefined>();
-  observer.onLampStatus((status) => {
+  client.onLampStatus((status) => {
     modes.set(status.from, status.mode);
     if (status.plan !== plan.id || status.moment === 'asked') return;
-    const atMs = performance.now();
+    const atMs = realClock.now();
     if (status.moment === 'taken' && !receivedAt.has(status.from))
       receivedAt.set(status.from, atMs);
     if (status.moment === 'lit' && !firstGreens.has(status.from)) {
       firstGreens.set(status.from, { atMs, stage: status.stage });
     }
-    check();
   });
-  const findRival = watchRivals(observer, plan, () => check());
-  const startMs = performance.now();
-  const committed: Committed = await observer
-    .commit({ kind: 'plan.adopt', ...adoption })
-    .catch((error) => {
-      if (!(error instanceof UnknownOutcomeError)) throw error;
-      throw new UnknownOutcomeError(
-        `${error.message}. To cancel it, run \`greenwave plan --automatic\``,
-      );
-    });
+  const findRival = watchRivals(client, plan);
+  const startMs = realClock.now();
   const ownCyclesS = [plan, state.plan].flatMap(
     (one) => one?.intersections.map(({ cycleS = one.cycleS }) => cycleS) ?? [],
   );
   const cycleS = Math.max(plan.cycleS, ...ownCyclesS);
   const uncoordinated = listUncoordinated(knownIntersections.filter(({ id }) => planned.has(id)));
   const elapsedUntil = (atMs: number | undefined) => (atMs === undefined ? null : atMs - startMs);
-  const listResults = (): NodeResult[] =>
-    nodes.map(({ node, intersection, onCall }) => ({
-      node,
-      intersection,
-      takenMs: elapsedUntil(receivedAt.get(node)),
-      litMs: elapsedUntil(firstGreens.get(node)?.atMs),
-      stage: firstGreens.get(node)?.stage ?? null,
-      onCall,
-      ignoresPlan: uncoordinated.some(
-        (one) =>
-          one.intersection === intersection &&
-          (one.control !== 'adaptive' || modes.get(node) === 'adaptive'),
-      ),
-    }));
-  await new Promise<void>((resolve) => {
-    setTimeout(resolve, WAIT_CYCLES * cycleS * 1000 + WAIT_MARGIN_MS);
-    onStop(resolve);
-    const silent = new Set<string>();
-    check = () =>
-      (findRival() !== undefined ||
-        listResults().every((one) => isConfirmed(one) || silent.has(one.node))) &&
-      resolve();
-    setTimeout(() => {
-      for (const { node } of nodes) if (!modes.has(node)) silent.add(node);
-      check();
-    }, SILENCE_TIMEOUT_MS);
-    check();
+  const resultOf = ({ node, intersection, onCall }: (typeof nodes)[number]): NodeResult => ({
+    node,
+    intersection,
+    takenMs: elapsedUntil(receivedAt.get(node)),
+    litMs: elapsedUntil(firstGreens.get(node)?.atMs),
+    stage: firstGreens.get(node)?.stage ?? null,
+    onCall,
+    ignoresPlan: uncoordinated.some(
+      (one) =>
+        one.intersection === intersection &&
+        (one.control !== 'adaptive' || modes.get(node) === 'adaptive'),
+    ),
   });
-  const replacedBy = findRival();
+  let committed: Committed = { index: 0, term: 0, ms: 0 };
   return {
-    plan: plan.id,
-    index: committed.index,
-    term: committed.term,
-    commitMs: committed.ms,
-    nodes: listResults(),
-    uncoordinated,
-    ...(replacedBy !== undefined && { replacedBy }),
+    send: async () => {
+      committed = await client.commit({ kind: 'plan.adopt', ...adoption });
+    },
+    targets: [...new Set(nodes.map(({ intersection }) => intersection))],
+    limitMs: WAIT_CYCLES * cycleS * 1000 + WAIT_MARGIN_MS,
+    observe: (id, elapsedMs) => {
+      const open = nodes
+        .filter((one) => one.intersection === id && !isConfirmed(resultOf(one)))
+        .map(({ node }) => node);
+      if (open.length === 0 && findRival() !== plan.id) return { status: 'done' };
+      const isSilent = elapsedMs >= SILENCE_TIMEOUT_MS && !open.some((node) => modes.has(node));
+      const status = isSilent || findRival() !== undefined ? 'failed' : 'waiting';
+      return { status, obstacle: session.findObstacle(id) };
+    },
+    result: () => {
+      const { index, term, ms: commitMs } = committed;
+      const replacedBy = findRival();
+      const result = {
+        plan: plan.id,
+        index,
+        term,
+        commitMs,
+        nodes: nodes.map(resultOf),
+        uncoordinated,
+      };
+      return { ...result, ...(replacedBy !== undefined && { replacedBy }) };
+    },
+    undo: listPlanUndo(session, state.plan),
   };
+};
+
+/** Returns the command that restores a plan. For a plan from another file, none is known. */
+export const listPlanUndo = ({ district }: DistrictSession, former: Plan | undefined): string[] => {
+  if (!former || isAutomaticPlan(former)) return ['plan --automatic'];
+  return district.plans.some(({ id }) => id === former.id) ? [`plan --plan ${former.id}`] : [];
 };
 
 /**
  * Returns a function that gives the id of a plan that has replaced `plan`, or that shares its id. A
  * leader of an earlier release commits both of two modifications, which get the same id.
  */
-const watchRivals = (observer: DistrictClient, plan: Plan, onChange: () => void) => {
+const watchRivals = (observer: DistrictClient, plan: Plan) => {
   const isOwn = (other: Plan | undefined) => canonicalJson(other ?? null) === canonicalJson(plan);
   const isNamesake = (other: Plan | undefined) => other?.id === plan.id && !isOwn(other);
   let rival: string | undefined;
@@ -185,7 +186,6 @@ const watchRivals = (observer: DistrictClient, plan: Plan, onChange: () => void)
     // The leader's own plans have no request id.
     const isReplacement = isOwn(before.plan) && requestIdOf(command) !== undefined;
     if (isReplacement || isNamesake(command.plan)) rival ??= command.plan.id;
-    onChange();
   });
   // A snapshot can deliver a plan without its command.
   return () => (isNamesake(observer.state().plan) ? plan.id : rival);

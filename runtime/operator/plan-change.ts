@@ -10,7 +10,9 @@ import type { Problem } from '../../protocol/assert.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import type { DistrictClient } from './district-client.ts';
+import type { Dispatch } from './command-runner.ts';
+import type { DistrictSession } from './district-session.ts';
+import { listPlanUndo } from './plan-adoption.ts';
 
 /**
  * Timeout for the leader to select a plan after the operator has restored automatic plan selection.
@@ -76,24 +78,30 @@ export interface PlanReleaseResult {
 }
 
 /** Restores automatic plan selection, and waits until the leader has selected a plan. */
-export const releasePlan = async (observer: DistrictClient): Promise<PlanReleaseResult> => {
-  const plan = requireActivePlan(observer.state());
+export const releasePlan = (session: DistrictSession): Dispatch<PlanReleaseResult> => {
+  const { client } = session;
+  const plan = requireActivePlan(client.state());
   if (isAutomaticPlan(plan)) {
     throw new OperatorError(
       `${plan.id} was selected automatically: there is no operator plan to release`,
     );
   }
-  const chosen = new Promise<void>((resolve) => {
-    const released = markPlanReleased(plan);
-    observer.onCommit((command, before) => {
-      if (command.kind === 'plan.adopt' && before.plan?.id === released.id) resolve();
-    });
-  });
-  const { index, term, ms } = await observer.commit({
-    kind: 'plan.adopt',
-    plan: markPlanReleased(plan),
-  });
-  await Promise.race([chosen, new Promise((resolve) => setTimeout(resolve, SELECTION_TIMEOUT_MS))]);
-  const activeId = observer.state().plan?.id ?? plan.id;
-  return { released: plan.id, index, term, commitMs: ms, plan: activeId };
+  const released = markPlanReleased(plan);
+  const readActiveId = () => client.state().plan?.id ?? plan.id;
+  let committed = { index: 0, term: 0, ms: 0 };
+  return {
+    send: async () => {
+      committed = await client.commit({ kind: 'plan.adopt', plan: released });
+    },
+    targets: ['leader'],
+    limitMs: SELECTION_TIMEOUT_MS,
+    observe: () => ({
+      status: [plan.id, released.id].includes(readActiveId()) ? 'waiting' : 'done',
+    }),
+    result: () => {
+      const { index, term, ms: commitMs } = committed;
+      return { released: plan.id, index, term, commitMs, plan: readActiveId() };
+    },
+    undo: listPlanUndo(session, plan),
+  };
 };

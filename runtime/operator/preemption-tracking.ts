@@ -4,14 +4,16 @@
  * their leases expired, and when the requested lamps turned green.
  */
 
+import { realClock } from '../../actors/bus/clock.ts';
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
 import { findBlockingNodes } from '../../machines/shared-intersection/preemptions.ts';
+import type { Audit } from '../../protocol/cluster/audit.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { createPreemptCommand, type Leg } from '../../protocol/cluster/route.ts';
-import { onStopSignal } from '../io/process-io.ts';
+import type { Dispatch } from './command-runner.ts';
 import { servingNodes } from './command-targets.ts';
-import { commitEach } from './commit-each.ts';
-import type { DistrictClient } from './district-client.ts';
+import type { Committed } from './district-client.ts';
+import type { DistrictSession } from './district-session.ts';
 
 /** Timeout for the lamps to turn green. */
 export const GREEN_TIMEOUT_MS = 120_000;
@@ -20,6 +22,8 @@ export const GREEN_TIMEOUT_MS = 120_000;
  * stage.
  */
 const SETTLE_MS = 500;
+/** Time for the leader to clear an expired call. */
+const EXPIRY_MARGIN_MS = 3_000;
 
 /**
  * Latencies of a preemption request at one node, measured from the operator's command: until the
@@ -49,6 +53,12 @@ export interface CallOutcome extends Leg {
    * a request if no running node controls the signal group.
    */
   readonly isCleared: boolean;
+  /** Set if the call's time ran out before the lamps turned green. */
+  readonly hasExpired?: true;
+  /** Set if the call's time has run out, but the district has not cleared it. */
+  readonly isOverdue?: true;
+  /** The operator who cleared the call. */
+  readonly clearedBy?: Audit;
   /**
    * Nodes that were showing a conflicting green and did not respond. The preemption was delayed
    * until their right-of-way leases (time-limited permissions to show green) expired.
@@ -58,16 +68,18 @@ export interface CallOutcome extends Leg {
 }
 
 /**
- * The observed progress of one preemption call. The maps hold `performance.now` timestamps, keyed
+ * The observed progress of one preemption call. The maps hold monotonic timestamps, keyed
  * by node.
  */
 class CallRecord {
-  startMs = Number.NaN;
+  readonly startMs = realClock.now();
   isCleared = false;
+  ending: Pick<CallOutcome, 'hasExpired' | 'isOverdue' | 'clearedBy'> = {};
   waitedFor: readonly string[] = [];
   readonly receivedAt = new Map<string, number>();
   readonly releasedAt = new Map<string, number>();
   readonly greenAt = new Map<string, number>();
+  #isCommitted = false;
 
   get isOver(): boolean {
     return this.greenAt.size > 0 || this.isCleared;
@@ -76,8 +88,19 @@ class CallRecord {
   /** Updates the progress of a preemption request when a command is committed to the log. */
   record(leg: Leg, command: Command, before: State): void {
     const { intersection, id, group } = leg;
-    const now = performance.now();
-    if (command.kind === 'preempt.clear' && command.id === id) this.isCleared ||= !this.isOver;
+    // The expiry of an earlier call with the same id may be committed just before this one.
+    this.#isCommitted ||= command.kind === 'preempt.call' && command.id === id;
+    if (!this.#isCommitted) return;
+    const now = realClock.now();
+    if (command.kind === 'preempt.clear' && command.id === id && !this.isOver) {
+      this.isCleared = true;
+      if (
+        command.unlessRenewedAfter !== undefined ||
+        now - this.startMs >= (leg.afterS + leg.forS) * 1000
+      )
+        this.ending = { hasExpired: true };
+      else if (command.by) this.ending = { clearedBy: command.by };
+    }
     if (!('intersection' in command) || command.intersection !== intersection) return;
     if (command.kind === 'right.release') recordFirst(this.releasedAt, command.node, now);
     if (command.kind !== 'right.grant' || command.last.call !== id || this.isOver) return;
@@ -92,50 +115,64 @@ const recordFirst = (timestamps: Map<string, number>, node: string, now: number)
   if (!timestamps.has(node)) timestamps.set(node, now);
 };
 
-/**
- * Commits a preemption call for every intersection on the route. Waits until every call is served
- * or cleared, the timeout expires, or the caller cancels through `onStop`.
- */
-export const trackCalls = async (
-  observer: DistrictClient,
+/** Commits a preemption call for every intersection on the route, and waits until each is served. */
+export const trackCalls = (
+  session: DistrictSession,
   legs: readonly Leg[],
-  onStop: (stop: () => void) => void = onStopSignal,
-): Promise<CallOutcome[]> => {
-  const records = legs.map(() => new CallRecord());
-  let check: () => void = () => {};
-  observer.onCommit((command, before) => {
-    for (const [k, leg] of legs.entries()) records[k]?.record(leg, command, before);
-    check();
+): Dispatch<CallOutcome[]> => {
+  const { client } = session;
+  const calls = legs.map((leg) => ({ leg, record: new CallRecord() }));
+  client.onCommit((command, before) => {
+    for (const { leg, record } of calls) record.record(leg, command, before);
   });
-  observer.onLampStatus(({ moment: progress, call, from }) => {
-    const k = legs.findIndex(({ id }) => id === call);
-    const record = records[k];
-    if (!record || progress === 'asked') return;
-    recordFirst(progress === 'taken' ? record.receivedAt : record.greenAt, from, performance.now());
-    check();
+  client.onLampStatus(({ moment, call, from }) => {
+    for (const { leg, record } of moment === 'asked' ? [] : calls) {
+      if (leg.id !== call) continue;
+      recordFirst(moment === 'taken' ? record.receivedAt : record.greenAt, from, realClock.now());
+    }
   });
-  for (const record of records) record.startMs = performance.now();
-  const committed = await commitEach(observer, legs.map(createPreemptCommand));
-  const latestS = Math.max(...legs.map(({ afterS }) => afterS));
-  await new Promise<void>((resolve) => {
-    setTimeout(resolve, latestS * 1000 + GREEN_TIMEOUT_MS);
-    onStop(resolve);
-    check = () => {
-      if (records.every(({ isOver }) => isOver)) setTimeout(resolve, SETTLE_MS);
-    };
-    check();
-  });
-  const servers = servingNodes(observer.state());
-  return legs.map((leg, k) => {
-    const nodes = servers.filter(({ intersection }) => intersection === leg.intersection);
-    const { index, ms } = committed[k] as (typeof committed)[number];
-    return buildOutcome(
-      leg,
-      { index, commitMs: ms },
-      records[k] as CallRecord,
-      nodes.map(({ node }) => node),
-    );
-  });
+  let committed: Committed[] = [];
+  const route = legs.map(({ intersection, group }) => `${intersection}:${group}`).join(',');
+  return {
+    send: async () => {
+      committed = await session.commitEach(legs.map(createPreemptCommand));
+    },
+    targets: legs.map((_, k) => String(k)),
+    limitMs: Math.max(...legs.map(({ afterS }) => afterS)) * 1000 + GREEN_TIMEOUT_MS,
+    observe: (k, elapsedMs) => {
+      const { leg, record } = calls[Number(k)] as (typeof calls)[number];
+      const { intersection, group, id, afterS, forS } = leg;
+      const nodes = session.nodesAt(intersection);
+      if (
+        !record.isOver &&
+        elapsedMs >= afterS * 1000 &&
+        session.isHeldGreen(intersection, group)
+      ) {
+        for (const node of nodes) {
+          if (session.reports.byNode.get(node)?.lamps?.[group] === 'green')
+            recordFirst(record.greenAt, node, realClock.now());
+        }
+      }
+      const greenAgeMs = realClock.now() - Math.min(...record.greenAt.values());
+      if (record.greenAt.size > 0)
+        return { status: nodes.length === 1 || greenAgeMs >= SETTLE_MS ? 'done' : 'waiting' };
+      const isOverdue = !record.isCleared && elapsedMs >= (afterS + forS) * 1000 + EXPIRY_MARGIN_MS;
+      if (isOverdue) record.ending = { isOverdue };
+      const obstacle = session.findObstacleToGreen(intersection, group, id);
+      return { status: record.isCleared || isOverdue ? 'failed' : 'waiting', obstacle };
+    },
+    result: () => {
+      const servers = servingNodes(client.state());
+      return calls.map(({ leg, record }, k) => {
+        const { index = 0, ms = 0 } = committed[k] ?? {};
+        const nodes = servers.flatMap((one) =>
+          one.intersection === leg.intersection ? one.node : [],
+        );
+        return buildOutcome(leg, { index, commitMs: ms }, record, nodes);
+      });
+    },
+    undo: [`preempt --route ${route} --clear`],
+  };
 };
 
 const buildOutcome = (
@@ -153,6 +190,7 @@ const buildOutcome = (
     takenMs: first(record.receivedAt),
     greenMs: first(record.greenAt),
     isCleared: record.isCleared,
+    ...record.ending,
     waitedFor: record.waitedFor,
     nodes: nodes.map((node) => ({
       node,

@@ -1,41 +1,11 @@
-/**
- * Issues and clears preemption calls, through the district's log or directly at the cabinets on
- * this host. `preemption-tracking.ts` tracks a call until the lamps are green.
- */
+/** Clears preemption calls, and issues them without waiting. `preemption-tracking.ts` waits. */
 import { createPreemptCommand, type Leg, type Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { setCabinetInput } from './cabinet-input.ts';
+import { type Dispatch, runCommand } from './command-runner.ts';
 import { resolveLegs } from './command-targets.ts';
-import { commitEach } from './commit-each.ts';
-import type { DistrictClient } from './district-client.ts';
-import { type JoinOptions, withObserver } from './observer.ts';
-import { GREEN_TIMEOUT_MS } from './preemption-tracking.ts';
-
-/**
- * The result of a preemption at one cabinet. `greenMs` is null if the lamps did not change before
- * the timeout.
- */
-export interface LocalCall extends Stop {
-  readonly greenMs: number | null;
-}
-
-/**
- * Sets or resets the preemption inputs of the cabinets on this host, and waits for the lamps to
- * change.
- */
-export const preemptLocally = (
-  district: District,
-  route: readonly Stop[],
-  { active, forMs }: { active: boolean; forMs: number },
-): Promise<LocalCall[]> =>
-  Promise.all(
-    route.map(async (stop) => {
-      const input = { ...stop, input: 'preempt' as const, active, forMs };
-      const isDone = (lamps: Record<string, string>) => !active || lamps[stop.group] === 'green';
-      const greenMs = await setCabinetInput({ district, input, isDone, limitMs: GREEN_TIMEOUT_MS });
-      return { ...stop, greenMs };
-    }),
-  );
+import type { Committed } from './district-client.ts';
+import { connectDirectly, type DistrictSession } from './district-session.ts';
+import type { JoinOptions } from './observer.ts';
 
 export interface ClearedCall extends Stop {
   readonly id: string;
@@ -43,28 +13,44 @@ export interface ClearedCall extends Stop {
   readonly commitMs: number;
 }
 
-/** Clears the preemption call at each intersection of a route. */
+/**
+ * Clears the preemption call at each intersection of a route. Stops without a call are skipped,
+ * because a route's calls expire one by one. If no stop has a call, the district refuses.
+ */
 export const clearCalls = async (
-  client: DistrictClient,
-  legs: readonly Leg[],
-): Promise<ClearedCall[]> => {
-  const committed = await commitEach(
-    client,
-    legs.map(({ id }) => ({ kind: 'preempt.clear', id })),
-  );
-  return legs.map(({ intersection, group, id }, k) => {
-    const { index = 0, ms = 0 } = committed[k] ?? {};
-    return { intersection, group, id, index, commitMs: ms };
-  });
+  session: DistrictSession,
+  route: readonly Leg[],
+): Promise<Dispatch<ClearedCall[]>> => {
+  const { client } = session;
+  await client.catchUp?.();
+  const { preemptions = [] } = client.tentativeState?.() ?? client.state();
+  const active = route.filter((leg) => preemptions.some(({ id }) => id === leg.id));
+  const legs = active.length > 0 ? active : route;
+  let committed: Committed[] = [];
+  return {
+    send: async () => {
+      committed = await session.commitEach(legs.map(({ id }) => ({ kind: 'preempt.clear', id })));
+    },
+    result: () =>
+      legs.map(({ intersection, group, id }, k) => {
+        const { index = 0, ms = 0 } = committed[k] ?? {};
+        return { intersection, group, id, index, commitMs: ms };
+      }),
+    undo: legs.map(({ intersection, group }) => `preempt ${intersection} ${group}`),
+  };
 };
 
 /** Commits the preemption calls for a route without waiting for the lamps to change. */
-export const preemptRoute = (
+export const preemptRoute = async (
   district: District,
   joinOptions: JoinOptions,
   { route, forS }: { route: readonly Stop[]; forS: number },
-): Promise<void> =>
-  withObserver(district, joinOptions, async (observer) => {
-    const legs = resolveLegs(observer.state(), route, forS);
-    await commitEach(observer, legs.map(createPreemptCommand));
+): Promise<void> => {
+  await runCommand({
+    connect: connectDirectly(district, joinOptions),
+    prepare: (session) => {
+      const commands = resolveLegs(session.state(), route, forS).map(createPreemptCommand);
+      return { send: () => session.commitEach(commands), result: () => undefined };
+    },
   });
+};

@@ -14,7 +14,9 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import { buildRetireCommand, isRetired } from '../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { type ChangeSession, listRunningOutdated, refuseIfAny } from './intersection-change.ts';
+import type { Dispatch } from './command-runner.ts';
+import type { DistrictSession } from './district-session.ts';
+import { listRunningOutdated, refuseIfAny } from './intersection-change.ts';
 
 /** Time for a leadership transfer and the voter changes. */
 const VOTERS_TIMEOUT_MS = 15_000;
@@ -79,20 +81,29 @@ export const previewRetirement = (state: State, retirement: Retirement): Retirem
 };
 
 export const commitRetirement = async (
-  session: ChangeSession,
+  session: DistrictSession,
   retirement: Retirement,
-): Promise<RetirementResult> => {
-  const { client, reports } = session;
+): Promise<Dispatch<RetirementResult>> => {
+  const { client } = session;
   const command = buildRetireCommand(client.state(), retirement);
   refuseIfAny(await listRunningOutdated(session, command));
-  const { index } = await client.commit(command);
+  let index = 0;
   const listVoting = () => {
     const state = client.state();
     return state.voters.filter((voter) => isRetired(state, voter)).map(({ node }) => node);
   };
-  await reports.waitUntil(client, () => listVoting().length === 0, VOTERS_TIMEOUT_MS);
-  const voting = listVoting();
-  return { outcome: voting.length === 0 ? 'done' : 'pending', index, voting };
+  return {
+    send: async () => {
+      ({ index } = await client.commit(command));
+    },
+    targets: ['voters'],
+    limitMs: VOTERS_TIMEOUT_MS,
+    observe: () => ({ status: listVoting().length === 0 ? 'done' : 'waiting' }),
+    result: () => {
+      const voting = listVoting();
+      return { outcome: voting.length === 0 ? 'done' : 'pending', index, voting };
+    },
+  };
 };
 
 /**
@@ -100,10 +111,10 @@ export const commitRetirement = async (
  * a node of an earlier release learns nothing more, and would keep cycling.
  */
 export const waitUntilInformed = async (
-  { client, reports }: ChangeSession,
+  session: DistrictSession,
   nodes: readonly string[],
 ): Promise<void> => {
   const isInformed = (node: string) =>
-    reports.byNode.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired') === true;
-  await reports.waitUntil(client, () => nodes.every(isInformed), INFORMED_TIMEOUT_MS);
+    session.reports.byNode.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired') === true;
+  await session.waitUntil(() => nodes.every(isInformed), INFORMED_TIMEOUT_MS);
 };

@@ -3,7 +3,6 @@
  * cluster.
  */
 
-import { setTimeout as wait } from 'node:timers/promises';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { Message, Only } from '../../protocol/cluster/event.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -22,6 +21,7 @@ import {
 import type { NetworkOptions } from '../network-options.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
 import { StatusListener } from './status-listener.ts';
+import { findSurveyWarnings } from './status-warnings.ts';
 
 /**
  * Signal forecasts are requested this long before the listening period ends, so that they are still
@@ -30,6 +30,7 @@ import { StatusListener } from './status-listener.ts';
 const FORECAST_LEAD_MS = 500;
 /** A report is one datagram. It can be lost or late, or arrive before its sender is authenticated. */
 const REPORT_RETRIES_MAX = 6;
+const DISTRICTS_MAX = 8;
 
 export interface Survey {
   readonly received: ReceivedStatuses;
@@ -64,31 +65,50 @@ export const openSurvey = async (district: District, options: KeyOptions & Netwo
 /**
  * Asks all nodes to send their discovery announcements and signal forecasts. Collects the responses
  * for `forMs` milliseconds, or until the process is interrupted. It then asks again while a node has
- * not reported its alarms, because a missing report would look like the absence of alarms.
+ * not reported its alarms, because a missing report would look like the absence of alarms. With
+ * `asksAll`, it also asks every other district that it hears.
  */
-export const surveyNodes = async (district: District, options: SurveyOptions): Promise<Survey> => {
+export const surveyNodes = async (
+  district: District,
+  options: SurveyOptions & { readonly asksAll?: boolean },
+): Promise<Survey> => {
   const { listener, port, keyring, request } = await openSurvey(district, options);
-  const stop = new AbortController();
-  onStopSignal(() => stop.abort());
-  const ask = async (message: Message, waitMs: number) => {
-    if (stop.signal.aborted) return;
-    listener.sendRequest(port, message);
-    // The wait rejects only if it is aborted.
-    await wait(waitMs, undefined, { signal: stop.signal }).catch(() => {});
+  let isStopped = false;
+  let endWait = () => {};
+  onStopSignal(() => {
+    isStopped = true;
+    endWait();
+  });
+  const ask = async (messages: readonly Message[], waitMs: number) => {
+    if (isStopped) return;
+    for (const message of messages) listener.sendRequest(port, message);
+    await new Promise<void>((resolve) => {
+      endWait = resolve;
+      setTimeout(resolve, waitMs);
+    });
   };
   const reportRequest = { ...request, asks: false, forecast: true };
-  const listUnreported = () => listener.received.listUnreported(district.name);
-  await ask(request, Math.max(0, options.forMs - FORECAST_LEAD_MS));
-  await ask(reportRequest, Math.min(options.forMs, FORECAST_LEAD_MS));
-  for (let retry = 0; retry < REPORT_RETRIES_MAX && listUnreported().length > 0; retry += 1)
-    await ask(reportRequest, FORECAST_LEAD_MS);
+  const { received } = listener;
+  const listReportRequests = () => {
+    const heard = [...received.nodes.values()].flatMap(({ announce }) => announce ?? []);
+    const others = new Map(heard.map((one) => [one.district, one.contract]));
+    others.delete(district.name);
+    const asked = options.asksAll ? [...others].slice(0, DISTRICTS_MAX) : [];
+    return [
+      ...asked.map(([district, contract]) => ({ ...reportRequest, district, contract })),
+      reportRequest,
+    ];
+  };
+  const listUnanswered = () =>
+    listReportRequests().filter((one) => received.listUnreported(one.district).length > 0);
+  await ask([request], Math.max(0, options.forMs - FORECAST_LEAD_MS));
+  await ask(listReportRequests(), Math.min(options.forMs, FORECAST_LEAD_MS));
+  for (let retry = 0; retry < REPORT_RETRIES_MAX && listUnanswered().length > 0; retry += 1)
+    await ask(listUnanswered(), FORECAST_LEAD_MS);
   await port.close();
-  const unreported = listUnreported().join(', ');
   const warnings = [
     ...(isInsecure(options.interface, options) ? [INSECURE_WARNING] : []),
-    ...(unreported
-      ? [`No report arrived from ${unreported}, so alarms and overrides may be missing.`]
-      : []),
+    ...findSurveyWarnings(received, options.asksAll ? undefined : district.name),
   ];
   const silenceAdvice = formatSilenceAdvice(keyring).trim();
   return {

@@ -1,8 +1,34 @@
 /** Warnings for `greenwave status` about conditions that the nodes cannot report themselves. */
 import { CLOCK_TOLERANCE_MS } from '../../actors/bus/district-clock.ts';
+import { formatNames } from '../../protocol/alarm-rows.ts';
+import { formatObstacle } from '../../protocol/obstacle.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';
 import type { ClusterStatus, DistrictStatus, NodeStatus } from './district-status.ts';
+import { describeNoConnection } from './obstacles.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
+
+/** Names what a missing report, or the wrong district file, may hide. */
+export const findSurveyWarnings = (
+  received: ReceivedStatuses,
+  only: string | undefined,
+): string[] => {
+  const announcements = [...received.nodes.values()].flatMap(({ announce }) => announce ?? []);
+  const isShown = ({ district }: { district: string }) => district === (only ?? district);
+  const unreported = announcements
+    .filter((one) => isShown(one) && received.listUnreported(one.district).includes(one.from))
+    .map(({ from: node, host, port }) => ({ node, address: `${host}:${port}` }));
+  if (unreported.length > 0) {
+    const obstacle = formatObstacle(describeNoConnection(unreported, 'any response'));
+    return [
+      `No report arrived from ${formatNames(unreported.map(({ node }) => node))}, so alarms and overrides may be missing: ${obstacle}.`,
+    ];
+  }
+  if (announcements.length === 0 || announcements.some(isShown)) return [];
+  const heard = formatNames([...new Set(announcements.map(({ district }) => district))]);
+  return [
+    `The district ${heard} is heard here, but not ${only}. If you mean that one, pass its district file.`,
+  ];
+};
 
 export const findStatusWarnings = (
   received: ReceivedStatuses,
@@ -31,18 +57,18 @@ export const findStatusWarnings = (
   return warnings;
 };
 
-const describeLowTolerance = ({ voters = [], failuresTolerated }: ClusterStatus): string[] => {
-  if (failuresTolerated === undefined || failuresTolerated > 0) return [];
+const describeLowTolerance = ({
+  voters = [],
+  failuresTolerated,
+  stopped = [],
+}: ClusterStatus): string[] => {
+  // A lost majority is an obstacle (`obstacles.ts`).
+  if (failuresTolerated !== 0) return [];
   const listNames = (some: typeof voters) => some.map(({ node }) => node).join(', ');
   const down = listNames(voters.filter(({ isLive }) => !isLive));
   const hasFaultyStore = voters.some(({ cannotWrite, hasNewStore }) => cannotWrite || hasNewStore);
-  const remedy = hasFaultyStore ? 'Repair' : 'Start';
-  if (failuresTolerated < 0) {
-    return [
-      `A majority of the voters ${hasFaultyStore ? 'cannot vote' : 'is down'}, so no command can be committed. ${remedy} ${down}. ` +
-        'If their stores are lost for good, see "greenwave recover --help".',
-    ];
-  }
+  const areStopped = voters.every(({ node, isLive }) => isLive || stopped.includes(node));
+  const remedy = hasFaultyStore ? 'Repair' : areStopped ? 'Start' : 'Reconnect or start';
   return [
     down === ''
       ? `The district tolerates no failure of ${listNames(voters)}: it has no other voter. Fault tolerance needs three running nodes.`

@@ -6,9 +6,14 @@
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GreenwaveNode } from '../../actors/node.ts';
+import { readRosterView } from '../../actors/roster-view.ts';
+import { readServedPreemption } from '../../actors/served-preemption.ts';
 import { startupSocket } from '../../cabinet/host/address.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
 import { followsFileIfAlone } from '../../machines/description/startup-status.ts';
+import { isLampOrder } from '../../machines/replicated-state/orders.ts';
+import type { Context as Phases } from '../../machines/signal-control/phases.ts';
+import { messages } from '../../protocol/cluster/messages.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
@@ -23,11 +28,14 @@ const POLL_INTERVAL_MS = 100;
 const POLLS_MAX = 100;
 const NOT_STORED = 'the node cannot record this in its store: repair its disk, and try again';
 
+const { orders, control, preemption } = messages['node.alarms'].payload.properties;
 const optionalText = Type.Optional(Type.String());
 const lineSchema = Type.Object({
   status: optionalText,
   /** True while the node shows no green because the host lacks its address. */
   awaitsAddress: Type.Optional(Type.Boolean()),
+  /** What may keep a command at the cabinet from taking effect. Absent in earlier releases. */
+  report: Type.Optional(Type.Object({ orders, control, preemption })),
   nonce: optionalText,
   refused: optionalText,
   proof: optionalText,
@@ -37,7 +45,10 @@ export type StartupLine = Static<typeof lineSchema>;
 const lineCheck = schemaCheck(lineSchema);
 
 /** True if the node waits because it may lack an order, which a technician can accept. */
-export const canEndWait = ({ status = '', awaitsAddress = false }: StartupLine): boolean =>
+export const canEndWait = ({
+  status = '',
+  awaitsAddress = false,
+}: Pick<StartupLine, 'status' | 'awaitsAddress'>): boolean =>
   mayHaveLostOrder(status) || (awaitsAddress && followsFileIfAlone(status));
 
 export const parseStartupLine = (text: string): StartupLine | undefined => {
@@ -65,6 +76,19 @@ export interface StartupSocketOptions {
   readonly awaitsAddress: () => boolean;
   readonly report: (message: string) => void;
 }
+
+const readReport = (
+  { getSnapshot }: Pick<GreenwaveNode, 'getSnapshot'>,
+  intersection: string,
+): NonNullable<StartupLine['report']> => {
+  const { orders: all = [] } = readRosterView(getSnapshot)?.state ?? {};
+  const report = (getSnapshot('phases')?.context as Phases | undefined)?.mode.report;
+  return {
+    orders: all.filter((order) => order.intersection === intersection && isLampOrder(order)),
+    ...(report && { control: report }),
+    ...readServedPreemption(getSnapshot),
+  };
+};
 
 export const serveStartup = (options: StartupSocketOptions): { close(): void } => {
   const { district, node, intersection, keyring, current, awaitsAddress, report } = options;
@@ -103,7 +127,13 @@ export const serveStartup = (options: StartupSocketOptions): { close(): void } =
       const response = refused === undefined ? await endWait() : { ...readStatus(), refused };
       socket.end(serialiseStartupLine(response));
     });
-    socket.write(serialiseStartupLine({ ...readStatus(), ...(nonce && { nonce }) }));
+    socket.write(
+      serialiseStartupLine({
+        ...readStatus(),
+        report: readReport(current(), intersection),
+        ...(nonce && { nonce }),
+      }),
+    );
   });
   server.maxConnections = CLIENTS_MAX;
   const path = startupSocket(district, node);

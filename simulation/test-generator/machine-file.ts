@@ -7,6 +7,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   description: ['description', 'enrolment', 'reload', 'startup'],
   fallback: ['fallback'],
   keys: ['keys'],
+  operator: ['command'],
   orders: ['orders'],
   'member-lifecycle': ['departure', 'rejoin'],
   membership: ['detector', 'genesis', 'membership'],

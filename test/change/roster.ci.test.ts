@@ -40,7 +40,7 @@ describe('a stopped node', () => {
     const { district, leader, voters } = await start();
     await district.host('n1').stopNode();
     await district.pass(10_000);
-    expect(voters()).toBe('n1 (down), n2, n3; tolerates 0 failures');
+    expect(voters()).toBe('n1 (unreachable), n2, n3; tolerates 0 failures');
     expect(leader().alarms).toContainEqual(
       expect.stringContaining('of x1 is stopped or unreachable'),
     );
@@ -76,7 +76,7 @@ describe('a stopped node', () => {
     host.powerOn();
     await district.pass(15_000);
     expect(host.alarms.join()).toMatch(/of x2 is stopped or unreachable.*of x3 is stopped or/);
-    expect(voters(host)).toBe('n1, n2 (down), n3 (down); no majority');
+    expect(voters(host)).toBe('n1, n2 (unreachable), n3 (unreachable); no majority');
   });
 });
 

@@ -9,6 +9,7 @@ import { lan } from '../../protocol/district/timing.ts';
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict, waitForPeers } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
+import { PROGRESS } from './progress.ts';
 
 const { beatMs, retryMs } = lan();
 const sandbox = new Sandbox();
@@ -65,7 +66,7 @@ describe('greenwave contract', () => {
       run.file,
       '--json',
     );
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect({ code, stderr }).toEqual({ code: 0, stderr: PROGRESS });
     expect(json()).toMatchObject({ outcome: 'changed', absent: [] });
     expect(json().changes).toMatchObject([{ text: `beatMs ${beatMs} → ${beatMs - 40}` }]);
     expect(json().nodes).toHaveLength(3);

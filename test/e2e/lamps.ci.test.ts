@@ -114,7 +114,7 @@ test('a latch persists after the driver exits and can be cleared without a drive
   const repeated = clear();
   expect(await repeated.ended()).toBe(2);
   expect(repeated.stderr).toMatch(
-    /^greenwave: no lamp driver for crossing is listening at .*, and the latch file .*crossing\.latch does not exist; use the same --socket or --latch as the driver\n$/,
+    /^greenwave: no lamp driver for crossing is listening at .*, and the latch file .*crossing\.latch does not exist; run this command at the cabinet, with the same --socket or --latch as the driver\n$/,
   );
 });
 

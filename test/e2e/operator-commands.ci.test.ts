@@ -7,6 +7,7 @@ import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.
 import { crossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
+import { PROGRESS } from './progress.ts';
 
 const sandbox = new Sandbox();
 let run: RunningDistrict;
@@ -49,7 +50,7 @@ describe('greenwave preempt', () => {
   test('commits the call, exits when the lamps are green, and holds the green until the call is cleared', async () => {
     for (const group of ['NS', 'EW']) {
       const { code, json, stderr } = await greenwave('preempt', 'x2', group, run.file, '--json');
-      expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+      expect({ code, stderr }).toEqual({ code: 0, stderr: PROGRESS });
       const [call] = json().calls;
       expect(call).toMatchObject({ intersection: 'x2', group, afterS: 0, forS: 60 });
       // The time limit allows for two greens of 2 s and two stage changes of 1.5 s.
@@ -138,7 +139,7 @@ describe('greenwave order', () => {
 
   test('exits once the lamps flash or return to normal, and lists active overrides with their end times', async () => {
     const flashing = await order('x2', 'flash', '--for', '2h', '--by', 'ann');
-    expect({ code: flashing.code, stderr: flashing.stderr }).toEqual({ code: 0, stderr: '' });
+    expect({ code: flashing.code, stderr: flashing.stderr }).toEqual({ code: 0, stderr: PROGRESS });
     const [issued] = flashing.json().orders;
     expect(issued).toMatchObject({ intersection: 'x2', order: 'flash' });
     expect(Math.abs(issued.untilMs - Date.now() - 7_200_000)).toBeLessThan(60_000);
@@ -211,7 +212,7 @@ describe('greenwave plan', () => {
   test('reports when each node received the plan and when its lamps followed it', async () => {
     const file = sandbox.file('rush.json', plan('rush', 7));
     const { code, json, stderr } = await greenwave('plan', file, run.file, '--json');
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect({ code, stderr }).toEqual({ code: 0, stderr: PROGRESS });
     expect(json()).toMatchObject({ plan: 'rush' });
     expect(json().nodes).toHaveLength(3);
     for (const { takenMs, litMs } of json().nodes) {
@@ -256,7 +257,7 @@ describe('greenwave plan', () => {
 
   test('modifies the active plan until it is released with --automatic', async () => {
     const split = await greenwave('plan', run.file, '--split', 'x1:ns=6.5', '--json');
-    expect({ code: split.code, stderr: split.stderr }).toEqual({ code: 0, stderr: '' });
+    expect({ code: split.code, stderr: split.stderr }).toEqual({ code: 0, stderr: PROGRESS });
     expect(split.json().plan).toMatch(/\+1$/);
     const offset = await greenwave('plan', run.file, '--offset', 'x1=1,x3=4', '--json');
     expect(offset.json().plan).toMatch(/\+2$/);

@@ -37,6 +37,7 @@ test('--all is refused or committed as a whole, waits for a stopped node, and is
     ['x1', 'x2', 'x3'].map((id) => [id, id === absent ? 'pending' : 'done']),
   );
   expect(results).toContainEqual(expect.objectContaining({ reason: 'absent' }));
+  expect(dark.json().obstacles).toMatchObject([{ kind: 'nodeLost', intersection: absent }]);
   const { orders, groups, warnings } = (await operate('town.key', 'status', '--for', '3')).json();
   expect(orders).toContainEqual(expect.objectContaining({ intersection: absent, isPending: true }));
   expect(groups).toMatchObject([{ failuresTolerated: 0, stopped: [stopped], outdated: [] }]);
@@ -64,4 +65,11 @@ test('--all is refused or committed as a whole, waits for a stopped node, and is
     { text: 'x1, x2, x3: override set: dark for 1 h', by: { key: 'night shift', user: 'ann' } },
     { text: `retires ${absent}`, by: { key: 'operator', user: 'bob' } },
   ]);
+
+  // People who share a login are told apart by their keys.
+  const id = run.leader.replace('n', 'x');
+  const renew = async (key: string) =>
+    (await operate(key, 'order', id, 'dark', '--for', '1h', '--by', 'ann')).json().orders;
+  expect(await renew('crew.key')).toMatchObject([{ replaced: [{ order: 'dark' }] }]);
+  expect(await renew('town.operator.key')).toMatchObject([{ suspended: [{ order: 'dark' }] }]);
 });

@@ -9,10 +9,12 @@ import { formatPreemptionCall } from '../../cli/output/preemption-text.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { resolveLegs } from '../../runtime/operator/command-targets.ts';
+import { runWithClient } from '../../runtime/operator/district-session.ts';
 import { withObserver } from '../../runtime/operator/observer.ts';
 import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
 import { createLampDistrict } from '../../tools/bench/lamp-district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
+import { PROGRESS } from './progress.ts';
 
 const sandbox = new Sandbox();
 const described = createLampDistrict({
@@ -66,7 +68,7 @@ afterAll(() => sandbox.clear());
 test('greenwave preempt reports when each node received the call, gave way and showed green', async () => {
   for (const group of ['b', 'a']) {
     const { code, json, stderr } = await greenwave('preempt', 's1', group, file);
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect({ code, stderr }).toEqual({ code: 0, stderr: PROGRESS });
     const [call] = json().calls;
     expect(call).toMatchObject({ waitedFor: [], isCleared: false });
     const followed = call.nodes.find(({ node }: { node: string }) => node === `s1${group}`);
@@ -83,7 +85,7 @@ test('greenwave plan waits for the lamps of all nodes that share an intersection
   ];
   const plan = { id: 'rush', cycleS: 11, intersections: [{ id: 's1', offsetS: 0, splits }] };
   const { code, json, stderr } = await greenwave('plan', sandbox.file('rush.json', plan), file);
-  expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+  expect({ code, stderr }).toEqual({ code: 0, stderr: PROGRESS });
   // An on-demand signal group might never turn green, so the command does not wait for it.
   const followed: PlanRow[] = json().nodes;
   expect(followed).toMatchObject([
@@ -137,7 +139,9 @@ test('greenwave preempt waits for an unreachable node that holds a conflicting g
       await lamps.until('the start of a green', () => greensOf(green, mark) > 0);
       nodes.get(`s1${green}`)?.signal('SIGSTOP');
       const legs = resolveLegs(observer.state(), [{ intersection: 's1', group: called }], 60);
-      const [call] = await trackCalls(observer, legs, () => {});
+      const [call] = await runWithClient(observer, readDistrict(file), (session) =>
+        trackCalls(session, legs),
+      );
       nodes.get(`s1${green}`)?.signal('SIGCONT');
       expect(call).toMatchObject({ waitedFor: [`s1${green}`], isCleared: false });
       expect(call?.greenMs).toBeGreaterThan(2_000);
@@ -148,4 +152,15 @@ test('greenwave preempt waits for an unreachable node that holds a conflicting g
   const checker = createSafetyChecker(district.intersections);
   for (const line of lamps.lines) if (line.kind === 'lamps') checker.see(line);
   expect(checker.verdict().unsafe).toEqual([]);
+});
+
+test('greenwave preempt names the lost node of its signal group', async () => {
+  // The previous test has left a preemption, so the group that is red now stays red.
+  const last = lamps.lines.findLast((line) => line.kind === 'lamps');
+  const lost = last?.kind === 'lamps' && last.lamps['a'] === 'green' ? 'b' : 'a';
+  nodes.get(`s1${lost}`)?.signal('SIGKILL');
+  const { code, json } = await greenwave('preempt', 's1', lost, file, '--for', '8');
+  expect(code).toBe(1);
+  const cause = expect.stringContaining(`s1${lost} of s1`);
+  expect(json().obstacles).toMatchObject([{ kind: 'nodeLost', cause }]);
 });

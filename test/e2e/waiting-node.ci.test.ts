@@ -82,5 +82,7 @@ test('commands name a node that waits outside the cluster, and what ends its wai
   expect(order).toMatchObject({ code: 1, text: expect.stringMatching(wait) });
   expect(order.text).not.toMatch(/is stopped|still cycle/);
   expect((await run('priority', 'x2', 'NS', 'town.json', '--for', '1')).text).toMatch(wait);
-  expect((await run('status', 'town.json')).text).toMatch(/awaitingDistrict.*\nTo end the wait/);
+  expect((await run('status', 'town.json')).text).toMatch(
+    /awaitingDistrict.*To\s+end\s+the\s+wait/s,
+  );
 });

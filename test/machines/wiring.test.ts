@@ -21,6 +21,7 @@ import { electionMachine } from '../../machines/consensus/election.ts';
 import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { rejoinMachine } from '../../machines/member-lifecycle/rejoin.ts';
 import { concerns } from '../../machines/node.ts';
+import { commandMachine } from '../../machines/operator/command.ts';
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { ROOT } from '../source-text.ts';
 import { ANY_EVENT, listUses, type Use } from './wiring.ts';
@@ -28,6 +29,7 @@ import { ANY_EVENT, listUses, type Use } from './wiring.ts';
 const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
   ...Object.entries(concerns).map(([name, machine]) => ({ file: fileOfMachine(name), machine })),
   { file: 'machines/incarnations.ts', machine: incarnationsMachine },
+  { file: fileOfMachine('command'), machine: commandMachine },
   { file: fileOfMachine('rejoin'), machine: rejoinMachine },
   { file: 'integrations/nats/corridor/corridor.ts', machine: corridorMachine },
   { file: 'integrations/nats/outbox.ts', machine: outboxMachine },

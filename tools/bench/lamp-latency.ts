@@ -12,6 +12,7 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { resolveLegs } from '../../runtime/operator/command-targets.ts';
+import { runWithClient } from '../../runtime/operator/district-session.ts';
 import { type Observer, withObserver } from '../../runtime/operator/observer.ts';
 import { adoptPlan } from '../../runtime/operator/plan-adoption.ts';
 import { trackCalls } from '../../runtime/operator/preemption-tracking.ts';
@@ -90,7 +91,6 @@ interface Environment {
 }
 
 /** No-op stop handler: the benchmark does not cancel commands on Ctrl-C. */
-const onStop = () => {};
 
 class LatencyRounds {
   readonly #environment: Environment;
@@ -124,7 +124,9 @@ class LatencyRounds {
     const { observer, district } = this.#environment;
     const plan = createPlan(district, this.#commands);
     const createRejection = () => new Error(`plan ${plan.id} was rejected`);
-    const { nodes } = await adoptPlan(observer, { plan }, createRejection, onStop);
+    const { nodes } = await runWithClient(observer, district, (session) =>
+      adoptPlan(session, { plan }, createRejection),
+    );
     return planSamples(nodes, this.#isShared);
   }
 
@@ -190,13 +192,13 @@ class LatencyRounds {
   }
 
   async #followCalls(stops: readonly Stop[]) {
-    const { observer } = this.#environment;
+    const { observer, district } = this.#environment;
     // Submits a separate preemption call for each intersection instead of a route, so that all
     // intersections are preempted at the same time.
     const legs = stops.flatMap((stop) =>
       resolveLegs(observer.state(), [stop], PREEMPTION_DURATION_S),
     );
-    const calls = await trackCalls(observer, legs, onStop);
+    const calls = await runWithClient(observer, district, (session) => trackCalls(session, legs));
     const activeCalls = calls.filter(({ isCleared }) => !isCleared);
     await Promise.all(activeCalls.map(({ id }) => observer.commit({ kind: 'preempt.clear', id })));
     return calls;

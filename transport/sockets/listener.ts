@@ -64,10 +64,17 @@ export class Listener {
         const host = socket.remoteAddress ?? 'an unknown peer';
         // After a handshake timeout the server only reports the error and leaves the socket open.
         socket.destroy();
-        onError(
-          'keyless',
-          `disconnected ${host}: TLS handshake with the district key failed (${errorCodeOf(error)})`,
-        );
+        const code = errorCodeOf(error);
+        if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') {
+          onError(
+            'handshake',
+            `disconnected ${host}: the TLS handshake timed out; check the firewalls and the MTU between the hosts`,
+          );
+        } else
+          onError(
+            'keyless',
+            `disconnected ${host}: TLS handshake with the district key failed (${code})`,
+          );
       })
       .on('drop', () =>
         onError(

@@ -36,6 +36,7 @@ export const sendCommand = async (
     let isSent = false;
     try {
       const nonce = await client.fetchNonce();
+      if (isAbandoned()) throw new OperatorError('the command has ended');
       isSent = true;
       return await client.sendOrder(command, nonce);
     } catch (error) {

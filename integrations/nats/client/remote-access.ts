@@ -17,12 +17,14 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
 import { persistRegistry } from '../../../runtime/keys/registry-file.ts';
-import type {
-  ClientOptions,
-  Committed,
-  DistrictClient,
-  LampStatus,
+import {
+  type ClientOptions,
+  type Committed,
+  type DistrictClient,
+  identifyAuthor,
+  type LampStatus,
 } from '../../../runtime/operator/district-client.ts';
+import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
 import { rejectionError } from '../../../runtime/operator/observer.ts';
 import { checkKeyLimits } from '../order-authoriser.ts';
 import type { GatewayResponses, RelayedEvent } from '../queries.ts';
@@ -45,8 +47,8 @@ export const withRemote = async <T>(
   options: RemoteOptions,
   act: (access: DistrictClient) => Promise<T>,
 ): Promise<T> => {
-  const { client, limits } = await open(district, options);
-  const access = new RemoteAccess(client, { ...options, limits });
+  const { client, limits, author } = await open(district, options);
+  const access = new RemoteAccess(client, { ...options, limits, author });
   try {
     await access.open();
     const result = await Promise.race([act(access), access.failed]);
@@ -91,7 +93,7 @@ const open = async (district: District, options: RemoteOptions) => {
   const client = new GatewayClient(connection, { district: district.name, nats, keyring });
   try {
     await client.discover(!onlyWatches);
-    return { client, limits: keyring?.limits };
+    return { client, limits: keyring?.limits, author: () => identifyAuthor(options.user, keyring) };
   } catch (error) {
     client.close();
     throw error;
@@ -105,13 +107,18 @@ const warn = (text: string): void => void process.stderr.write(`greenwave: ${tex
 interface AccessOptions extends ClientOptions {
   /** The permissions of the operator's key, if they are limited. */
   readonly limits: OperatorLimits | undefined;
+  readonly author: DistrictClient['author'];
 }
 
 class RemoteAccess implements DistrictClient {
   readonly failed: Promise<never>;
+  readonly joined = Promise.resolve();
+  readonly reports = new DistrictReports();
+  readonly author: DistrictClient['author'];
+  readonly isRelayed = true;
   readonly #client: GatewayClient;
   readonly #options: AccessOptions;
-  readonly #listeners = new Set<EventCallback>();
+  readonly #listeners = new Set<EventCallback>([this.reports.record]);
   #state: State = { voters: [], members: [] };
   /** The overrides that include uncommitted entries, until the next entry is committed. */
   #tentativeOrders: State['orders'];
@@ -126,6 +133,7 @@ class RemoteAccess implements DistrictClient {
   constructor(client: GatewayClient, options: AccessOptions) {
     this.#client = client;
     this.#options = options;
+    this.author = options.author;
     if (options.onEvent) this.#listeners.add(options.onEvent);
     this.failed = new Promise((_, reject) => {
       this.#fail = reject;

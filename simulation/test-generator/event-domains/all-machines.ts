@@ -8,9 +8,11 @@ import { incarnationsMachine } from '../../../machines/incarnations.ts';
 import { departureMachine } from '../../../machines/member-lifecycle/departure.ts';
 import { rejoinMachine } from '../../../machines/member-lifecycle/rejoin.ts';
 import { nodeMachine } from '../../../machines/node.ts';
+import { commandMachine } from '../../../machines/operator/command.ts';
 import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { arrivals } from './arrivals.ts';
+import { command } from './command.ts';
 import { contract } from './contract.ts';
 import { coordination } from './coordination.ts';
 import { demand } from './demand.ts';
@@ -72,6 +74,7 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   incarnations,
   departure,
   rejoin,
+  command,
 };
 
 export interface TestableMachine {
@@ -86,6 +89,7 @@ export const allMachines: readonly TestableMachine[] = Object.entries({
   incarnations: incarnationsMachine,
   departure: departureMachine,
   rejoin: rejoinMachine,
+  command: commandMachine,
 }).map(([name, machine]) => {
   const eventDomain = eventDomains[name];
   if (!eventDomain)

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { formatStatusLines } from '../../../cli/output/status-text.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import { computeStatus } from '../../../runtime/operator/district-status.ts';
+import { findObstacles, type Report } from '../../../runtime/operator/obstacles.ts';
 import { ReceivedStatuses } from '../../../runtime/operator/received-statuses.ts';
-import { findRosterWarnings } from '../../../runtime/operator/status-warnings.ts';
 import { darkOrder, FaultyDistrict } from '../../actors/faulty-district.ts';
 
 const town = new FaultyDistrict(3);
@@ -45,11 +45,15 @@ test.each([
 
 test('status gives no advice to restore a cluster in which only retired nodes run', () => {
   const voters = ['n1', 'n2', 'n3'].map((node) => ({ node, isLive: node === 'n3' }));
-  const groups = status.groups.map((group) => ({ ...group, voters, failuresTolerated: -1 }));
-  const listWarnings = (nodes: typeof status.nodes) =>
-    findRosterWarnings(received, { groups, nodes });
-  expect(listWarnings(status.nodes.slice(2))).toEqual([]);
-  expect(listWarnings(status.nodes)).toEqual([expect.stringContaining('greenwave recover')]);
+  const quorum = { voters, stopped: [], outdated: [] };
+  const listRemedies = (alarms: Report['alarms']) => {
+    const reports = new Map([['n3', { at: 0, alarms, quorum }]]);
+    return findObstacles({ nowMs: 0, reports, leader: null }).map(({ remedy }) => remedy);
+  };
+  expect(listRemedies([{ alarm: 'nodeRetired', sinceMs: 0 }])).toEqual([]);
+  expect(listRemedies([])).toEqual([
+    expect.stringMatching(/^Check the network.*greenwave recover/),
+  ]);
 });
 
 test.each([

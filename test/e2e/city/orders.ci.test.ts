@@ -14,6 +14,7 @@ import {
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
+import { PROGRESS } from '../progress.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
 const NAME = 'new town';
@@ -70,7 +71,7 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
     const tap = centre.subscribe(subject, { callback: (_, { data }) => void recorded.push(data) });
     await centre.flush();
     const { code, json, stderr } = await signed('order', 'x1', 'flash', run.file, '--by', 'ann');
-    expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
+    expect({ code, stderr }).toEqual({ code: 0, stderr: PROGRESS });
     expect(json().orders).toMatchObject([{ intersection: 'x1', order: 'flash' }]);
     expect((await signed('order', 'x1', 'normal', run.file)).code).toBe(0);
     tap.unsubscribe();
@@ -98,6 +99,16 @@ describe.skipIf(!isAvailable)('from the control centre', () => {
     const calls = await signed('preempt', '--route', 'x1:EW,x2:EW', run.file);
     expect(calls.code).toBe(0);
     expect(calls.json().calls).toMatchObject([{ intersection: 'x1' }, { intersection: 'x2' }]);
+  });
+
+  test('a timed order suspends the order of another author, which a preemption names at once', async () => {
+    expect((await signed('order', 'x1', 'dark', run.file, '--by', 'crew')).code).toBe(0);
+    const timed = await signed('order', 'x1', 'flash', run.file, '--for', '2h', '--by', 'ann');
+    expect(timed.json().orders).toMatchObject([{ suspended: [{ by: { user: 'crew' } }] }]);
+    const call = await signed('preempt', 'x1', 'NS', run.file);
+    expect([call.code, call.json().obstacles]).toMatchObject([1, [{ kind: 'order' }]]);
+    expect((await signed('preempt', 'x1', 'NS', run.file, '--clear')).code).toBe(0);
+    expect((await signed('order', 'x1', 'normal', run.file)).code).toBe(0);
   });
 
   test('the gateway continues to accept orders after a key rotation', async () => {

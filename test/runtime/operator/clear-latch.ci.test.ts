@@ -37,12 +37,12 @@ test.each([
   [
     'does not respond',
     () => {},
-    'the lamp driver is not responding; its process may be suspended; restart it, then clear the latch again',
+    'the lamp driver of crossing is not responding; its process may be suspended; restart it, then run the command again',
   ],
   [
     'closes the connection',
     (socket: Socket) => socket.once('data', () => socket.end()),
-    'the lamp driver closed the connection',
+    'the lamp driver of crossing closed the connection',
   ],
   [
     'serves a different intersection',

@@ -3,10 +3,12 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { Control } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { DistrictClient, LampStatus } from '../../../runtime/operator/district-client.ts';
+import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
+import { runWithClient } from '../../../runtime/operator/district-session.ts';
 import { adoptPlan, findUnconfirmed } from '../../../runtime/operator/plan-adoption.ts';
 import { crossroads, plan } from '../../machines/signal-control/two-stage-intersection.ts';
 
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] }));
+beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
 afterEach(() => void vi.useRealTimers());
 
 /** Adopts a plan at one node, which reports only the given moment. */
@@ -20,6 +22,9 @@ const adopt = async (
   const listeners: ((status: LampStatus) => void)[] = [];
   let onCommit: Parameters<DistrictClient['onCommit']>[0] = () => {};
   const client: DistrictClient = {
+    joined: Promise.resolve(),
+    reports: new DistrictReports(),
+    author: () => ({}),
     state: () => ({ voters: [], members }),
     leader: () => 'n1',
     commit: async (command) => {
@@ -39,11 +44,9 @@ const adopt = async (
     close: () => {},
   };
   const startMs = performance.now();
-  const adoption = adoptPlan(
-    client,
-    { plan: plan(30, 30) },
-    () => new Error('invalid'),
-    vi.fn(),
+  const district = { name: 'town', intersections: [], plans: [] };
+  const adoption = runWithClient(client, district, (session) =>
+    adoptPlan(session, { plan: plan(30, 30) }, () => new Error('invalid')),
   ).then((result) => ({
     unconfirmed: findUnconfirmed(result),
     waitedMs: performance.now() - startMs,

@@ -1,0 +1,105 @@
+/**
+ * Runs an operator command from the command line: passes Ctrl-C on, and prints the progress as it
+ * happens. With `--json`, the progress goes to standard error.
+ */
+import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
+import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
+import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
+import {
+  type Link,
+  type OperatorCommand,
+  runCommand,
+} from '../../runtime/operator/command-runner.ts';
+
+export interface OutputOptions {
+  readonly json?: true;
+}
+
+export interface CommandTexts<R> {
+  /** The district file, as the operator gave it. */
+  readonly file?: string | undefined;
+  readonly committed?: (result: R) => string | undefined;
+  readonly settled?: (result: R, target: string) => string | undefined;
+  /** Says what stays in force if the wait ends without the effect. Undefined if nothing does. */
+  readonly inForce?: (result: R) => string | undefined;
+  /** A further remedy for an obstacle. */
+  readonly advise?: (obstacle: Obstacle) => string | undefined;
+}
+
+export interface Completion<R> {
+  readonly result: R;
+  /** Prints `document` with the obstacles as JSON, or else `text`, and then exits the process. */
+  finish(exitCode: number, document: object, text?: string): never;
+}
+
+export const warn = (message: string): void => void process.stderr.write(`greenwave: ${message}\n`);
+
+/** Prints a line that belongs to no JSON document. */
+export const createProgressPrinter = ({ json }: OutputOptions): ((line?: string) => void) => {
+  const print = json ? (line: string) => process.stderr.write(`${line}\n`) : createPrinter();
+  return (line) => void (line && print(line));
+};
+
+/** The options with which a suggested command reaches the same district. */
+const REPEATED_OPTIONS = ['interface', 'peers', 'keyFile', 'insecure', 'nats', 'socket'];
+
+const quote = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `"${word}"`);
+
+const formatConnection = (options: object): string[] =>
+  Object.entries(options).flatMap(([name, value]) => {
+    if (!REPEATED_OPTIONS.includes(name) || !value || `${value}` === '') return [];
+    if (name === 'interface' && value === '127.0.0.1') return [];
+    const flag = `--${name.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;
+    // A server's URL may contain a password.
+    return value === true
+      ? flag
+      : [flag, name === 'nats' && /@/.test(value) ? 'URL' : quote(`${value}`)];
+  });
+
+export const runOperatorCommand = async <L extends Link, R>(
+  command: OperatorCommand<L, R>,
+  options: OutputOptions,
+  { file, committed, settled, inForce, advise }: CommandTexts<R> = {},
+): Promise<Completion<R>> => {
+  const print = createProgressPrinter(options);
+  const stop = new AbortController();
+  onStopSignal(() => stop.abort());
+  const withAdvice = (obstacle: Obstacle): Obstacle => {
+    const remedy = [obstacle.remedy, advise?.(obstacle)].filter(Boolean).join('. ');
+    return { ...obstacle, remedy };
+  };
+  const fileArgument = file === undefined || file === shippedDistrict ? [] : [quote(file)];
+  const formatUndo = (undo: readonly string[]) =>
+    [
+      'To restore the previous state, run:',
+      ...undo.map((one) =>
+        ['  greenwave', one, ...fileArgument, ...formatConnection(options)].join(' '),
+      ),
+    ].join('\n');
+  const { result, isPending, obstacles, undo } = await runCommand(command, {
+    signal: stop.signal,
+    onCommitted: (result) => print(committed?.(result)),
+    onSettled: (result, target) => print(settled?.(result, target)),
+    // An obstacle of the whole district may end in an error, which leaves standard output empty.
+    onObstacle: (one) => (one.intersection ? print : warn)(formatObstacle(withAdvice(one))),
+    formatUndo,
+  }).catch((error) => {
+    if (!stop.signal.aborted || !(error instanceof OperatorError)) throw error;
+    // A connection that is still opening, or a handshake, must not go on.
+    warn(error.message);
+    return process.exit(error instanceof UnknownOutcomeError ? 5 : 2);
+  });
+  const finish: Completion<R>['finish'] = (exitCode, document, text) => {
+    const found = obstacles.length > 0 && { obstacles: obstacles.map(withAdvice) };
+    if (options.json) process.stdout.write(`${JSON.stringify({ ...document, ...found })}\n`);
+    else print(text);
+    const remains = isPending ? inForce?.(result) : undefined;
+    if (isPending && stop.signal.aborted) print('Interrupted: only the wait has ended.');
+    print(remains);
+    if (remains !== undefined && undo.length > 0) print(formatUndo(undo));
+    // The timers of a transport would keep the process alive.
+    return process.exit(exitCode);
+  };
+  return { result, finish };
+};

@@ -1,0 +1,71 @@
+/** Says what an order displaces, whether that returns by itself, and how to restore it. */
+import { isLampOrder, replaces, withSuspended } from '../../machines/replicated-state/orders.ts';
+import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
+import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
+import { findEndedOrders, isForcing, type OrderCommand } from './order-commands.ts';
+
+/** Returns the overrides in `state` that a command would end, replace or suspend. */
+export const findDisplacedOrders = (state: State, command: OrderCommand): Order[] => {
+  if (command.kind === 'order.end') return findEndedOrders(state, command);
+  const targets = new Set(targetsOf(command));
+  return (state.orders ?? []).filter(
+    (former) =>
+      targets.has(former.intersection) &&
+      replaces({ ...command, intersection: former.intersection }, former),
+  );
+};
+
+/** People may share a login or a key, so an order is one's own only if neither differs. */
+const isBy = ({ by }: Order, author: Audit): boolean => {
+  const { user, key, via, signer } = readAudit(by);
+  const ownKey = via === undefined ? key : signer;
+  return user === author.user && (ownKey === undefined || ownKey === (author.key ?? ownKey));
+};
+
+/**
+ * True if a timed order must suspend what it displaces: a flash or dark order of another author, on
+ * which a crew may rely. If nothing is in force, such an order may still be committed first.
+ */
+export const mustSuspend = (state: State, command: OrderCommand, author: Audit): boolean => {
+  if (command.kind !== 'order.give' || command.untilMs === undefined || !isLampOrder(command))
+    return false;
+  const displaced = findDisplacedOrders(state, command).flatMap(withSuspended);
+  return (
+    displaced.length === 0 || displaced.some((one) => orderedLamps([one]) && !isBy(one, author))
+  );
+};
+
+const formatRepetition = (order: Order, wallMs: number): string[] => {
+  const { intersection, order: kind, of, on, untilMs } = order;
+  // Only RSMP sets a sensitivity.
+  if (kind === 'sensitivity' || (untilMs !== undefined && untilMs <= wallMs)) return [];
+  const values = kind === 'sensor' ? ['empty', 'occupied'] : ['off', 'on'];
+  const duration = untilMs !== undefined && `--for ${Math.ceil((untilMs - wallMs) / 1000)}s`;
+  const words = [intersection, kind, of, on !== undefined && values[Number(on)], duration];
+  return [`order ${words.filter(Boolean).join(' ')}`];
+};
+
+/** Returns the commands that restore `state` after `command`. Where none is safe, there is none. */
+export const listUndoCommands = (state: State, command: OrderCommand, wallMs: number): string[] => {
+  const displaced = findDisplacedOrders(state, command);
+  const repeat = (orders: readonly Order[]) =>
+    orders
+      .flatMap((one) => withSuspended(one).toReversed())
+      .flatMap((one) => formatRepetition(one, wallMs));
+  if (command.kind === 'order.end') return repeat(displaced);
+  const targets = targetsOf(command);
+  const controlOrders = (state.orders ?? []).filter(
+    (one) => isLampOrder(one) || one.order === 'fixed',
+  );
+  if (targets.length > 1 && controlOrders.length === 0 && !isForcing(command))
+    return ['order --all normal'];
+  return targets.flatMap((id) => {
+    const former = repeat(displaced.filter(({ intersection }) => intersection === id));
+    if (former.length > 0) return former;
+    if (isForcing(command)) return `order ${id} ${command.order} ${command.of} normal`;
+    // `normal` ends all of these, and the signals would show green until they are given again.
+    const others = controlOrders.filter(({ intersection }) => intersection === id);
+    return orderedLamps(others) ? [] : [`order ${id} normal`, ...repeat(others)];
+  });
+};

@@ -1,0 +1,126 @@
+/** What commands do about each other, about a lost majority and about the wrong file, in virtual time. */
+import { describe, expect, test } from 'vitest';
+import { shippedDistrict } from '../../../../runtime/files/district-file.ts';
+import { FAULTS, fill, openScene, succeed } from './matrix.ts';
+
+describe('a timed order', { tags: ['posix'] }, () => {
+  test('suspends the dark order of another author, also when it is renewed', async () => {
+    const scene = await openScene();
+    const { town, k, other } = scene;
+    await succeed(scene, 'order xK dark FILE --by crew');
+    const darkMs = performance.now();
+    const { text } = await succeed(scene, 'order --all flash FILE --for 20s --by ann');
+    expect(text).toContain(`x${k}: suspends dark by crew`);
+    expect((await succeed(scene, 'order FILE')).text).toMatch(/dark \(suspended\).*crew/);
+    await succeed(scene, 'order xK flash FILE --for 10s --by ann');
+    await town.advance(45_000);
+    expect(town.lamps(k)['NS']).toBe('dark');
+    expect([...town.greens(k, 'NS', darkMs), ...town.greens(k, 'EW', darkMs)]).toEqual([]);
+    expect(town.isOutOfService(other)).toBe(false);
+  });
+
+  test('replaces its author’s own order, and says so', async () => {
+    const scene = await openScene();
+    await succeed(scene, 'order xK dark FILE --by ann');
+    const { stdout } = await succeed(scene, 'order xK flash FILE --for 10s --by ann --json');
+    expect(JSON.parse(stdout).orders).toMatchObject([
+      { replaced: [{ order: 'dark', by: { user: 'ann' } }] },
+    ]);
+    await scene.town.advance(30_000);
+    expect(scene.town.isOutOfService(scene.k)).toBe(false);
+  });
+});
+
+describe('a call', { tags: ['posix'] }, () => {
+  test.each(['order xK stage ew FILE', 'preempt xK EW FILE --local --for 600'])(
+    'succeeds for the group that is held green by %s',
+    async (holder) => {
+      const scene = await openScene();
+      await succeed(scene, holder);
+      await succeed(scene, 'priority xK EW FILE --for 10');
+      await succeed(scene, 'preempt xK EW FILE --for 10');
+    },
+  );
+
+  test('at the cabinet does not take the last green of a dead node for a preemption', async () => {
+    const scene = await openScene();
+    const { town, k } = scene;
+    await town.until(() => town.lamps(k)['EW'] === 'green', 30_000);
+    town.killNode(k);
+    const { code, text } = await town.run(fill('preempt xK EW FILE --local', scene));
+    expect(code, text).not.toBe(0);
+    expect(text).toMatch(/does not respond/);
+  });
+
+  test('along a route reports each stop as it follows, and waits for a node that restarts', async () => {
+    const scene = await openScene();
+    const { town, k, other } = scene;
+    town.killNode(k);
+    const run = await town.begin(fill('preempt --route xK:EW,xO:EW FILE --json', scene));
+    await town.advance(15_000);
+    expect(run.text).toContain(`x${other} EW: green after`);
+    expect(run.text).toContain(`cannot reach n${k} of x${k}`);
+    expect(run.stdout).toBe('');
+    town.startNode(k);
+    await town.until(() => run.code !== undefined, 60_000);
+    expect(run.code, run.text).toBe(0);
+    await succeed(scene, 'preempt xO EW FILE --clear');
+    const cleared = await succeed(scene, 'preempt --route xK:EW,xO:EW FILE --clear');
+    expect(cleared.text).toContain(`x${other} EW: no active call`);
+  });
+
+  test('is listed while it waits, and --json has its obstacle', async () => {
+    const scene = await openScene();
+    await FAULTS.latched.inject(scene);
+    await scene.town.advance(20_000);
+    const { stdout } = await scene.town.run(fill('preempt xK EW FILE --json', scene));
+    const obstacles = [{ kind: 'latched', intersection: `x${scene.k}`, needsPerson: true }];
+    expect(JSON.parse(stdout)).toMatchObject({ calls: [{ greenMs: null }], obstacles });
+    for (const line of ['order FILE', 'status FILE'])
+      expect((await succeed(scene, line)).text).toMatch(/x\d: preemption for EW, waiting/);
+  });
+});
+
+test('without a majority, one node answers reads and takes acknowledgements', {
+  tags: ['posix'],
+}, async () => {
+  const scene = await openScene();
+  await succeed(scene, 'order xK fixed FILE --by ann');
+  FAULTS.noMajority.inject(scene);
+  await scene.town.advance(5_000);
+  const note = `state of n${scene.k}, which has no leader, so it may be old`;
+  for (const line of ['order FILE', 'history FILE'])
+    expect((await succeed(scene, line)).stdout).toMatch(new RegExp(`${note}.*ann`, 's'));
+  for (const line of ['timetable FILE', 'retire xK FILE --dry-run', 'change xK FILE --dry-run']) {
+    const { stdout } = await succeed(scene, `${line} --json`);
+    expect(JSON.parse(stdout)).toMatchObject({ mayBeOld: true, stateOf: `n${scene.k}` });
+  }
+  expect((await succeed(scene, 'acknowledge nO FILE')).text).toMatch(/no leader.*nodeLost/s);
+  expect((await scene.town.run(fill('preempt xK EW FILE', scene))).text).toContain('--local');
+});
+
+test('without the district file, commands name the district, and status its alarms', {
+  tags: ['posix'],
+}, async () => {
+  const scene = await openScene();
+  await FAULTS.latched.inject(scene);
+  await scene.town.advance(20_000);
+  const order = await scene.town.run('order x1 dark');
+  expect(order).toMatchObject({
+    code: 2,
+    text: expect.stringContaining(`${scene.town.name} is heard`),
+  });
+  expect((await succeed(scene, `status ${shippedDistrict}`)).text).toContain('lampsLatched');
+});
+
+test('a leader that is heard, but cannot connect, is named with its address', {
+  tags: ['posix'],
+}, async () => {
+  const scene = await openScene();
+  const { town, leader } = scene;
+  for (const k of [1, 2, 3]) town.network.block(`n${k}`, `room${town.rooms.length}`, 'tcp');
+  const { code, text } = await town.run('order x1 dark FILE');
+  expect(code).toBe(2);
+  expect(text).toMatch(new RegExp(`hears n${leader} at \\S+:\\d+.*firewall`));
+  expect(text).not.toMatch(/majority|no leader/);
+});
