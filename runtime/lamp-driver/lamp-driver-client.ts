@@ -158,7 +158,7 @@ export const lampsAt =
   };
 
 /** Notifies the node when the driver's availability or the clock error bound changes. */
-class Readiness {
+export class Readiness {
   readonly #handlers: LampHandlers;
   #reported: 'nothing' | 'ready' | 'lost' | 'rejected' = 'nothing';
   /**
@@ -167,6 +167,7 @@ class Readiness {
    */
   #boundMs = 0;
   #features: readonly string[] = [];
+  #mismatch = '';
 
   constructor(handlers: LampHandlers) {
     this.#handlers = handlers;
@@ -200,10 +201,13 @@ class Readiness {
 
   /**
    * Reports that the lamp driver and the node have different intersection configurations or
-   * features. The mismatch is reported even if the driver has already been reported as unavailable.
+   * features. The mismatch is reported even if the driver has already been reported as unavailable,
+   * and again if its reason changes, because that changes the remedy.
    */
   markMismatched(reason: string, code: 'descriptionMismatch' | 'missingFeatures'): void {
-    if (this.#reported === 'rejected' && code === 'descriptionMismatch') return;
+    const isRepeated = this.#reported === 'rejected' && reason === this.#mismatch;
+    if (isRepeated && code === 'descriptionMismatch') return;
+    this.#mismatch = reason;
     this.#reported = 'rejected';
     this.#handlers.lost(reason, code);
   }

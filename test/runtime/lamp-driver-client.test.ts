@@ -8,7 +8,7 @@ import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { type CabinetOptions, openCabinet } from '../../cabinet/server.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { lampsAt } from '../../runtime/lamp-driver/lamp-driver-client.ts';
+import { lampsAt, Readiness } from '../../runtime/lamp-driver/lamp-driver-client.ts';
 import { quickCrossing, temporaryFolder } from '../cabinet/quick-district.ts';
 import { waitFor } from '../wait-for.ts';
 
@@ -191,6 +191,22 @@ test('a driver that starts later with a different description is distinguished f
   await waitFor(() => expect(events).toHaveLength(2));
   expect(events[1]).toBe('the lamp driver has a different description of the intersection');
   expect(codes).toEqual([undefined, 'descriptionMismatch']);
+});
+
+test('a mismatch is reported again only if its reason changes', () => {
+  const reasons: string[] = [];
+  const ignored = {
+    ready() {},
+    input() {},
+    shown() {},
+    accepted() {},
+    refused() {},
+    outlived() {},
+  };
+  const readiness = new Readiness({ ...ignored, lost: (reason) => void reasons.push(reason) });
+  for (const reason of ['copy the file', 'copy the file', 'restart the driver'])
+    readiness.markMismatched(reason, 'descriptionMismatch');
+  expect(reasons).toEqual(['copy the file', 'restart the driver']);
 });
 
 test('a latched driver rejects commands with the prefix that release 0.1 matches, and the client adds the code', async () => {

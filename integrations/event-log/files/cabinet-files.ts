@@ -38,7 +38,8 @@ export interface ReadOptions {
 }
 
 /**
- * Returns one stream of records for each process, in the order in which they were written. Throws file system errors.
+ * Returns one stream of records for each process, in the order in which they were written. Throws
+ * file system errors.
  */
 export const openCabinetRecords = async (
   folder: string,

@@ -97,3 +97,8 @@ test.each([
   expect((await readBack(files)).events).toEqual(['0 1', '0.1 200', '59.9 201', '60 8']);
   expect((await readBack(files, MAY + 30_000)).events).toEqual(['0.1 200', '59.9 201', '60 8']);
 });
+
+test('a record that begins before the start time is read for its later events', async () => {
+  const lamps = `\n${line(1, event(0, 1))}\n${line(2, event(9, 8), event(11, 9))}\n`;
+  expect((await readBack({ lamps }, MAY + 10_000)).events).toEqual(['9 8', '11 9']);
+});
