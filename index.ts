@@ -75,6 +75,7 @@ export { progressMachine } from './machines/consensus/progress.ts';
 export { replicaMachine } from './machines/consensus/replica.ts';
 export { timekeeperMachine } from './machines/consensus/timekeeper.ts';
 export { coordinationMachine } from './machines/coordination/coordination.ts';
+export { timetableMachine } from './machines/coordination/timetable.ts';
 export { descriptionMachine } from './machines/description/description.ts';
 export { enrolmentMachine } from './machines/description/enrolment.ts';
 export { reloadMachine } from './machines/description/reload.ts';
@@ -97,6 +98,7 @@ export { scheduleMachine } from './machines/shared-intersection/schedule.ts';
 export { witnessMachine } from './machines/shared-intersection/witness.ts';
 export { modeMachine } from './machines/signal-control/mode.ts';
 export { phasesMachine } from './machines/signal-control/phases.ts';
+export { timebaseMachine } from './machines/time-base/timebase.ts';
 export { arrivalsMachine } from './machines/vehicle-detection/arrivals.ts';
 export type {
   Bridge,

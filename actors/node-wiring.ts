@@ -23,8 +23,9 @@ import type { Intersection } from '../protocol/district/district.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import { busActor, createBusQueue, createRoutingTable, type TimestampedEvent } from './bus/bus.ts';
 import type { Trace } from './bus/causality.ts';
-import { type Clock, createLocalTimeConverter, getDayNames, type Suspension } from './bus/clock.ts';
-import { CLOCK_TOLERANCE_MS, DistrictClock } from './bus/district-clock.ts';
+import type { Clock, Suspension } from './bus/clock.ts';
+import { DistrictClock } from './bus/district-clock.ts';
+import { HostTime } from './bus/host-time.ts';
 import type { DriverSupport } from './driver-support.ts';
 import { lampsActor, lampsEvents } from './lamps.ts';
 import { createLogDescriber } from './log-description.ts';
@@ -53,7 +54,7 @@ type Publish = (event: { readonly type: string; readonly at?: number }, by?: str
 
 assertDeliveryOrder(Object.keys(concerns));
 const routingTable = createRoutingTable(concerns, {
-  clock: ['clock.wake', 'clock.ask'],
+  clock: ['clock.wake', 'clock.ask', 'clock.sampleRequested'],
   storage: storageEvents,
   lamps: lampsEvents,
   wire: wireEvents,
@@ -65,25 +66,6 @@ const routingTable = createRoutingTable(concerns, {
  */
 const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
   type.startsWith('timekeeper.') || type.startsWith('lease.');
-
-/** Returns a function that reads the local time and calendar day, for timetables. */
-const createTimeOfDay = ({ district, wall, minute }: ResolvedNodeOptions, clock: DistrictClock) => {
-  // If the caller provides the time of day through the `minute` option, the host's time zone must
-  // not be applied.
-  const localTime = createLocalTimeConverter(district.timeZone ?? (minute && 'UTC'));
-  return () => {
-    const { wallMs, isUnconfirmed } = clock.read();
-    const isOwnTime = Math.abs(wallMs - wall()) <= CLOCK_TOLERANCE_MS;
-    const local = localTime(wallMs);
-    const days = getDayNames(local.date, district.holidays ?? []);
-    return {
-      minute: minute && isOwnTime ? minute() : local.minute,
-      ...days,
-      wallMs,
-      ...(isUnconfirmed && { isUnconfirmed }),
-    };
-  };
-};
 
 export class NodeWiring {
   /** The root actor. It is created here and started by the node's lifecycle. */
@@ -99,6 +81,7 @@ export class NodeWiring {
   /** For each event that the verifier has changed, what its receivers get instead. */
   readonly verifiedEvents = new WeakMap<object, BusEvent>();
   readonly #options: ResolvedNodeOptions;
+  readonly #hostTime: HostTime;
   readonly #listeners: BusListener[] = [];
   readonly #enqueue: Publish;
   readonly #stopListeners: (() => void)[] = [];
@@ -108,7 +91,11 @@ export class NodeWiring {
     const { clock, inspect, signalControl } = options;
     const replaced = signalControl && { phases: signalControl as NodeMachines['phases'] };
     this.districtClock = new DistrictClock(options);
-    this.watch((event) => this.districtClock.onEvent(event as BusEvent));
+    this.#hostTime = new HostTime(options, this.districtClock);
+    this.watch((event) => {
+      this.districtClock.onEvent(event as BusEvent);
+      this.#hostTime.onEvent(event as BusEvent);
+    });
     this.#enqueue = createBusQueue({
       routes: routingTable,
       receiver: this.#receiverOf,
@@ -190,9 +177,7 @@ export class NodeWiring {
     const getReplica = () => this.stateOf('replica')?.context as Replica | undefined;
     return {
       bus: busActor(concerns, send),
-      clock: clockActor(clock, createTimeOfDay(options, this.districtClock), (event) =>
-        sendTimeSensitive(event, 'clock'),
-      ),
+      clock: clockActor(clock, this.#hostTime, (event) => sendTimeSensitive(event, 'clock')),
       storage: storageActor(options.store, clock, (event) => send(event, 'storage')),
       lamps: lampsActor(
         options.lamps,

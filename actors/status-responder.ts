@@ -27,6 +27,7 @@ import { readRetimingExclusions } from './retiming-view.ts';
 import { watchRoster } from './roster-alarms.ts';
 import { readQuorumStatus } from './roster-view.ts';
 import { readServedPreemption } from './served-preemption.ts';
+import { readTimeBaseStatus } from './time-base-view.ts';
 
 interface ReplyAddress {
   readonly host: string;
@@ -66,6 +67,7 @@ export const createStatusResponder = (
       ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
       ...(description && { startup: description.startupStatus }),
       wallMs: wiring.districtClock.read().wallMs,
+      timeBase: readTimeBaseStatus(wiring.stateOf, clock.now()),
       ...getQuorum(),
       ...details,
     };

@@ -5,30 +5,21 @@
  */
 import { fromCallback } from 'xstate';
 import type { BusEvent } from '../protocol/cluster/event.ts';
-import type { Days } from '../protocol/district/calendar.ts';
 import type { Deliver } from './bus/bus.ts';
 import type { Clock } from './bus/clock.ts';
-
-/**
- * The current time in three forms: minutes since midnight, the day identifiers used by timetables
- * (such as the day of the week), and milliseconds since the Unix epoch.
- */
-type TimeOfDay = {
-  readonly minute: number;
-  readonly wallMs: number;
-  readonly isUnconfirmed?: true;
-} & Partial<Days>;
+import type { HostTime } from './bus/host-time.ts';
 
 /**
  * Creates the clock actor. A machine sets a timer with `clock.wake` and receives `clock.due` when
  * it fires. Setting a timer replaces any pending timer with the same id. A machine can also request
- * the time of day with `clock.ask`.
+ * the time of day with `clock.ask`, and a reading of the host's clock with `clock.sampleRequested`.
  */
-export const clockActor = (clock: Clock, timeOfDay: () => TimeOfDay, deliver: Deliver) =>
+export const clockActor = (clock: Clock, hostTime: HostTime, deliver: Deliver) =>
   fromCallback<BusEvent>(({ receive }) => {
     const timers = new Map<string, unknown>();
     receive((event) => {
-      if (event.type === 'clock.ask') deliver({ type: 'clock.told', ...timeOfDay() });
+      if (event.type === 'clock.ask') deliver(hostTime.tell());
+      if (event.type === 'clock.sampleRequested') deliver(hostTime.sample(event));
       if (event.type !== 'clock.wake') return;
       const { id, atMs } = event;
       clock.clearTimeout(timers.get(id));

@@ -21,6 +21,7 @@ import { replayLog } from './consensus/stored-log.ts';
 import { timekeeperMachine } from './consensus/timekeeper.ts';
 import { coordinationMachine } from './coordination/coordination.ts';
 import { recoverStoredPlan } from './coordination/stored-plan.ts';
+import { timetableMachine } from './coordination/timetable.ts';
 import { descriptionMachine } from './description/description.ts';
 import type { AgreedDescription } from './description/description-choice.ts';
 import { enrolmentMachine } from './description/enrolment.ts';
@@ -44,7 +45,9 @@ import { scheduleMachine } from './shared-intersection/schedule.ts';
 import { witnessMachine } from './shared-intersection/witness.ts';
 import { modeMachine } from './signal-control/mode.ts';
 import { phasesMachine } from './signal-control/phases.ts';
+import { followsPlan } from './signal-control/stages/splits.ts';
 import type { Stored } from './stored-state.ts';
+import { timebaseMachine } from './time-base/timebase.ts';
 import { arrivalsMachine } from './vehicle-detection/arrivals.ts';
 
 /**
@@ -64,7 +67,9 @@ export const concerns = {
   enrolment: enrolmentMachine,
   electorate: electorateMachine,
   timekeeper: timekeeperMachine,
+  timebase: timebaseMachine,
   coordination: coordinationMachine,
+  timetable: timetableMachine,
   orders: ordersMachine,
   description: descriptionMachine,
   startup: startupMachine,
@@ -183,6 +188,10 @@ const memberInput = (context: NodeInput) => ({
   ...(isApplicationMember(context) && { isApplicationMember: true }),
 });
 
+const storedStateInput = ({ stored: { log } }: NodeInput) => ({
+  state: replayLog(log).state,
+  storedEnd: findStoredEnd(log),
+});
 const linksInput = ({ id, intersection, links }: NodeInput) => ({ id, intersection, links });
 
 /**
@@ -324,6 +333,24 @@ export const nodeMachine = setup({
           src: 'timekeeper',
           systemId: 'timekeeper',
           input: ({ context }) => ({ ...baseInput(context), incarnation: context.incarnation }),
+        },
+        {
+          src: 'timebase',
+          systemId: 'timebase',
+          input: ({ context }) => ({
+            ...storedStateInput(context),
+            timing: context.contract.timing,
+            followsPlan: followsPlan(context.intersection ?? {}),
+          }),
+        },
+        {
+          src: 'timetable',
+          systemId: 'timetable',
+          input: ({ context }) => ({
+            ...storedStateInput(context),
+            ...intersectionInput(context),
+            filed: context.filedPlans,
+          }),
         },
         {
           src: 'coordination',

@@ -391,7 +391,7 @@ describe('every event', () => {
   for (const [name, machine] of Object.entries(concerns)) addReceiver(name, machine.events);
   addReceiver('wire', [...wireEvents, ...WIRE_ONLY_EVENTS]);
   addReceiver('lamps', lampsEvents);
-  addReceiver('clock', ['clock.wake', 'clock.ask']);
+  addReceiver('clock', ['clock.wake', 'clock.ask', 'clock.sampleRequested']);
   addReceiver('storage', storageEvents);
   const known = [...Object.keys(messages), ...Object.keys(facts), ...REQUESTS];
   const sentTypes = new Set(

@@ -2,6 +2,7 @@
  * A node's clock. XState's timers, the timestamps of bus events and `clock.wake` deadlines all use
  * it. The clock is monotonic and counts milliseconds from an arbitrary origin.
  */
+import { DAY_MS } from '../../protocol/cluster/time-base.ts';
 import { type Days, HOLIDAY, WEEKDAYS } from '../../protocol/district/calendar.ts';
 
 /** A monotonic clock with timers. Extends XState's `Clock` interface with `now`. */
@@ -75,8 +76,6 @@ const toUtcTime = (ms: number): LocalTime => {
   const minute = time.getUTCHours() * 60 + time.getUTCMinutes();
   return { minute, date: time.toISOString().slice(0, 10) };
 };
-
-const DAY_MS = 86_400_000;
 
 /**
  * Returns the day identifiers that a timetable entry can match, for `date` and for the previous

@@ -8,10 +8,9 @@
  * cannot be detected here, so durations never depend on this time (`machines/orders`).
  */
 import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import type { Clock } from './clock.ts';
 
-/** Clocks agree if they differ by at most this much. */
-export const CLOCK_TOLERANCE_MS = 30_000;
 /** Interval at which the clocks are compared for alarms. */
 export const COMPARISON_INTERVAL_MS = 5_000;
 /** How long a jump of the district's time is reported. */

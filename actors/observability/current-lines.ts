@@ -4,10 +4,12 @@ import type { Context as Detector } from '../../machines/membership/detector.ts'
 import type { Context as Membership } from '../../machines/membership/membership.ts';
 import { phiAfter } from '../../machines/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../../machines/membership/suspicion.ts';
+import type { Context as Timebase } from '../../machines/time-base/timebase.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { describeLogTail } from './log-tail.ts';
+import { describeTimeBase } from './time-base-line.ts';
 
 interface Moment {
   readonly t: number;
@@ -38,7 +40,7 @@ const listSuspicions = (detector: Detector | undefined, nowMs: number): Fact[] =
     return [{ type: 'detector.suspected', peer, phi, reason, code: 'heartbeatsOverdue' }];
   });
 
-/** Lists the state of each machine, the peers, the suspicions, the log and the lamps. */
+/** Lists the state of each machine, the peers, the suspicions, the time base, the log and the lamps. */
 export const listCurrentLines = (
   snapshots: Snapshots,
   { t, nowMs, node, intersection, lamps }: Moment,
@@ -48,11 +50,13 @@ export const listCurrentLines = (
     ...listSuspicions(snapshots.get('detector')?.context as Detector | undefined, nowMs),
   ];
   const replica = snapshots.get('replica')?.context as Replica | undefined;
+  const timeBase = (snapshots.get('timebase')?.context as Timebase | undefined)?.published;
   return [
     ...[...snapshots].map(
       ([machine, { value }]): JournalLine => ({ t, node, kind: 'state', machine, value }),
     ),
     ...events.map((event): JournalLine => ({ t, node, kind: 'fact', event })),
+    ...(timeBase ? [describeTimeBase({ ...timeBase, at: nowMs }, { t, node })] : []),
     ...(replica ? [{ t, node, kind: 'log' as const, ...describeLogTail(replica) }] : []),
     ...(lamps ? [{ t, node, kind: 'lamps' as const, intersection, lamps }] : []),
   ];

@@ -5,13 +5,19 @@
  */
 import type { AnyActorRef } from 'xstate';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
-import { type Fact, type InboundMessage, withoutState } from '../../protocol/cluster/event.ts';
+import {
+  type Fact,
+  type FactOf,
+  type InboundMessage,
+  withoutState,
+} from '../../protocol/cluster/event.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import { ALL, isRequest, type Send } from '../../protocol/cluster/requests.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { messageId, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import type { Trace } from '../bus/causality.ts';
 import { describeLogTail } from './log-tail.ts';
+import { describeTimeBase } from './time-base-line.ts';
 
 export interface JournalOptions {
   readonly node: string;
@@ -96,10 +102,14 @@ export const createJournal = (options: JournalOptions) => {
       write({ t, node, kind: 'activity', intersection, terminations });
     } else if (fact.type === 'startup.changed') {
       write({ t, node, kind: 'startup', status: fact.status });
+    } else if (fact.type === 'timebase.changed') {
+      write(describeTimeBase(fact as FactOf<'timebase.changed'>, { t, node }));
+    } else if (fact.type === 'timetable.selected') {
+      write({ t, node, kind: 'timetable', plan: fact.plan });
     } else if (!UNJOURNALED_FACTS.has(fact.type)) {
       const { at, ...fields } = withoutState(fact) as Fact & { at: number };
       // The node's monotonic time is meaningless to journal readers. Cluster time is recorded
-      // instead, because plans refer to it.
+      // instead, because leases refer to it.
       const clusterTime = fact.type === 'timekeeper.synced' ? { groupMs: at + fact.offsetMs } : {};
       write({ t, node, kind: 'fact', event: fields as Fact, ...clusterTime, ...getCauseField() });
       if (isRefusal(fact)) write({ t, node, kind: 'refused', ...refusalFields(fact) });

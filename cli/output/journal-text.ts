@@ -92,6 +92,8 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
       return pc.red(line.message);
     case 'mode':
       return pc.cyan(`control mode: ${formatMode(line)}`);
+    case 'timetable':
+      return pc.cyan(`the node's own timetable selects the plan ${line.plan.id}`);
     case 'alarm':
       // Show only alarm acknowledgements, because other journal lines already report when an alarm
       // is raised or cleared.

@@ -54,6 +54,7 @@ export const createQuietFilter = (): ((line: JournalLine) => boolean) => {
       case 'error':
       case 'refused':
       case 'mode':
+      case 'timetable':
       case 'alarm':
         return true;
       case 'fact':

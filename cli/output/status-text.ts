@@ -22,6 +22,7 @@ import { fitText, formatFittedTable } from './fitted-text.ts';
 import { formatLogTime } from './journal-text.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
+import { formatTimeBases } from './time-base-text.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
 
 /**
@@ -33,6 +34,7 @@ export const formatStatusLines = (
   { district, isRejected }: { district: District; isRejected: boolean },
 ): string[] => [
   ...formatClusterTables(status, { isRejected, district }),
+  ...formatTimeBases(status.nodes).map(fitText),
   ...formatStartup(status.nodes).map(fitText),
   ...formatModes(status.nodes).map(fitText),
   ...formatExclusions(status.groups).map(fitText),

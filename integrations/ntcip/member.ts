@@ -1,7 +1,7 @@
 /**
  * Makes a steered intersection a member of its district. The member is an ordinary node, which
  * votes, replicates the log and estimates the traffic. Only its stage controller is replaced: the
- * replacement passes the plan, cluster time and the traffic estimate on to the steering statechart,
+ * replacement passes the plan, cycle time and the traffic estimate on to the steering statechart,
  * and reports the controller's stages. The node has no lamp driver.
  */
 
@@ -121,8 +121,10 @@ export class Member {
     const { intersection } = this.#options;
     if (event.type === 'arrivals.expected') this.#update({ expected: event });
     else if (event.type === 'arrivals.lost') this.#update({ expected: null });
-    else if (event.type === 'timekeeper.synced') {
-      this.#update({ offsetMs: event.offsetMs });
+    else if (event.type === 'timebase.changed') {
+      this.#update({ offsetMs: event.offsetMs ?? null });
+    } else if (event.type === 'timetable.selected') {
+      this.#storePlan(event.plan);
     } else if (event.type === 'replica.restored' && event.state.plan) {
       this.#storePlan(event.state.plan);
     } else if (event.type === 'replica.committed' && event.command.kind === 'plan.adopt') {

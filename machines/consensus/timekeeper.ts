@@ -3,7 +3,8 @@
  * and right-of-way leases (time-limited permissions to show green) do not overlap. Within one Raft
  * term, cluster time is the leader's monotonic clock plus an offset. A new leader keeps the offset
  * that it last estimated, so that signal timing does not jump on a leader change. Wall clocks are
- * not used.
+ * not used. The messages only carry readings of them for `time-base/timebase.ts`, as distances from
+ * cluster time, so that the delay of a message does not matter.
  *
  * A node estimates the offset from the best of its recent round trips to the leader (Cristian,
  * "Probabilistic clock synchronization", Distributed Computing 1989). The error bound is half the
@@ -33,6 +34,7 @@
  */
 import { and, assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { LocalClock } from '../../protocol/cluster/time-base.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { boundAt, type Estimate, type Sample, withEstimate } from './clock-estimate.ts';
 
@@ -73,12 +75,15 @@ export interface Context extends TimekeeperInput {
    * time requests sent before then are ignored.
    */
   readonly discardedAtMs: number | null;
+  /** The host's clock and the local time in use, relative to the node's clock, if they are known. */
+  readonly host?: LocalClock | undefined;
+  readonly local?: LocalClock | undefined;
 }
 
 export type Events =
   | InboundMessageOf<'timekeeper.ask' | 'timekeeper.tell'>
   | FactOf<'election.elected' | 'holder.settled' | 'clock.due' | 'clock.jumped'>
-  | FactOf<'contract.changed'>;
+  | FactOf<'contract.changed' | 'clock.sampled' | 'timebase.changed'>;
 
 const TIMER_ID = 'timekeeper:ask';
 
@@ -122,12 +127,20 @@ const addSample = (
 
 const unsyncedState = { pendingRequests: [], samples: [], estimates: [], lastLeaderTimeMs: null };
 
-const buildSyncedEvents = ({ estimates, timing }: Context, nowMs: number): Emitted[] => {
+const toClusterTime = (clock: LocalClock | undefined, estimate: Estimate | undefined) =>
+  clock && estimate && { ...clock, aheadMs: clock.aheadMs - estimate.offsetMs };
+
+const buildSyncedEvents = (
+  { estimates, timing }: Context,
+  { local, at }: TimeResponse,
+): Emitted[] => {
   const last = estimates.at(-1);
   if (!last) return [];
   const { term, offsetMs } = last;
-  const boundMs = boundAt(last, nowMs, timing);
-  return [{ type: 'timekeeper.synced', offsetMs, boundMs, term, isOwn: false }];
+  const boundMs = boundAt(last, at, timing);
+  return [
+    { type: 'timekeeper.synced', offsetMs, boundMs, term, isOwn: false, ...(local && { local }) },
+  ];
 };
 
 /**
@@ -204,7 +217,16 @@ export const timekeeperMachine = setup({
       });
       const echo =
         settled && lastLeaderTimeMs !== null ? { heard: { term, groupMs: lastLeaderTimeMs } } : {};
-      const message = { type: 'timekeeper.ask' as const, sentMs: event.at, ...echo };
+      const host = toClusterTime(
+        context.host,
+        context.estimates.find((estimate) => estimate.term === term),
+      );
+      const message = {
+        type: 'timekeeper.ask' as const,
+        sentMs: event.at,
+        ...echo,
+        ...(host && { host }),
+      };
       enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
     scheduleRequest: emit(({ context, event }) => ({
@@ -218,12 +240,14 @@ export const timekeeperMachine = setup({
       assertEvent(event, 'timekeeper.ask');
       const { term } = context;
       const groupMs = event.at + (context.estimates.at(-1)?.offsetMs ?? 0);
+      const local = toClusterTime(context.local, context.estimates.at(-1));
       const message = {
         type: 'timekeeper.tell' as const,
         term,
         sentMs: event.sentMs,
         groupMs,
         life: event.incarnation,
+        ...(local && { local }),
       };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
       const { heard: echo, from: peer } = event;
@@ -234,7 +258,7 @@ export const timekeeperMachine = setup({
       assertEvent(event, 'timekeeper.tell');
       const next = addSample(context, event);
       enqueue.assign(next);
-      for (const emitted of buildSyncedEvents({ ...context, ...next }, event.at))
+      for (const emitted of buildSyncedEvents({ ...context, ...next }, event))
         enqueue.emit(emitted);
     }),
     discardEstimates: enqueueActions(({ event, enqueue }) => {
@@ -276,6 +300,14 @@ export const timekeeperMachine = setup({
         actions: 'recordLeader',
       },
     ],
+    'clock.sampled': {
+      description: "Records the host's clock, for the next request.",
+      actions: assign({ host: ({ event }) => event.host }),
+    },
+    'timebase.changed': {
+      description: "Records the local time, for a leader's responses.",
+      actions: assign({ local: ({ event }) => event.local }),
+    },
     'holder.settled': {
       description: 'All right-of-way leases of any previous cluster have expired.',
       actions: assign({ settled: true }),

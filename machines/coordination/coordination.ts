@@ -18,9 +18,9 @@
  * Safety does not depend on the plan. Splits below their minimum are rejected both when a plan is
  * proposed and when it is applied. Under any plan and any plan change, stages keep their minimum
  * greens, ambers and clearances (`intersection-model/stage-sequence.ts`), and the lamp driver
- * validates independently. A plan survives its leader: without a leader, all nodes continue with
- * the last committed plan. The time of day is the one on which most hosts agree
- * (`actors/bus/district-clock.ts`). It affects only which plan is proposed.
+ * validates independently. A plan survives its leader: without a leader, each node continues with
+ * the last committed plan, and then keeps the timetable by itself (`timetable.ts`). The time of day
+ * is that of `time-base/timebase.ts`.
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
@@ -37,6 +37,7 @@ import {
   isSamePlan,
   isTimedChangeDue,
   type PlanningState,
+  readTimeOfDay,
   selectDesiredPlan,
   selectNextPlan,
   servesIntersection,
@@ -73,6 +74,7 @@ export type Events =
       | 'enrolment.replanned'
       | 'clock.told'
       | 'timekeeper.synced'
+      | 'timebase.changed'
       | 'arrivals.counted'
     >
   | InboundMessageOf<'arrivals.tell'>;
@@ -97,15 +99,6 @@ const createAdoptRequest = (plan: Plan | null, { state, count: ticket }: Plannin
   const command = { kind: 'plan.adopt' as const, plan };
   return { type: 'replica.request' as const, owner: 'coordination', ticket, command };
 };
-
-const readTimeOfDay = ({
-  minute,
-  today,
-  yesterday,
-}: FactOf<'clock.told'>): Pick<PlanningState, 'minute' | 'days'> => ({
-  minute,
-  days: today && yesterday && { today, yesterday },
-});
 
 /**
  * Selects the district's signal plan while this node is the leader, and proposes it with a
@@ -210,6 +203,10 @@ export const coordinationMachine = setup({
       const report = addReport(previous, { flows, atMs });
       return { reports: withPair(context.reports, intersection, report) };
     }),
+    recordTimeBase: assign(({ event }) => {
+      assertEvent(event, 'timebase.changed');
+      return { clockOffsetMs: event.planOffsetMs ?? 0 };
+    }),
     requestTimeOfDay: enqueueActions(({ context, enqueue }) => {
       if (context.filed.some(({ hours }) => hours)) enqueue.emit({ type: 'clock.ask' });
     }),
@@ -262,10 +259,7 @@ export const coordinationMachine = setup({
       description: 'Applies new timing parameters.',
       actions: assign({ timing: ({ event }) => event.timing }),
     },
-    'timekeeper.synced': {
-      description: 'Records the offset of cluster time.',
-      actions: assign({ clockOffsetMs: ({ event }) => event.offsetMs }),
-    },
+    'timebase.changed': { description: 'Records the time base.', actions: 'recordTimeBase' },
     'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
     'replica.restored': {
       description: 'Restores the state from a snapshot.',
@@ -292,6 +286,10 @@ export const coordinationMachine = setup({
       description: 'The new leader waits for a commit in its own term (Raft, 5.4.2).',
       entry: 'requestTimeOfDay',
       on: {
+        'timebase.changed': {
+          description: 'The time base has changed: asks for the time of day again.',
+          actions: ['recordTimeBase', 'requestTimeOfDay'],
+        },
         'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
         'replica.committed': [
           {
@@ -386,6 +384,10 @@ export const coordinationMachine = setup({
         },
       },
       on: {
+        'timebase.changed': {
+          description: 'The time base has changed: asks for the time of day again.',
+          actions: ['recordTimeBase', 'requestTimeOfDay'],
+        },
         'clock.told': [
           {
             description: 'The time-of-day schedule calls for another plan.',

@@ -67,7 +67,7 @@ interface RefinementOptions {
   readonly wellMeasured: ReadonlySet<string>;
   /** The plan of the district file, whose timings replace the existing programs. */
   readonly configured: Plan | undefined;
-  /** The cluster time at which the new plan would start. */
+  /** The cycle time at which the new plan would start. */
   readonly nowS: number;
   /** True if the intersections must keep their cycles. */
   readonly keepsCycles: boolean;

@@ -1,5 +1,6 @@
 /**
- * Selects the plan that should be active. Pure helper functions for `coordination.ts`.
+ * Selects the plan that should be active. Pure helper functions for `coordination.ts` and
+ * `timetable.ts`.
  *
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * A configured plan with a time-of-day schedule is active during its scheduled periods. At other
@@ -13,6 +14,7 @@
  * id, however, because a plan with identical timings may have no schedule.
  */
 
+import type { FactOf } from '../../protocol/cluster/event.ts';
 import { findUnsupported, isCommonFeature } from '../../protocol/cluster/features.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -75,11 +77,20 @@ export interface PlanningState {
   /** The latest traffic report of each intersection. */
   readonly reports: Pairs<TrafficReport>;
   readonly absences: readonly Absence[];
-  /** Cluster time minus the node's clock, once it is known. */
+  /** The time in which the plan's cycles count, minus the node's clock, once it is known. */
   readonly clockOffsetMs?: number;
   /** True if a computed plan must have one cycle, as a corridor through several districts needs. */
   readonly needsCommonCycle?: boolean;
 }
+
+export const readTimeOfDay = ({
+  minute,
+  today,
+  yesterday,
+}: FactOf<'clock.told'>): Pick<PlanningState, 'minute' | 'days'> => ({
+  minute,
+  days: today && yesterday && { today, yesterday },
+});
 
 /**
  * Minimum fraction of the delay that a whole new plan must save. A plan change disrupts one or two
@@ -336,7 +347,7 @@ const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan 
       planning.filed.filter(({ hours }) => !hours),
       planning,
     ),
-    nowS: estimateClusterTimeS(planning),
+    nowS: estimateCycleTimeS(planning),
   };
   const refined = refinePlan(state, plan, { ...options, keepsCycles: false });
   if (!refined || isSupported(state, refined)) return refined;
@@ -344,8 +355,8 @@ const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan 
   return withSameCycles && isSupported(state, withSameCycles) ? withSameCycles : null;
 };
 
-/** Estimates cluster time from the latest report, which is half a minute old on average. */
-const estimateClusterTimeS = ({ reports, clockOffsetMs = 0 }: PlanningState): number =>
+/** Estimates cycle time from the latest report, which is half a minute old on average. */
+const estimateCycleTimeS = ({ reports, clockOffsetMs = 0 }: PlanningState): number =>
   (Math.max(...reports.map(([, { atMs }]) => atMs)) + clockOffsetMs) / 1000 + 30;
 
 const listRecentReports = ({ reports, state }: PlanningState): Pairs<TrafficReport> => {

@@ -29,9 +29,10 @@ import {
   type Call,
   type CallEvent,
 } from '../signal-control/stages/preemption-calls.ts';
+import { type CycleTime, type CycleTimeEvent, readCycleTime } from '../time-base/cycle-time.ts';
 
 const TAKEOVER_RETRY_MS = 2_000;
-/** Smaller corrections of cluster time are not passed on to the driver. */
+/** Smaller corrections of cycle time are not passed on to the driver. */
 const OFFSET_TOLERANCE_MS = 100;
 const NO_CYCLE = 'no timing of the intersection repeats and serves every signal group';
 
@@ -45,10 +46,8 @@ export interface FallbackInput {
   readonly storedEnd?: LogPosition;
 }
 
-export interface Context extends FallbackInput {
-  /** Cluster time minus the node's clock, or null while cluster time is unknown. */
-  readonly offsetMs: number | null;
-  /** True if the plan or cluster time has changed since the cycle was sent. */
+export interface Context extends FallbackInput, CycleTime {
+  /** True if the plan or cycle time has changed since the cycle was sent. */
   readonly isStale: boolean;
   /** The manual order and the preemptions, including those that have not started yet. */
   readonly calls: readonly Call[];
@@ -61,7 +60,11 @@ export interface Context extends FallbackInput {
 export type Events =
   | CallEvent
   | FactOf<'lamps.ready' | 'lamps.refused' | 'description.checked' | 'phases.changed'>
-  | FactOf<'timekeeper.synced' | 'node.stopping'>;
+  | CycleTimeEvent
+  | FactOf<'timetable.selected' | 'node.stopping'>;
+
+const hasMoved = ({ offsetMs: fromMs }: CycleTime, { offsetMs: toMs }: CycleTime): boolean =>
+  toMs !== null && (fromMs === null || Math.abs(toMs - fromMs) > OFFSET_TOLERANCE_MS);
 
 /**
  * Arms and withdraws the fallback cycle of the node's lamp driver, with `fallback.requested`. Its
@@ -81,10 +84,6 @@ export const fallbackMachine = setup({
     allowsGreen: ({ context }) => context.allowsGreen === true,
     hasDriver: ({ context }) => context.hasDriver,
     isStale: ({ context }) => context.isStale,
-    hasClockMoved: ({ context: { offsetMs }, event }) => {
-      assertEvent(event, 'timekeeper.synced');
-      return offsetMs === null || Math.abs(event.offsetMs - offsetMs) > OFFSET_TOLERANCE_MS;
-    },
     isNotSoleController: not('isSoleController'),
     isCycleForbidden: or(['isOverridden', not('allowsGreen')]),
     isCycleAllowed: and(['allowsGreen', not('isOverridden')]),
@@ -92,13 +91,16 @@ export const fallbackMachine = setup({
   },
   actions: {
     storePlan: assign(({ context, event }) => {
-      assertEvent(event, ['replica.committed', 'replica.restored']);
+      assertEvent(event, ['replica.committed', 'replica.restored', 'timetable.selected']);
       const plan = findNewPlan(event, context.storedEnd);
       return plan ? { plan, isStale: true } : {};
     }),
-    storeClockOffset: assign(({ event }) => {
-      assertEvent(event, 'timekeeper.synced');
-      return { offsetMs: event.offsetMs, isStale: true };
+    storeClockOffset: assign(({ context, event }) => {
+      assertEvent(event, ['timebase.changed', 'timekeeper.synced']);
+      const time = readCycleTime(context, event);
+      return hasMoved(context, time)
+        ? { ...time, isStale: true }
+        : { ...time, offsetMs: context.offsetMs };
     }),
     storeOrders: assign(({ event }) => {
       assertEvent(event, 'orders.changed');
@@ -190,9 +192,16 @@ export const fallbackMachine = setup({
           description: 'Updates the plan and the preemptions.',
           actions: ['storePlan', 'updateCalls'],
         },
+        'timetable.selected': {
+          description: 'Stores the plan that the node has selected without a leader.',
+          actions: 'storePlan',
+        },
+        'timebase.changed': {
+          description: 'Records the offset of cycle time.',
+          actions: 'storeClockOffset',
+        },
         'timekeeper.synced': {
-          description: 'Records the offset of cluster time.',
-          guard: 'hasClockMoved',
+          description: 'Without a time base, cycles count in cluster time.',
           actions: 'storeClockOffset',
         },
         'orders.changed': {
@@ -259,7 +268,7 @@ export const fallbackMachine = setup({
               target: 'waiting',
             },
             {
-              description: 'The plan or cluster time changed: sends a new cycle.',
+              description: 'The plan or cycle time changed: sends a new cycle.',
               guard: 'isStale',
               actions: 'arm',
             },

@@ -179,7 +179,7 @@ export interface Green {
    * with its exact timings.
    */
   readonly step?: number;
-  /** True if cluster time was still unknown when the end of this green was decided. */
+  /** True if cycle time was still unknown when the end of this green was decided. */
   readonly isUnsynchronised?: true;
 }
 

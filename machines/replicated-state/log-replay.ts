@@ -37,8 +37,12 @@ export const skipReplay = (event: LogEvent, storedEnd?: LogPosition): LogEvent |
   return { type: 'replica.restored', index, term, state, at };
 };
 
-/** Returns the plan that a log event puts in force, if any. */
-export const findNewPlan = (event: LogEvent, storedEnd?: LogPosition): Plan | undefined => {
+/** Returns the plan that an event puts in force, if any. */
+export const findNewPlan = (
+  event: LogEvent | FactOf<'timetable.selected'>,
+  storedEnd?: LogPosition,
+): Plan | undefined => {
+  if (event.type === 'timetable.selected') return event.plan;
   const current = skipReplay(event, storedEnd);
   if (current?.type === 'replica.restored') return current.state.plan ?? undefined;
   return current?.command.kind === 'plan.adopt' ? current.command.plan : undefined;

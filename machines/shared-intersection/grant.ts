@@ -45,6 +45,8 @@ export interface ScheduleView {
   readonly timing: Timing;
   /** The current time on the latest leader's clock. */
   readonly nowMs: number;
+  /** The time in which the plan's cycles count, minus that clock. Default: 0. */
+  readonly planOffsetMs?: number;
   /**
    * For each node, the last time (on the latest leader's clock) at which it is known to have been
    * in this cluster.

@@ -328,7 +328,7 @@ const buildControllerState = (
   const controller = {
     intersection,
     plan: view.state.plan ?? null,
-    offsetMs: 0,
+    offsetMs: view.planOffsetMs ?? 0,
     current: null,
     calls: [],
     walks,

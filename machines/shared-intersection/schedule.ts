@@ -76,6 +76,8 @@ export interface LeaderTimescale {
 export interface Context extends ScheduleInput {
   readonly state: State;
   readonly timescale: LeaderTimescale | null;
+  /** The time in which the plan's cycles count, minus the node's clock. Default: cluster time. */
+  readonly planOffsetMs?: number | undefined;
   /**
    * For each node, the last time on this leader's clock at which the node is known to have been in
    * this cluster.
@@ -114,7 +116,7 @@ export type Events =
   | FactOf<'membership.joined' | 'membership.left'>
   | FactOf<'election.elected' | 'election.lost' | 'clock.jumped' | 'clock.due'>
   | FactOf<'replica.committed' | 'replica.restored' | 'replica.answered'>
-  | FactOf<'contract.changed'>;
+  | FactOf<'contract.changed' | 'timebase.changed'>;
 
 const PROPOSAL_TIMER = 'schedule:look';
 /**
@@ -171,7 +173,15 @@ const collectProposals = (context: Context, nowMs: number): [string, Command][] 
   const availableNodes = [...peers, id].filter(
     (node) => !hasUnavailableLamps(context, node, nowMs),
   );
-  const view: ScheduleView = { state, timing, nowMs: clusterTimeMs, present, availableNodes };
+  const planOffsetMs = (context.planOffsetMs ?? timescale.offsetMs) - timescale.offsetMs;
+  const view: ScheduleView = {
+    state,
+    timing,
+    nowMs: clusterTimeMs,
+    planOffsetMs,
+    present,
+    availableNodes,
+  };
   return shared.flatMap((intersection): [string, Command][] => {
     if (findChangeover(state, intersection.id)) return [];
     if (findFlashOrder(state, intersection.id)) {
@@ -344,6 +354,10 @@ export const scheduleMachine = setup({
     'contract.changed': {
       description: 'Applies new timing parameters.',
       actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'timebase.changed': {
+      description: 'Records the offset of cycle time.',
+      actions: assign({ planOffsetMs: ({ event }) => event.planOffsetMs }),
     },
     'membership.joined': { description: 'Records that the peer is live.', actions: 'updatePeers' },
     'membership.left': { description: 'Records that the peer has left.', actions: 'updatePeers' },

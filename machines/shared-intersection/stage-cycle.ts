@@ -111,7 +111,7 @@ export const computePlannedEndMs = (
     min,
     planned: Math.max(min, splitMs - changeMs),
   });
-  const waitMs = mod(forceOffMs - minEndMs, cycleMs);
+  const waitMs = mod(forceOffMs - minEndMs - (controller.offsetMs ?? 0), cycleMs);
   return (
     startMs + synchronisedLengthMs(bounds, { waitMs, cycleMs }, cycleSlack(intersection, splits))
   );

@@ -145,7 +145,7 @@ export const modeMachine = setup({
   },
   actions: {
     setTiming: assign((_, greens: GreenTiming) => ({ greens })),
-    /** Without cluster time, a plan's splits still apply. A fallback runs the program as filed. */
+    /** Without cycle time, a plan's splits still apply. A fallback runs the program as filed. */
     keepPlannedProgram: assign(({ context, event }) => ({
       greens: { ...context.greens, followsPlannedProgram: !isUnreliable(event) },
     })),
@@ -211,7 +211,7 @@ export const modeMachine = setup({
             target: '.program',
           },
           {
-            description: 'A plan and cluster time are known.',
+            description: 'A plan and cycle time are known.',
             guard: 'canCoordinate',
             target: '.coordinated',
           },
@@ -247,7 +247,7 @@ export const modeMachine = setup({
           ],
         },
         coordinated: {
-          description: 'The plan runs on cluster time.',
+          description: 'The plan runs on cycle time.',
           entry: { type: 'setTiming', params: { mode: 'coordinated' } },
         },
         fixed: {
@@ -292,7 +292,7 @@ export const modeMachine = setup({
           },
           { description: 'Coordination has no plan.', guard: 'lacksPlan', target: '.noPlan' },
           {
-            description: 'Coordination has no cluster time.',
+            description: 'Coordination has no cycle time.',
             guard: 'wantsCoordination',
             target: '.noClusterTime',
           },

@@ -9,6 +9,7 @@ import type { Timing } from '../../protocol/district/timing.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';
+import type { CycleTime, CycleTimeEvent } from '../time-base/cycle-time.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
 import type { ForecastCheck } from './adaptive/forecast-check.ts';
 import type { ModeDecision } from './mode.ts';
@@ -31,10 +32,8 @@ export interface PhasesInput {
   readonly fallbackCycle?: boolean;
 }
 
-export interface Context extends PhasesInput {
+export interface Context extends PhasesInput, CycleTime {
   readonly plan: Plan | null;
-  /** Cluster time minus the node's clock, or null while cluster time is unknown. */
-  readonly offsetMs: number | null;
   /** The current green, or the most recent one during a stage change. */
   readonly current: Green | null;
   /**
@@ -94,7 +93,8 @@ export type Events =
   | InboundMessageOf<'phases.ask'>
   | FactOf<'arrivals.expected' | 'arrivals.lost'>
   | FactOf<'lamps.ready' | 'lamps.refused' | 'lamps.shown' | 'lamps.scheduleReported' | 'clock.due'>
-  | FactOf<'timekeeper.synced' | 'node.stopping' | 'contract.changed'>;
+  | CycleTimeEvent
+  | FactOf<'timetable.selected' | 'node.stopping' | 'contract.changed'>;
 
 /** Returns the signal groups that should be green, but that the lamp driver has not reported. */
 export const findUnconfirmedGroups = (

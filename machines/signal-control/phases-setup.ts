@@ -15,6 +15,7 @@ import { timedBy, withRule } from '../intersection-model/green-reasons.ts';
 import { hasGreenAfter, lastGreenOf, pruneGreenTimes } from '../intersection-model/green-times.ts';
 import { type Green, lastAmberEndMs, withLateStart } from '../intersection-model/stage-sequence.ts';
 import { findNewPlan } from '../replicated-state/log-replay.ts';
+import { readCycleTime } from '../time-base/cycle-time.ts';
 import { checkForecast, isInFallback } from './adaptive/forecast-check.ts';
 import { adaptGreen, advanceChange, isSensorDriven } from './adaptive/sensor-control.ts';
 import {
@@ -192,7 +193,7 @@ export const phasesSetup = setup({
     }),
     storePlan: enqueueActions((args) => {
       const { context, event } = args;
-      assertEvent(event, ['replica.committed', 'replica.restored']);
+      assertEvent(event, ['replica.committed', 'replica.restored', 'timetable.selected']);
       const plan = findNewPlan(event, context.storedEnd);
       if (plan) assignWithMode(args, { plan });
     }),
@@ -213,9 +214,9 @@ export const phasesSetup = setup({
       assignWithMode(args, { expected: event, ...addCalls(context, detected, event.at) });
     }),
     storeClockOffset: enqueueActions((args) => {
-      const { event } = args;
-      assertEvent(event, 'timekeeper.synced');
-      assignWithMode(args, { offsetMs: event.offsetMs });
+      const { context, event } = args;
+      assertEvent(event, ['timebase.changed', 'timekeeper.synced']);
+      assignWithMode(args, readCycleTime(context, event));
     }),
     storeOrders: enqueueActions((args) => {
       const { event } = args;

@@ -8,12 +8,10 @@
  * current stage ends. The lamps follow the sequence already sent, so a late decision does not
  * change the current signal states.
  *
- * *Coordination.* With a plan and cluster time, each stage ends at its force-off point in the
- * plan's cycle (NTCIP 1202). A node that is out of sync lengthens or shortens its greens within
- * their bounds until it is synchronised again. Without a plan or cluster time, it runs the same
- * stages in free operation. The controller depends on no other node. A partitioned node keeps
- * running the last plan that it knows, and stays coordinated as long as its clock stays close to
- * cluster time.
+ * *Coordination.* With a plan and cycle time (`time-base/cycle-time.ts`), each stage ends at its
+ * force-off point in the plan's cycle (NTCIP 1202). A node that is out of sync lengthens or shortens
+ * its greens within their bounds until it is synchronised again. Without a plan or cycle time, it
+ * runs the same stages in free operation. The controller depends on no other node.
  *
  * *Preemption.* A call comes from the log or from a cabinet input. Cabinet inputs do not need the
  * log and take precedence. The called signal group gets green as soon as it is safe: the current
@@ -108,8 +106,16 @@ export const phasesMachine = phasesSetup.createMachine({
       description: 'Reads the plan and the calls from a snapshot.',
       actions: ['storePlan', 'updateCalls'],
     },
+    'timetable.selected': {
+      description: 'Stores the plan that the node has selected without a leader.',
+      actions: 'storePlan',
+    },
+    'timebase.changed': {
+      description: 'Records the offset of cycle time.',
+      actions: 'storeClockOffset',
+    },
     'timekeeper.synced': {
-      description: 'Records the offset of cluster time.',
+      description: 'Without a time base, cycles count in cluster time.',
       actions: 'storeClockOffset',
     },
     'arrivals.expected': { description: 'Stores the traffic estimate.', actions: 'storeEstimate' },

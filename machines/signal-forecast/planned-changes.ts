@@ -1,6 +1,6 @@
 /**
  * Forecasts the signals of an intersection that follows a plan or a program. The current state
- * determines the future signals apart from four uncertainties: the error in cluster time, the end
+ * determines the future signals apart from four uncertainties: the error in cycle time, the end
  * of a preemption, push buttons, and vehicles still inside the intersection. The forecast simulates
  * the controller several times with different assumptions about these. The bounds are the earliest
  * and latest times over all simulations.
@@ -13,7 +13,7 @@ import type { Change, Changes, ForecastInput } from './forecast-types.ts';
 import { computeGreenIntervals, type NextGreen, nextGreens } from './green-intervals.ts';
 import { type Assumptions, rollOutPlan } from './planned-rollout.ts';
 
-/** Assumed maximum correction to the node's estimate of cluster time, in milliseconds. */
+/** Assumed maximum correction to the node's estimate of cycle time, in milliseconds. */
 const CLOCK_UNCERTAINTY_MS = 50;
 /** Assumed duration of a preemption without an end time: one day, in milliseconds. */
 const OPEN_ENDED_CALL_MS = 86_400_000;

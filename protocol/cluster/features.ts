@@ -33,6 +33,8 @@ const DESCRIPTIONS = {
   registers: 'the origins of commands',
   // No command needs this. The leader checks it before it computes a plan.
   stretchedTimetables: 'timetables that are stretched to the splits of a plan',
+  // No command needs this either. Each node checks it before it counts cycles from midnight.
+  timeBase: 'cycles that count from midnight',
   // The following depend on the cabinet, and are needed only where a command applies.
   lampOverrides: 'flash and dark orders',
   controlOverrides: 'stage, fixed, input and output orders',
@@ -139,6 +141,10 @@ const lacks = (member: Member, feature: NodeFeature) =>
 /** True if every member, running or not, has a feature. */
 export const isCommonFeature = ({ members }: State, feature: NodeFeature): boolean =>
   !members.some((member) => lacks(member, feature));
+
+/** Returns the ids of the members, running or not, that lack a feature. */
+export const listLacking = ({ members }: State, feature: NodeFeature): string[] =>
+  members.filter((member) => lacks(member, feature)).map(({ node }) => node);
 
 const hasAllFeatures = (member: Member) => NODE_FEATURES.every((one) => !lacks(member, one));
 

@@ -7,7 +7,7 @@ import { driverScheduleSchema, fallbackCycleSchema } from '../cabinet/lamp-drive
 import { SENSING, SENSOR_FAULTS, sensorFrameFields } from '../cabinet/sensor-readings.ts';
 import { modeReportSchema } from '../control-mode.ts';
 import { CONTROLS, intersectionSchema } from '../district/district.ts';
-import { configuredPlanSchema } from '../district/plan.ts';
+import { configuredPlanSchema, planSchema } from '../district/plan.ts';
 import { timingSchema } from '../district/timing.ts';
 import { terminationSchema } from '../green-reasons.ts';
 import { recordOf, Type } from '../schema.ts';
@@ -24,6 +24,7 @@ import { hashSchema, keyStatusSchema } from './key-records.ts';
 import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
 import { orderSchema } from './orders.ts';
 import { leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
+import { localClockSchema, timeSourceSchema } from './time-base.ts';
 
 const peer = nameSchema;
 const reason = text;
@@ -121,6 +122,17 @@ export const facts = {
     wallMs: Type.Optional(Type.Number()),
     /** True if the time is the host's own, because no majority of the clocks has confirmed one. */
     isUnconfirmed: Type.Optional(Type.Boolean()),
+  }),
+  /** A machine needs a reading of the host's clock. `utcAheadMs` is its UTC minus the node's clock. */
+  'clock.sampleRequested': Type.Object({ utcAheadMs: Type.Optional(milliseconds) }),
+  /**
+   * The host's clock and the time on which most hosts agree, each unless it is unset. `zoneChange`
+   * is a recent change of the UTC offset under this host's rules. Response to `clock.sampleRequested`.
+   */
+  'clock.sampled': Type.Object({
+    host: Type.Optional(localClockSchema),
+    district: Type.Optional(localClockSchema),
+    zoneChange: Type.Optional(Type.Object({ fromMs: milliseconds, toMs: milliseconds })),
   }),
   /**
    * A starting node may now command its lamps. `isCurrent` is false if it did not get the current
@@ -533,14 +545,30 @@ export const facts = {
   /**
    * The node has estimated the cluster time as its own clock plus `offsetMs`, with an error of at
    * most `boundMs`. If `isOwn` is true, this node's clock defines the cluster time, so the estimate
-   * does not drift.
+   * does not drift. `local` is the leader's local time, relative to cluster time.
    */
   'timekeeper.synced': Type.Object({
     offsetMs: milliseconds,
     boundMs: milliseconds,
     term: count,
     isOwn: Type.Boolean(),
+    local: Type.Optional(localClockSchema),
   }),
+  /**
+   * The node's time base has changed. `source` is `leader`, `carried` (from the last leader) or
+   * `host`. The cycles of the node's intersection count in its clock plus `offsetMs`, and those of
+   * the district's plan in its clock plus `planOffsetMs`. The former restart when its clock reaches
+   * `midnightMs`, unless they count in cluster time. A field is absent while it is unknown.
+   */
+  'timebase.changed': Type.Object({
+    source: timeSourceSchema,
+    local: Type.Optional(localClockSchema),
+    offsetMs: Type.Optional(milliseconds),
+    midnightMs: Type.Optional(milliseconds),
+    planOffsetMs: Type.Optional(milliseconds),
+  }),
+  /** The node runs a plan that it has selected without a leader, or the committed one again. */
+  'timetable.selected': Type.Object({ plan: planSchema }),
   /**
    * A stage turned green. `plan` and `call` identify the signal plan or the call that the stage
    * serves, if any. `mode` is `adaptive` or `actuated` (timed by sensors), `coordinated` (timed by

@@ -150,6 +150,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       notRetimed:
         'The `intersections` that automatic retiming leaves alone, by `reason`. Only the leader includes them, in response to an announcement or a status request.',
       wallMs: 'The time on which most hosts agree, in milliseconds since the Unix epoch.',
+      timeBase:
+        'The node’s local time and its `source`, the plan that it has selected without a leader, and the members that lack the feature `timeBase`.',
       alarms:
         'Active alarms, oldest first. Each alarm has a kind (`alarm`), a subject (`about`), a `reason`, a start time (`sinceMs`) and the name of the operator who acknowledged it (`by`).',
       orders: 'Active operator overrides at the node’s intersection, if any.',
@@ -680,6 +682,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       sentMs: 'Time on the sender’s monotonic clock, in milliseconds.',
       heard:
         'The term and cluster time from the leader’s latest clock synchronisation response (`timekeeper.tell`) in this term. By echoing them, the sender proves that it was a cluster member at that time. A node omits the field until all its right-of-way leases from a previous cluster have expired.',
+      host: 'The local time on the sender’s host: its lead over cluster time (`aheadMs`), and its offset from UTC (`zoneMs`). Absent while that clock is unset, or the sender does not know the cluster time of this term.',
     },
   },
   'timekeeper.tell': {
@@ -692,6 +695,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       sentMs: 'Time at which the request was sent, copied from the request.',
       groupMs: 'Cluster time at which the response was sent, in milliseconds.',
       life: 'Incarnation of the requesting node.',
+      local:
+        'The district’s local time, in the form of the request’s `host`. Cycles count from its midnight if every member has the feature `timeBase`. Absent while no host’s clock is set.',
     },
   },
   'demand.tell': {

@@ -3,6 +3,7 @@
  * runtime validation and the TypeScript type. `message-table.ts` documents the sender, the
  * recipient, the trigger and each field; the compiler requires an entry there.
  */
+
 import { ALARMS_MAX, alarmSchema, ENDED_ALARMS_MAX, endedAlarmSchema } from '../alarms.ts';
 import { lampSchema } from '../cabinet/lamp.ts';
 import { modeReportSchema } from '../control-mode.ts';
@@ -39,6 +40,7 @@ import {
 import { followsSchema, stateTransferVersionSchema } from './merge-record.ts';
 import { ORDERS_MAX, orderSchema } from './orders.ts';
 import { commandRecordSchema } from './registers.ts';
+import { localClockSchema, timeBaseStatusSchema } from './time-base.ts';
 import { FORMER_CONTRACTS_MAX } from './timing-change.ts';
 
 const addressSchema = Type.Object(addressFields);
@@ -235,6 +237,7 @@ export const messages = {
       /** The start-up status. Later releases may add values. */
       startup: Type.Optional(nameSchema),
       wallMs: Type.Optional(milliseconds),
+      timeBase: Type.Optional(timeBaseStatusSchema),
       /**
        * The current lamp states and the names of the sensors that have sent readings. Both fields
        * are included only in response to a status request (`phases.ask`).
@@ -676,6 +679,7 @@ export const messages = {
     payload: Type.Object({
       sentMs: milliseconds,
       heard: Type.Optional(Type.Object({ term: count, groupMs: milliseconds })),
+      host: Type.Optional(localClockSchema),
     }),
   },
   /**
@@ -689,6 +693,7 @@ export const messages = {
       sentMs: milliseconds,
       groupMs: milliseconds,
       life: count,
+      local: Type.Optional(localClockSchema),
     }),
   },
   /**

@@ -707,7 +707,7 @@ export const districtSchema = Type.Object(
         minLength: 1,
         maxLength: 64,
         description:
-          'IANA time zone for time-of-day plan schedules, such as Europe/Berlin. Default: the time zone of the leader’s host.',
+          'IANA time zone for time-of-day plans and for the midnight from which offsets count, such as Europe/Berlin. Default: the time zone of most hosts.',
       }),
     ),
     holidays: holidaysField,

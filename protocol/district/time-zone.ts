@@ -12,7 +12,7 @@ export const checkTimeZone = (name: string): string | undefined => {
   );
   const remedy = suggestion
     ? `did you mean ${suggestion}?`
-    : 'use a name such as Europe/Berlin, or omit it to use the time zone of the leader’s host';
+    : 'use a name such as Europe/Berlin, or omit it to use the time zone of the hosts';
   return `${JSON.stringify(name)} is not an IANA time zone; ${remedy}`;
 };
 

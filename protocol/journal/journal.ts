@@ -9,6 +9,7 @@ import type { Fact } from '../cluster/event.ts';
 import { facts } from '../cluster/local-events.ts';
 import { type VoteRefusalCode, voteRefusalCodeSchema } from '../cluster/reason-codes.ts';
 import { type ModeReport, modeReportSchema } from '../control-mode.ts';
+import { type Plan, planSchema } from '../district/plan.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { type ActivityRecord, activityFields } from './activity-lines.ts';
 import {
@@ -33,6 +34,10 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'wire.unproven',
   'storage.written',
   'clock.due',
+  'clock.sampleRequested',
+  'clock.sampled',
+  'timebase.changed',
+  'timetable.selected',
   'description.checked',
   'description.compared',
   'node.fileChanged',
@@ -253,6 +258,31 @@ export const journalTable = {
     kind: Type.Literal('startup'),
     status: Type.String({ description: 'The start-up status, such as `verified`.' }),
   }),
+  /** The node's local time has another source, has been corrected, or has passed midnight. */
+  timeBase: Type.Object({
+    ...common,
+    kind: Type.Literal('timeBase'),
+    source: Type.String({
+      description:
+        'The source of the local time: `leader`, `carried` (from the last leader) or `host`.',
+    }),
+    localMs: Type.Optional(
+      Type.Number({
+        description: 'The local time, in milliseconds since 1970-01-01 00:00 in its zone.',
+      }),
+    ),
+    zoneMs: Type.Optional(
+      Type.Number({ description: 'The offset of the local time from UTC, in milliseconds.' }),
+    ),
+    planMs: Type.Optional(
+      Type.Number({
+        description:
+          'The time in which the plan’s offsets count, in milliseconds: usually the time since local midnight.',
+      }),
+    ),
+  }),
+  /** The node runs a plan that it has selected without a leader, or the committed plan again. */
+  timetable: Type.Object({ ...common, kind: Type.Literal('timetable'), plan: planSchema }),
   /**
    * A node process under `greenwave up` started or exited, or was stopped or continued by a signal.
    */
@@ -346,6 +376,8 @@ export type JournalLine = CommonFields &
     | ({ kind: 'seen'; by: string; standing: 'there' | 'gone' } & ObservedNodeStatus)
     | ({ kind: 'mode' } & ModeReport)
     | { kind: 'startup'; status: string }
+    | { kind: 'timeBase'; source: string; localMs?: number; zoneMs?: number; planMs?: number }
+    | { kind: 'timetable'; plan: Plan }
     | ({ kind: 'activity' } & ActivityRecord)
     | ({ kind: 'roads' } & RoadsRecord)
     | ({ kind: 'traffic' } & TrafficRecord)

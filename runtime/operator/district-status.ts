@@ -10,6 +10,7 @@ import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { type CallStatus, listCalls } from '../../protocol/cluster/calls.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
+import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { lan } from '../../protocol/district/timing.ts';
@@ -43,6 +44,8 @@ export interface NodeStatus {
   readonly modeReason?: string;
   /** The start-up status. Absent if the node does not report it, as in earlier releases. */
   readonly startup?: string;
+  /** The local time and its source. Absent if the node does not report it, as in earlier releases. */
+  readonly timeBase?: TimeBaseStatus;
   /** Set if an operator has retired the node, which is still running. */
   readonly isRetired?: true;
 }
@@ -178,7 +181,7 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
       // comes from their discovery announcements.
       const message = beat ?? announce;
       const leader = message?.leader ?? null;
-      const { control, startup } = alarms.get(node) ?? {};
+      const { control, startup, timeBase } = alarms.get(node) ?? {};
       const isRetired = alarms.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired');
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
       return {
@@ -197,6 +200,7 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
         nextContract: announce?.next ?? null,
         ...(isRetired && { isRetired }),
         ...(startup !== undefined && { startup }),
+        ...(timeBase && { timeBase }),
         ...(control && { mode: control.mode }),
         ...(control?.reason !== undefined && { modeReason: control.reason }),
       };

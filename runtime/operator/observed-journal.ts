@@ -3,6 +3,7 @@
  * status reports. The journal is limited to these, because an observer cannot read the nodes' own
  * journals.
  */
+import { describeTimeBase } from '../../actors/observability/time-base-line.ts';
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
 import { type Alarm, type AlarmChange, isSameCause } from '../../protocol/alarms.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
@@ -62,6 +63,7 @@ export class ObservedJournal {
       this.#recordMessage(event);
       return;
     }
+    if (event.type === 'timebase.changed') write(describeTimeBase(event, { t: wall(), node: by }));
     if (!Object.hasOwn(facts, event.type) || UNJOURNALED_FACTS.has(event.type)) return;
     const { at: _, ...fact } = withoutState(event);
     // A line is kept for long. With the replica's own command, it would also keep the cached state

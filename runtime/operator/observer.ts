@@ -8,6 +8,7 @@
 import { realClock } from '../../actors/bus/clock.ts';
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/command-submitter.ts';
 import type { GreenwaveNode } from '../../actors/node.ts';
+import { readPlanTimeMs } from '../../actors/time-base-view.ts';
 import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
 import { applyEventToState } from '../../machines/replicated-state/apply-command.ts';
@@ -69,6 +70,8 @@ export interface Observer extends DistrictClient {
   readonly node: GreenwaveNode;
   /** Returns the cluster time, or undefined until the clock is synchronised. */
   commonMs(): number | undefined;
+  /** Returns the time in which the plan's offsets count, or undefined until it is known. */
+  planTimeMs(): number | undefined;
 }
 
 export interface JoinOptions extends ClientOptions, NetworkOptions {
@@ -255,6 +258,10 @@ class JoinedObserver implements Observer {
     const context = this.node.getSnapshot('timekeeper')?.context as Timekeeper | undefined;
     const offsetMs = context?.estimates.at(-1)?.offsetMs;
     return offsetMs === undefined ? undefined : realClock.now() + offsetMs;
+  }
+
+  planTimeMs(): number | undefined {
+    return readPlanTimeMs(this.node.getSnapshot, realClock.now());
   }
 
   assertAllowed(command: Command): void {

@@ -3,7 +3,7 @@
  * district's time zone.
  */
 import { createLocalTimeConverter, realClock } from '../../actors/bus/clock.ts';
-import { CLOCK_TOLERANCE_MS } from '../../actors/bus/district-clock.ts';
+import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import { forcedMsMax } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';

@@ -1,6 +1,7 @@
 /** Warnings for `greenwave status` about conditions that the nodes cannot report themselves. */
-import { CLOCK_TOLERANCE_MS } from '../../actors/bus/district-clock.ts';
+
 import { formatNames } from '../../protocol/alarm-rows.ts';
+import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import { formatObstacle } from '../../protocol/obstacle.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';
 import type { ClusterStatus, DistrictStatus, NodeStatus } from './district-status.ts';
@@ -43,6 +44,13 @@ export const findStatusWarnings = (
     warnings.push(
       `An earlier release runs on ${outdated.map(({ node }) => node).join(', ')}. ` +
         'Orders and timetables are refused until all nodes are upgraded.',
+    );
+  }
+  const lacking = new Set(nodes.flatMap(({ timeBase }) => timeBase?.outdated ?? []));
+  if (lacking.size > 0) {
+    warnings.push(
+      `Cycles count from midnight once all members are upgraded: upgrade or retire ${formatNames([...lacking].sort())}. ` +
+        'Until then, a cabinet without a leader keeps its plan.',
     );
   }
   // If only some hosts differ from this computer, the nodes raise an alarm.

@@ -45,6 +45,8 @@ export interface SimulatedNodeOptions {
   readonly transport: Transport;
   /** Returns the virtual time in milliseconds, for the journal. */
   readonly wall: () => number;
+  /** The Unix time of virtual time 0. Without it, the host has no calendar and no time zone. */
+  readonly startWallMs?: number | undefined;
   readonly journal?: ((line: JournalLine) => void) | undefined;
   /** Whether the journal includes message payloads. */
   readonly hasContents: boolean;
@@ -139,7 +141,8 @@ export class SimulatedNode {
   }
 
   /** Returns the time of day on the host's clock, which cannot be before the Unix epoch. */
-  readonly readWallMs = (): number => Math.max(0, this.#options.wall() + this.wallAheadMs);
+  readonly readWallMs = (): number =>
+    Math.max(0, (this.#options.startWallMs ?? 0) + this.#options.wall() + this.wallAheadMs);
 
   /** Returns the snapshot of one of the node's machines, or undefined if it is not running. */
   getSnapshot: GreenwaveNode['getSnapshot'] = (machine) => this.#node?.getSnapshot(machine);
@@ -161,10 +164,10 @@ export class SimulatedNode {
    */
   start(loss: DiskLoss = {}, knownIncarnation?: number): void {
     if (this.#processState !== 'down') return;
-    const { wall, disk } = this.#options;
+    const { wall, startWallMs, disk } = this.#options;
     disk.settle(loss);
     const loop = new EventLoop(this.clock, this.#options.reportBusyLoop);
-    const wallMs = START_WALL_MS + wall() + this.wallAheadMs;
+    const wallMs = (startWallMs ?? START_WALL_MS) + wall() + this.wallAheadMs;
     const store = disk.open(loop.enqueue, () => this.#handleExit(loop), {
       wallMs,
       known: knownIncarnation,
@@ -203,7 +206,7 @@ export class SimulatedNode {
 
   #createNode(loop: EventLoop, store: Store, restart: RestartOptions): GreenwaveNode {
     const district = this.file;
-    const { id, cabinet, wall, journal, hasContents, directForecasts } = this.#options;
+    const { id, cabinet, wall, startWallMs, journal, hasContents, directForecasts } = this.#options;
     const observed = this.#createObservedNode(store.incarnation);
     this.observed = observed;
     const options: NodeOptions = {
@@ -225,7 +228,9 @@ export class SimulatedNode {
       clock: loop,
       suspension: (onJump) => this.clock.watch(loop, onJump),
       wall: this.readWallMs,
-      minute: () => Math.floor(this.readWallMs() / 60_000) % 1440,
+      ...(startWallMs === undefined && {
+        minute: () => Math.floor(this.readWallMs() / 60_000) % 1440,
+      }),
       decode: directForecasts?.decode ?? decodeOnce,
       ...(directForecasts && { encode: directForecasts.encode }),
       seal: this.seal,
@@ -234,7 +239,7 @@ export class SimulatedNode {
       stopwatch: this.#options.stopwatch,
       ...(journal && {
         // The journal keeps virtual time, so that the lines of all nodes stay in order.
-        journal: (line) => journal(this.wallAheadMs === 0 ? line : { ...line, t: wall() }),
+        journal: (line) => journal(this.readWallMs() === wall() ? line : { ...line, t: wall() }),
         hasContents,
       }),
       failed: this.#options.failed,

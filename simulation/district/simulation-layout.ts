@@ -47,6 +47,7 @@ export interface LayoutOptions {
   readonly onSuperseded: (id: string, by: number) => void;
   /** Returns the virtual time in whole milliseconds. */
   readonly wall: () => number;
+  readonly startWallMs?: number | undefined;
   readonly clocks?: ClockErrors;
   readonly onLampsChanged?: (observation: LampObservation) => void;
 }
@@ -187,6 +188,7 @@ const createSimulatedNode = (
     cabinet,
     transport: network.transport(id),
     wall,
+    startWallMs: options.startWallMs,
     journal,
     hasContents,
     seal: options.seal,

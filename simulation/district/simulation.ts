@@ -43,6 +43,11 @@ export interface SimulationOptions {
   readonly network?: Partial<Faults>;
   /** Bounds for the random offset and drift of each host's clock. */
   readonly clocks?: ClockErrors;
+  /**
+   * The Unix time in milliseconds at which the simulation begins, which gives the hosts a calendar
+   * and the district its time zone. By default, it begins at midnight on no particular day.
+   */
+  readonly startWallMs?: number;
   /** Receives the journal lines of all nodes, and a line for each injected fault. */
   readonly journal?: (line: JournalLine) => void;
   /** Whether the journal includes message payloads. Defaults to false. */
@@ -171,6 +176,7 @@ export class Simulation {
       stopwatch: rest.stopwatch,
       hasDirectForecasts: rest.hasDirectForecasts === true && !journal && !rest.seal,
       wall: this.#wall,
+      startWallMs: rest.startWallMs,
       onClusterChanged: (id) => {
         this.counts.yields += 1;
         this.#startNextIncarnation(id);

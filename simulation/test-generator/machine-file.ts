@@ -3,7 +3,7 @@
 /** The subdirectories of `machines/` and the machines in each. */
 const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   consensus: ['contract', 'election', 'electorate', 'lease', 'progress', 'replica', 'timekeeper'],
-  coordination: ['coordination'],
+  coordination: ['coordination', 'timetable'],
   description: ['description', 'enrolment', 'reload', 'startup'],
   fallback: ['fallback'],
   keys: ['keys'],
@@ -14,6 +14,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   merge: ['merge'],
   'shared-intersection': ['demand', 'holder', 'schedule', 'witness'],
   'signal-control': ['mode', 'phases'],
+  'time-base': ['timebase'],
   'vehicle-detection': ['arrivals'],
 };
 

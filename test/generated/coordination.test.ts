@@ -113,7 +113,10 @@ const usual = {
       members: [{ node: 'b', store: 'sb', links: [], intersection }],
     },
   },
-  'timekeeper.synced': { type: 'timekeeper.synced', offsetMs: 0, boundMs: 0, term: 0, isOwn: true },
+  'timebase.changed': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    midnightMs: 0, planOffsetMs: 0,
+  },
 };
 const events = {
   ...usual,
@@ -216,7 +219,7 @@ given('a node', `
     configuredPlans = 324 characters, digest 28b2aa4d8e6cb9f2; state = {voters: [], members: []};
       term = 0; count = 0; minute = null; reports = []; absences = []; reviews = 0
   contract.changed → stays; timing.retryMs = 500
-  timekeeper.synced → stays; clockOffsetMs = 0
+  timebase.changed → stays; clockOffsetMs = 0
   enrolment.replanned → stays
     filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
       [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x, days: [x]}}];
@@ -235,9 +238,9 @@ given('a node', `
       = 461 characters, digest 9845bab099f77ba6
 `);
 
-given('a node; timekeeper.synced', `
+given('a node; timebase.changed', `
   in following
-  timekeeper.synced → stays
+  timebase.changed → stays
 `);
 
 given('a node; enrolment.replanned', `
@@ -252,6 +255,7 @@ given('a node; enrolment.replanned, plans none', `
 
 given('a node; election.elected', `
   in elected
+  timebase.changed → stays; says clock.ask; clockOffsetMs = 0
   election.elected → stays; says clock.ask
   election.elected, leader a → following
   election.lost → following
@@ -274,6 +278,16 @@ given('a node; replica.committed, command district.admit b, index 2', `
 given('a node; replica.restored', `
   in following
   replica.restored → stays
+`);
+
+given('a node; timebase.changed; election.elected', `
+  in elected
+  timebase.changed → stays; says clock.ask
+`);
+
+given('a node; enrolment.replanned, plans none; election.elected', `
+  in elected
+  timebase.changed → stays; clockOffsetMs = 0
 `);
 
 given('a node; election.elected; clock.told', `
@@ -388,6 +402,7 @@ given('a node; election.elected; clock.told; replica.committed; replica.answered
 
 given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
+  timebase.changed → stays; says clock.ask; clockOffsetMs = 0
   enrolment.replanned → gathering
     filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
       [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x, days: [x]}}];
@@ -437,6 +452,11 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
   wait → planned; says clock.ask; review of planned in 60000 ms; no gather of planning
 `);
 
+given('a node; timebase.changed; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
+  in planned
+  timebase.changed → stays; says clock.ask
+`);
+
 given('a node; enrolment.replanned; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
   enrolment.replanned → gathering; gather of gathering in 600 ms; no review of planned
@@ -444,6 +464,7 @@ given('a node; enrolment.replanned; election.elected; replica.committed; replica
 
 given('a node; enrolment.replanned, plans none; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
+  timebase.changed → stays; clockOffsetMs = 0
   wait → stays; reviews = 1; review of planned in 60000 ms
 `);
 

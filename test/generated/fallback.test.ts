@@ -62,7 +62,26 @@ const usual = {
       members: [],
     },
   },
-  'timekeeper.synced': { type: 'timekeeper.synced', offsetMs: 0, boundMs: 0, term: 1, isOwn: true },
+  'timebase.changed': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    midnightMs: 0, planOffsetMs: 0,
+  },
+  'timekeeper.synced': {
+    type: 'timekeeper.synced', offsetMs: 0, boundMs: 0, term: 1, isOwn: true,
+    local: { aheadMs: 0, zoneMs: 1 },
+  },
+  'timetable.selected': {
+    type: 'timetable.selected',
+    plan: {
+      id: 'x', cycleS: 6,
+      intersections: [
+        {
+          id: 'x', cycleS: 6, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+          splits: [{ stage: 'x', splitS: 1 }],
+        },
+      ],
+    },
+  },
 };
 const events = {
   ...usual,
@@ -79,10 +98,25 @@ const events = {
   'phases.changed, no plan': {
     type: 'phases.changed', stage: 'x', mode: 'x', greenS: 0, call: 'x', endedBy: 'gapOut',
   },
+  'timebase.changed, local 0 0': { ...usual['timebase.changed'], local: { aheadMs: 0, zoneMs: 0 } },
+  'timebase.changed, midnightMs 1': { ...usual['timebase.changed'], midnightMs: 1 },
+  'timebase.changed, no midnightMs': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    planOffsetMs: 0,
+  },
+  'timebase.changed, no offsetMs': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, midnightMs: 0,
+    planOffsetMs: 0,
+  },
+  'timebase.changed, offsetMs 1': { ...usual['timebase.changed'], offsetMs: 1 },
+  'timebase.changed, planOffsetMs 1': { ...usual['timebase.changed'], planOffsetMs: 1 },
+  'timebase.changed, source carried': { ...usual['timebase.changed'], source: 'carried' },
   'timekeeper.synced, boundMs 1': { ...usual['timekeeper.synced'], boundMs: 1 },
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
-  'timekeeper.synced, offsetMs 1': { ...usual['timekeeper.synced'], offsetMs: 1 },
   'timekeeper.synced, term 2': { ...usual['timekeeper.synced'], term: 2 },
+  'timetable.selected, plan x': {
+    ...usual['timetable.selected'], plan: { id: 'x', cycleS: 6, intersections: [] },
+  },
 };
 
 const given = (moves: string, table: string) =>
@@ -99,8 +133,24 @@ given('a node', `
   description.checked, allowsGreen false → enabled.withdrawn
     says fallback.requested
     allowsGreen = false
+  timetable.selected → stays
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
+      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; isStale = true
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+  timebase.changed → stays; offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, source carried → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, no offsetMs → stays; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, no midnightMs → stays; offsetMs = 0; isStale = true; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced → stays; offsetMs = 0; isStale = true
-  timekeeper.synced, offsetMs 1 → stays; offsetMs = 1; isStale = true
   timekeeper.synced, boundMs 1 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, term 2 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, isOwn false → stays; offsetMs = 0; isStale = true
@@ -108,7 +158,6 @@ given('a node', `
   node.stopping → idle
   phases.changed → stays
   phases.changed, greenS 1 → stays
-  phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
   replica.restored → stays
@@ -141,12 +190,21 @@ given('a node; description.checked', `
   description.checked, allowsGreen false → enabled.withdrawn
     says fallback.requested
     allowsGreen = false
-  timekeeper.synced, offsetMs 1 → stays; offsetMs = 1; isStale = true
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+  timebase.changed, source carried → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, boundMs 1 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, term 2 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, isOwn false → stays; offsetMs = 0; isStale = true
   phases.changed, greenS 1 → stays
-  phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
   replica.restored → stays
@@ -169,13 +227,22 @@ given('a node; description.checked, allowsGreen false', `
   in enabled.withdrawn
   description.checked → enabled.waiting; allowsGreen = true
   description.checked, allowsGreen false → stays
-  timekeeper.synced, offsetMs 1 → stays; offsetMs = 1; isStale = true
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+  timebase.changed, source carried → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, boundMs 1 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, term 2 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, isOwn false → stays; offsetMs = 0; isStale = true
   phases.changed → stays
   phases.changed, greenS 1 → stays
-  phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
   replica.restored → stays
@@ -189,45 +256,32 @@ given('a node; description.checked, allowsGreen false', `
   lamps.ready → stays; hasDriver = true
 `);
 
-given('a node; timekeeper.synced', `
+given('a node; timetable.selected', `
   in enabled.unsettled
+  timetable.selected → stays
+  timetable.selected, plan x → stays; plan.intersections = []
+  timebase.changed → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, no midnightMs → stays; offsetMs = 0; hasTimeBase = true
+  timekeeper.synced → stays; offsetMs = 0
+`);
+
+given('a node; timebase.changed', `
+  in enabled.unsettled
+  timebase.changed → stays
+  timebase.changed, midnightMs 1 → stays; midnightMs = 1
   timekeeper.synced → stays
-  timekeeper.synced, offsetMs 1 → stays
-  timekeeper.synced, boundMs 1 → stays
-  timekeeper.synced, term 2 → stays
-  timekeeper.synced, isOwn false → stays
 `);
 
-given('a node; orders.changed, orders x flash', `
+given('a node; timebase.changed, no offsetMs', `
   in enabled.unsettled
-  description.checked, allowsGreen false → enabled.withdrawn
-    says fallback.requested
-    allowsGreen = false
+  timebase.changed → stays; offsetMs = 0; isStale = true
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; isStale = true; midnightMs = 1
 `);
 
-given('a node; lamps.input', `
-  in enabled.unsettled
-  lamps.lost → stays; calls = []
-`);
-
-given('a node; lamps.ready', `
-  in enabled.unsettled
-  description.checked → enabled.armed.takingOver
-    says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
-    allowsGreen = true
-    retry of enabled.armed.takingOver in 2000 ms
-  lamps.lost → stays; hasDriver = false
-  lamps.ready → stays
-`);
-
-given('a node; description.checked; timekeeper.synced', `
+given('a node; description.checked; timetable.selected', `
   in enabled.waiting
-  timekeeper.synced, offsetMs 1 → stays
-  timekeeper.synced, boundMs 1 → stays
-  timekeeper.synced, term 2 → stays
-  timekeeper.synced, isOwn false → stays
   lamps.ready → enabled.armed.takingOver
-    says fallback.requested of 416 characters, digest 157732d3295080f6
+    says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
     isStale = false; hasDriver = true
     retry of enabled.armed.takingOver in 2000 ms
 `);
@@ -235,12 +289,21 @@ given('a node; description.checked; timekeeper.synced', `
 given('a node; description.checked; orders.changed, orders x flash', `
   in enabled.withdrawn
   description.checked, allowsGreen false → stays; allowsGreen = false
-  timekeeper.synced, offsetMs 1 → stays; offsetMs = 1; isStale = true
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
+  timebase.changed, source carried → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, boundMs 1 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, term 2 → stays; offsetMs = 0; isStale = true
   timekeeper.synced, isOwn false → stays; offsetMs = 0; isStale = true
   phases.changed, greenS 1 → stays
-  phases.changed, no plan → stays
   phases.changed, no call → stays
   phases.changed, endedBy maxOut → stays
   replica.restored → stays
@@ -254,23 +317,44 @@ given('a node; description.checked; orders.changed, orders x flash', `
   lamps.ready → stays; hasDriver = true
 `);
 
-given('a node; description.checked; lamps.input', `
-  in enabled.waiting
-  lamps.ready → enabled.withdrawn; says fallback.requested; hasDriver = true
-`);
-
 given('a node; description.checked; lamps.ready', `
   in enabled.armed.takingOver
   description.checked, allowsGreen false → enabled.withdrawn
     says fallback.requested
     allowsGreen = false
     no retry of enabled.armed.takingOver
+  timetable.selected → stays
+    says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
+      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}
+  timetable.selected, plan x → stays
+    says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
+    plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, source carried → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says fallback.requested of 417 characters, digest 8d7b466880c42484
+    offsetMs = 1; midnightMs = 0; hasTimeBase = true
+  timebase.changed, no offsetMs → stays; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; midnightMs = 1; hasTimeBase = true
+  timebase.changed, no midnightMs → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; midnightMs = 0; hasTimeBase = true
   timekeeper.synced → stays
     says fallback.requested of 416 characters, digest 157732d3295080f6
     offsetMs = 0
-  timekeeper.synced, offsetMs 1 → stays
-    says fallback.requested of 417 characters, digest 8d7b466880c42484
-    offsetMs = 1
   timekeeper.synced, boundMs 1 → stays
     says fallback.requested of 416 characters, digest 157732d3295080f6
     offsetMs = 0
@@ -315,36 +399,30 @@ given('a node; description.checked; lamps.ready', `
     retry of enabled.armed.takingOver in 2000 ms
 `);
 
-given('a node; description.checked, allowsGreen false; timekeeper.synced', `
-  in enabled.withdrawn
-  timekeeper.synced, offsetMs 1 → stays
-  timekeeper.synced, boundMs 1 → stays
-  timekeeper.synced, term 2 → stays
-  timekeeper.synced, isOwn false → stays
-`);
-
-given('a node; description.checked, allowsGreen false; lamps.ready', `
-  in enabled.withdrawn
-  description.checked → enabled.armed.takingOver
-    says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
-    allowsGreen = true
-    retry of enabled.armed.takingOver in 2000 ms
-`);
-
-given('a node; description.checked; timekeeper.synced; orders.changed, orders x flash', `
-  in enabled.withdrawn
-  timekeeper.synced, offsetMs 1 → stays
-  timekeeper.synced, boundMs 1 → stays
-  timekeeper.synced, term 2 → stays
-  timekeeper.synced, isOwn false → stays
-`);
-
-given('a node; description.checked; timekeeper.synced; lamps.ready', `
+given('a node; description.checked; timetable.selected; lamps.ready', `
   in enabled.armed.takingOver
-  timekeeper.synced, offsetMs 1 → stays
+  timetable.selected → stays; says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
+`);
+
+given('a node; description.checked; timebase.changed; lamps.ready', `
+  in enabled.armed.takingOver
+  timebase.changed, source carried → stays
+  timebase.changed, local 0 0 → stays
+  timebase.changed, midnightMs 1 → stays; midnightMs = 1
+  timebase.changed, planOffsetMs 1 → stays
   timekeeper.synced, boundMs 1 → stays
   timekeeper.synced, term 2 → stays
   timekeeper.synced, isOwn false → stays
+`);
+
+given('a node; description.checked; timebase.changed, no offsetMs; lamps.ready', `
+  in enabled.armed.takingOver
+  timebase.changed → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0
+  timebase.changed, midnightMs 1 → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; midnightMs = 1
 `);
 
 given('a node; description.checked; lamps.ready; phases.changed', `

@@ -81,7 +81,10 @@ const usual = {
     },
   },
   'storage.written': { type: 'storage.written', owner: 'holder', ticket: 2 },
-  'timekeeper.synced': { type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true },
+  'timekeeper.synced': {
+    type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true,
+    local: { aheadMs: 0, zoneMs: 1 },
+  },
   'timekeeper.voided': { type: 'timekeeper.voided', reason: 'a reason' },
 };
 const events = {
@@ -176,6 +179,12 @@ const events = {
   },
   'storage.written, ticket 1': { ...usual['storage.written'], ticket: 1 },
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
+  'timekeeper.synced, isOwn false, no local': {
+    type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: false,
+  },
+  'timekeeper.synced, local 0 0': {
+    ...usual['timekeeper.synced'], local: { aheadMs: 0, zoneMs: 0 },
+  },
 };
 
 const given = (moves: string, table: string) =>
@@ -194,6 +203,8 @@ given('a node', `
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   timekeeper.synced, isOwn false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: false}]
+  timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   timekeeper.voided → stays
   genesis.formed → active.standing.entering
     says clock.wake {id: holder:settled, atMs: 45335.6}
@@ -244,6 +255,7 @@ given('a node with an unshared intersection', `
       pendingReleases = []; ticket = 0; preemptionsReceivedAt = {}; sentTimelines = null;
       acceptedTimelines = null; flash = null; litUntilMs = 0
   timekeeper.synced, isOwn false → stays
+  timekeeper.synced, local 0 0 → stays
   clock.due, atMs 1 → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -272,6 +284,8 @@ given('a node; genesis.formed', `
   in active.knowledge & active.standing.entering & active.driver.absent & active.lamps.silent
   timekeeper.synced, isOwn false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: false}]
+  timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -329,6 +343,8 @@ given('a node; genesis.formed; node.stopping', `
   in active.knowledge & active.standing.entering & active.driver.absent & active.lamps.left
   timekeeper.synced, isOwn false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: false}]
+  timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -385,16 +401,18 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     cluster = g
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready, no canOverride → active.driver.present & active.lamps.speaking
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.synced → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   timekeeper.synced, isOwn false → stays
+  timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   timekeeper.voided → stays; estimates = []
   clock.due → stays
   clock.due, atMs 1 → stays
@@ -448,7 +466,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; timekeeper.voided', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; timekeeper.voided', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.voided → stays
   replica.committed, command right.grant, index 7 → stays
@@ -457,9 +475,11 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       b, term: 1, released: false}]}]
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; lamps.lost', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   timekeeper.synced, isOwn false → stays
+  timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -498,14 +518,16 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; lamps.refused', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.refused', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   wait → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; node.stopping', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; node.stopping', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.left
   timekeeper.synced, isOwn false → stays
+  timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -544,7 +566,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; replica.committed, command right.grant, index 7', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command right.grant, index 7', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.voided → stays
     says lamps.show {ticket: 2, boundMs: 0, timelines: {p: [{lamp: red, untilMs: 20750}]},
@@ -605,7 +627,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       {lamps: red, untilMs: 240000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   replica.restored → active.standing.entering & active.lamps.silent
     says replica.request {owner: holder, ticket: 1, command: {kind: right.enter, node: b,
@@ -635,12 +657,12 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   wait → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8 (2)', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8 (2)', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   wait → stays; says clock.wake {id: holder:call, atMs: 35000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; replica.committed, command order.give, index 10', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command order.give, index 10', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   lamps.lost → active.driver.absent & active.lamps.silent; flash = null
   lamps.refused → stays; says clock.wake {id: holder:again, atMs: 600}; flash = null
@@ -666,7 +688,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays; state.orders = null; flash = null
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; lamps.lost; replica.committed, command right.grant, index 7', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command right.grant, index 7', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready → active.driver.present & active.lamps.speaking
     says lamps.show {ticket: 1, boundMs: 0, timelines: {p: [{lamp: red, untilMs: 2000}, {lamp:
@@ -683,7 +705,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       17750
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; lamps.lost; replica.committed, command preempt.call fire, index 8', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command preempt.call fire, index 8', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready → active.driver.present & active.lamps.speaking
     says clock.wake {id: holder:call, atMs: 30000}
@@ -697,7 +719,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     retry of active.standing.entering in 600 ms
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; lamps.lost; replica.committed, command order.give, index 10', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command order.give, index 10', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready → active.driver.present & active.lamps.speaking
     says lamps.show {ticket: 1, boundMs: 0, notAfterMs: 240000, timelines: {}, flash: {lamps: red,
@@ -709,7 +731,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     lampBoundMs = 5; ticket = 1; flash = {lamps: red, untilMs: 240000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride; replica.committed, command right.grant, index 7; replica.committed, command preempt.call fire, index 8', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command right.grant, index 7; replica.committed, command preempt.call fire, index 8', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   lamps.ready → stays
     says lamps.show {ticket: 3, boundMs: 0, timelines: {p: [{lamp: red, untilMs: 20750}]},
@@ -736,7 +758,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     ticket = 3
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, isOwn false', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, isOwn false, no local', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready, no canOverride → active.driver.present & active.lamps.speaking
     says clock.wake {id: holder:again, atMs: 2000}
@@ -745,7 +767,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     ticket = 1; flash = {lamps: red, untilMs: 240000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, isOwn false; lamps.ready, no canOverride', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.synced → stays
     says clock.wake {id: holder:again, atMs: 2000}

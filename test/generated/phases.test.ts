@@ -142,7 +142,26 @@ const usual = {
       },
     },
   },
-  'timekeeper.synced': { type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true },
+  'timebase.changed': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    midnightMs: 0, planOffsetMs: 0,
+  },
+  'timekeeper.synced': {
+    type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true,
+    local: { aheadMs: 0, zoneMs: 1 },
+  },
+  'timetable.selected': {
+    type: 'timetable.selected',
+    plan: {
+      id: 'x', cycleS: 6,
+      intersections: [
+        {
+          id: 'x', cycleS: 6, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+          splits: [{ stage: 'x', splitS: 1 }],
+        },
+      ],
+    },
+  },
 };
 const events = {
   ...usual,
@@ -162,7 +181,6 @@ const events = {
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
   'lamps.input, active false': { ...usual['lamps.input'], active: false },
   'lamps.input, group p': { ...usual['lamps.input'], group: 'p' },
-  'lamps.input, group p, input call': { ...usual['lamps.input'], input: 'call', group: 'p' },
   'lamps.input, input call': { ...usual['lamps.input'], input: 'call' },
   'lamps.ready, canOverride false': { ...usual['lamps.ready'], canOverride: false },
   'lamps.ready, no canOverride': { type: 'lamps.ready' },
@@ -252,8 +270,23 @@ const events = {
     ...usual['replica.committed'], index: 6,
     command: { kind: 'priority.call', id: 'bus', intersection: 'x', group: 'q', forS: 20 },
   },
+  'timebase.changed, local 0 0': { ...usual['timebase.changed'], local: { aheadMs: 0, zoneMs: 0 } },
+  'timebase.changed, midnightMs 1': { ...usual['timebase.changed'], midnightMs: 1 },
+  'timebase.changed, no midnightMs': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    planOffsetMs: 0,
+  },
+  'timebase.changed, no offsetMs': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, midnightMs: 0,
+    planOffsetMs: 0,
+  },
+  'timebase.changed, offsetMs 1': { ...usual['timebase.changed'], offsetMs: 1 },
+  'timebase.changed, planOffsetMs 1': { ...usual['timebase.changed'], planOffsetMs: 1 },
+  'timebase.changed, source carried': { ...usual['timebase.changed'], source: 'carried' },
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
-  'timekeeper.synced, offsetMs 7000': { ...usual['timekeeper.synced'], offsetMs: 7000 },
+  'timetable.selected, plan x': {
+    ...usual['timetable.selected'], plan: { id: 'x', cycleS: 6, intersections: [] },
+  },
 };
 
 const given = (moves: string, table: string) =>
@@ -277,6 +310,28 @@ given('a node', `
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}; subscribers = []; orders = []
   contract.changed → stays; timing.retryMs = 500
+  timetable.selected → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
+      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; mode.report.mode = fixed;
+      conditions.hasPlan = true
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, no offsetMs → stays; midnightMs = 0; hasTimeBase = true
+  timebase.changed, no midnightMs → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; hasTimeBase = true
   timekeeper.synced → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -470,6 +525,8 @@ given('a node without lamps', `
       expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
       hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
       awaitingLamps}}; conditions = null; subscribers = []; orders = []
+  timebase.changed → stays; offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, no midnightMs → stays; offsetMs = 0; hasTimeBase = true
   timekeeper.synced → stays; offsetMs = 0
   arrivals.lost → stays; hasLostSensors = true
   lamps.lost → stays; lampControl = lost
@@ -483,8 +540,97 @@ given('a node without lamps', `
   orders.changed, orders x flash → stays; orders = [{intersection: x, order: flash}]
 `);
 
-given('a node; timekeeper.synced', `
+given('a node; timetable.selected', `
   in dark
+  timetable.selected → stays
+  timetable.selected, plan x → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan.intersections = []; mode.report.mode = free; conditions.hasPlan = false
+  timebase.changed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; mode.report.mode = coordinated; conditions.isSynced = true; midnightMs = 0;
+      hasTimeBase = true
+  timebase.changed, no midnightMs → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; mode.report.mode = coordinated; conditions.isSynced = true; hasTimeBase = true
+  timekeeper.synced → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; mode.report.mode = coordinated; conditions.isSynced = true
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
+  lamps.lost → stays
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
+  lamps.ready → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 600}
+    lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; timebase.changed', `
+  in dark
+  timetable.selected → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
+      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; mode.report.mode = coordinated;
+      conditions.hasPlan = true
+  timebase.changed → stays
+  timebase.changed, offsetMs 1 → stays; offsetMs = 1
+  timebase.changed, midnightMs 1 → stays; midnightMs = 1
   timekeeper.synced → stays
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
@@ -552,33 +698,25 @@ given('a node; timekeeper.synced', `
       fixed}]
 `);
 
-given('a node; arrivals.lost', `
+given('a node; timebase.changed, offsetMs 1', `
   in dark
-  arrivals.lost → stays
+  timebase.changed, midnightMs 1 → stays; offsetMs = 0; midnightMs = 1
 `);
 
-given('a node; lamps.input', `
+given('a node; timebase.changed, no offsetMs', `
   in dark
-  lamps.lost → stays
-    says clock.wake {id: phases:call, atMs: 0}
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
-      lost
-  orders.changed → stays
+  timebase.changed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    conditions.call = preemption
-  wait → stays
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true
+  timebase.changed, midnightMs 1 → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
-      adjustedGreenStartMs: null}; conditions.call = preemption
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1
 `);
 
 given('a node; node.stopping', `
@@ -625,6 +763,13 @@ given('a node; lamps.ready', `
 
 given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
+  timetable.selected → stays
+    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
+      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
@@ -654,24 +799,6 @@ given('a node; lamps.ready, no canOverride', `
   wait → startUp.clearing
 `);
 
-given('a node with fixed-time control; lamps.input', `
-  in dark
-  replica.committed → stays
-    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.call = preemption
-  replica.restored → stays
-    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.call = preemption
-`);
-
 given('a node with fixed-time control; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
   arrivals.lost → stays
@@ -688,7 +815,17 @@ given('a node with a fallback cycle; lamps.ready', `
     says clock.wake {id: phases:start, atMs: 1200}
 `);
 
-given('a node with a shared intersection; timekeeper.synced', `
+given('a node with a shared intersection; timetable.selected', `
+  in dark
+  lamps.ready → awaitingRightOfWay
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
+      conditions.lampControl = running
+`);
+
+given('a node with a shared intersection; timebase.changed', `
   in dark
   lamps.ready → awaitingRightOfWay
     says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
@@ -696,16 +833,6 @@ given('a node with a shared intersection; timekeeper.synced', `
       false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
     lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
       conditions.lampControl = running
-`);
-
-given('a node with a shared intersection; lamps.lost', `
-  in dark
-  lamps.lost → stays
-`);
-
-given('a node with a shared intersection; phases.ask', `
-  in dark
-  phases.ask → stays
 `);
 
 given('a node with a shared intersection; lamps.ready', `
@@ -726,17 +853,37 @@ given('a node with a shared intersection; lamps.ready', `
       fixed}]
 `);
 
-given('a node without lamps; lamps.shown', `
-  in dark
-  lamps.shown → stays
-`);
-
 given('a node without lamps; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
   arrivals.lost → stays; expected = null; hasLostSensors = true
 `);
 
-given('a node; timekeeper.synced; lamps.ready', `
+given('a node; timetable.selected; lamps.ready', `
+  in startUp.waiting
+  lamps.refused → stays
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 600}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; timebase.changed; lamps.ready', `
   in startUp.waiting
   lamps.refused → stays
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
@@ -761,37 +908,45 @@ given('a node; timekeeper.synced; lamps.ready', `
       fixed}]
 `);
 
-given('a node; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in dark
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    expected = null; mode.sensorMode = null; mode.report.mode = free; conditions.detection = lost
-`);
-
-given('a node; lamps.input; node.stopping', `
-  in stopped
-  wait → stays
-    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 0, untilMs: null,
-      adjustedGreenStartMs: null}
-`);
-
 given('a node; lamps.ready; wait', `
   in startUp.clearing
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed, source carried → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 7000; conditions.isSynced = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 600}
@@ -944,29 +1099,45 @@ given('a node; lamps.ready, no canOverride; lamps.shown, lamps flashingAmber fla
       {rule: fixedTime, setsEnd: true}}; startedMs = 5800
 `);
 
-given('a node with fixed-time control; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in dark
-  arrivals.lost → stays
-    says phases.assessed {control: fixed, lampControl: waiting, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: lost, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    expected = null; conditions.detection = lost
-`);
-
 given('a node with a fallback cycle; lamps.ready; wait', `
   in startUp.asking
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed, source carried → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 7000; conditions.isSynced = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 600}
@@ -1113,7 +1284,23 @@ given('a node with a long intergreen; lamps.ready; wait', `
       298600
 `);
 
-given('a node with a shared intersection; timekeeper.synced; lamps.ready', `
+given('a node with a shared intersection; timetable.selected; lamps.ready', `
+  in awaitingRightOfWay
+  orders.changed, orders x flash → stays
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
+      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node with a shared intersection; timebase.changed; lamps.ready', `
   in awaitingRightOfWay
   orders.changed, orders x flash → stays
     says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
@@ -1129,12 +1316,20 @@ given('a node with a shared intersection; timekeeper.synced; lamps.ready', `
       fixed}]
 `);
 
-given('a node without lamps; arrivals.lost; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in dark
-  arrivals.lost → stays; expected = null
+given('a node; timetable.selected; lamps.ready; wait', `
+  in startUp.clearing
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
 `);
 
-given('a node; timekeeper.synced; lamps.ready; wait', `
+given('a node; timebase.changed; lamps.ready; wait', `
   in startUp.clearing
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
@@ -1147,20 +1342,16 @@ given('a node; timekeeper.synced; lamps.ready; wait', `
       = [{intersection: x, order: flash}]
 `);
 
-given('a node; lamps.ready; wait; lamps.input', `
+given('a node; lamps.ready; wait; timekeeper.synced', `
   in startUp.clearing
-  orders.changed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    conditions.call = preemption
+  timebase.changed, no midnightMs → stays; hasTimeBase = true
 `);
 
 given('a node; lamps.ready; wait; lamps.shown', `
   in allRed
   clock.due → stays
   clock.due, atMs 1 → stays
+  lamps.shown → stays
   orders.changed → stays
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
@@ -1246,7 +1437,20 @@ given('a node; lamps.ready, no canOverride; replica.committed, command preempt.c
     calls = []
 `);
 
-given('a node with a fallback cycle; timekeeper.synced; lamps.ready; wait', `
+given('a node with a fallback cycle; timetable.selected; lamps.ready; wait', `
+  in startUp.asking
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+`);
+
+given('a node with a fallback cycle; timebase.changed; lamps.ready; wait', `
   in startUp.asking
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
@@ -1330,7 +1534,119 @@ given('a node with a long intergreen; lamps.ready; wait; lamps.shown', `
     cutMs = null
 `);
 
-given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
+given('a node; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs 1', `
+  in startUp.clearing
+  timetable.selected, plan x → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    plan.intersections = []; mode.report.mode = free; conditions.hasPlan = false
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: true, isSynced: true, keepsTimetable: false, keepsActuation: false}
+    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; timetable.selected; lamps.ready; wait; lamps.shown', `
+  in allRed
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
+      amber; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: fixed, greenS: 12, stage: P}
+    says clock.wake {id: phases:decide, atMs: 16800}
+    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
+      noSensors; conditions.lampControl = running
+`);
+
+given('a node; timetable.selected; lamps.ready; wait; orders.changed, orders x flash', `
+  in ordered
+  orders.changed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = fixed; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
+      []
+  orders.changed, orders x fixed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = fixed; mode.report.reason = startUp; mode.ignoresSensors = true;
+      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
+      order: fixed}]
+`);
+
+given('a node; timebase.changed; lamps.ready; wait; lamps.shown', `
   in allRed
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
@@ -1361,7 +1677,7 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown', `
       noSensors; conditions.lampControl = running
 `);
 
-given('a node; timekeeper.synced; lamps.ready; wait; orders.changed, orders x flash', `
+given('a node; timebase.changed; lamps.ready; wait; orders.changed, orders x flash', `
   in ordered
   orders.changed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
@@ -1382,58 +1698,45 @@ given('a node; timekeeper.synced; lamps.ready; wait; orders.changed, orders x fl
       order: fixed}]
 `);
 
-given('a node; lamps.input, group p, input call; lamps.ready; wait; lamps.shown', `
-  in allRed
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: free, greenS: 12, stage: P}
-    says clock.wake {id: phases:decide, atMs: 16800}
-    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
-      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
-      {rule: fixedTime, setsEnd: true}}; next = null; walks = []; walkCallsMs.p = null; lampControl
-      = running; mode.report.reason = noSensors; conditions.lampControl = running
-`);
-
-given('a node; lamps.ready; wait; lamps.input; lamps.shown', `
-  in allRed
-  orders.changed → stays
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    conditions.call = preemption
-`);
-
-given('a node; lamps.ready; wait; lamps.input; orders.changed, orders x flash', `
-  in ordered
-  lamps.lost → dark
-    says clock.wake {id: phases:call, atMs: 600}
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    calls = []; lampControl = lost; conditions.lampControl = lost; conditions.call = none
-  wait → stays
-    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 600, untilMs: null,
-      adjustedGreenStartMs: null}
-`);
-
 given('a node; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed, source carried → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 7000; conditions.isSynced = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
@@ -1604,7 +1907,43 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait', `
       [], barred: [], overdue: [], at: 5800}; conditions.detection = good
 `);
 
-given('a node with a fallback cycle; timekeeper.synced; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
+given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs 1', `
+  in startUp.asking
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
+      = [{intersection: x, order: flash}]
+`);
+
+given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
+  in redClearance
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: -20000}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: fixed, greenS: 40, stage: P}
+    says clock.wake {id: phases:decide, atMs: 19000}
+    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
+      conditions.lampControl = running
+`);
+
+given('a node with a fallback cycle; timebase.changed; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
   in redClearance
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
@@ -1627,50 +1966,12 @@ given('a node with a fallback cycle; timekeeper.synced; lamps.ready; wait; lamps
       conditions.lampControl = running
 `);
 
-given('a node with a fallback cycle; lamps.input, group p, input call; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
-  in redClearance
-  wait → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: free, greenS: 40, stage: P}
-    says clock.wake {id: phases:decide, atMs: 19000}
-    current.untilMs = 20000; next = null; walks = []; walkCallsMs.p = null; lampControl = running;
-      mode.report.reason = noSensors; conditions.lampControl = running
-`);
-
 given('a node with a fallback cycle; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
   in redClearance
   arrivals.expected → stays
     says clock.wake {id: phases:change, atMs: -20000}
     expected.lanes = [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS: 5}]}]; expected.flows =
       [{group: p, perS: 0.2}]; expected.at = 600
-`);
-
-given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000', `
-  in redClearance
-  wait → green.decided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    says phases.changed {mode: free, greenS: 40, stage: P}
-    says clock.wake {id: phases:decide, atMs: 19000}
-    says lamps.show {timelines: {p: [{lamp: green, untilMs: 5800}, {lamp: amber, untilMs: 8800},
-      {lamp: red, untilMs: 24000}], q: [{lamp: red, untilMs: 10800}, {lamp: green, untilMs: 16000},
-      {lamp: amber, untilMs: 19000}, {lamp: red, untilMs: 24000}], r: [{lamp: red, untilMs:
-      24000}]}, notAfterMs: 5800}
-    says clock.wake {id: phases:change, atMs: 5800}
-    current.fromMs = 600; current.untilMs = 5800; current.times.p = [{lamp: green, fromMs: -20000,
-      untilMs: null, sinceMs: 600, startRule: handover}]; next.stage.id = Q; next.stage.green = [q];
-      next.fromMs = 10800; next.untilMs = 16000; next.times.p = [{lamp: green, fromMs: -20000,
-      untilMs: 5800, sinceMs: 600, startRule: handover, end: {reason: forceOff, rule: preemption}}];
-      next.times.q = [{lamp: green, fromMs: 10800, untilMs: null, sinceMs: 10800, startRule:
-      preemption}]; next.hold.rule = preemptionHold; next.call = local:q; preemption = {id: local:q,
-      kind: local, group: q, rank: 10, fromMs: 600, untilMs: null, adjustedGreenStartMs: null};
-      lampControl = running; mode.report.reason = preemption; conditions.lampControl = running;
-      conditions.call = preemption
 `);
 
 given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; arrivals.expected, flows q 0.2, lanes l q 1 5', `
@@ -1686,18 +1987,73 @@ given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, 
       600, startRule: handover}]; shown = {p: green, q: red}
 `);
 
-given('a node with a long intergreen; lamps.ready; wait; lamps.input; lamps.shown', `
+given('a node; timetable.selected; lamps.ready; wait; lamps.shown; timebase.changed', `
   in allRed
-  lamps.lost → dark
-    says clock.wake {id: phases:call, atMs: 600}
-    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
-      lost; cutMs = null
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
+    says clock.wake {id: phases:flash, atMs: 30600}
+    next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
+      amber; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: coordinated, greenS: 12, stage: P}
+    says clock.wake {id: phases:decide, atMs: 16800}
+    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; next = null; lampControl = running; mode.report.reason =
+      noSensors; conditions.lampControl = running
 `);
 
-given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
+given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait', `
+  in green.undecided
+  arrivals.expected → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
+      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
+`);
+
+given('a node; timetable.selected; lamps.ready; wait; orders.changed, orders x flash; timebase.changed', `
+  in ordered
+  orders.changed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = coordinated; mode.report.reason = startUp; conditions.orderedLamps = none;
+      orders = []
+  orders.changed, orders x fixed → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    mode.report.mode = coordinated; mode.report.reason = startUp; mode.ignoresSensors = true;
+      conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
+      order: fixed}]
+`);
+
+given('a node; timebase.changed; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
   arrivals.expected → green.sensing
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
@@ -1719,56 +2075,45 @@ given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait;
       expected.at = 5800
 `);
 
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input', `
-  in green.undecided
-  timekeeper.synced → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 0; mode.report.reason = preemption; conditions.call = preemption; conditions.isSynced
-      = true
-  arrivals.expected → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 5800}; mode.report.mode = adaptive; mode.report.reason = preemption;
-      mode.sensorMode = adaptive; conditions.call = preemption; conditions.detection = good
-  orders.changed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    mode.report.reason = preemption; conditions.call = preemption
-  wait → green.decided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    says lamps.show of 326 characters, digest 6d8068a9ba50af3f
-    says clock.wake {id: phases:change, atMs: 11000}
-    current.untilMs = 11000; next = 352 characters, digest 15b5a8f9e8e6f4d2; preemption = {id:
-      local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null, adjustedGreenStartMs:
-      null}; mode.report.reason = preemption; conditions.call = preemption
-`);
-
 given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   in green.sensing
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed, source carried → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 7000; conditions.isSynced = true
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
@@ -1861,18 +2206,43 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   in green.decided
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed, source carried → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 7000; conditions.isSynced = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 16800}
@@ -2023,7 +2393,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; stall 2000',
       7800, startRule: startUp}]; shown.p = green
 `);
 
-given('a node with fixed-time control; timekeeper.synced; lamps.ready; wait; lamps.shown; wait', `
+given('a node with fixed-time control; timebase.changed; lamps.ready; wait; lamps.shown; wait', `
   in green.undecided
   arrivals.expected → stays
     says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
@@ -2046,18 +2416,55 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; arr
   arrivals.expected → stays
 `);
 
-given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; wait', `
-  in green.decided
-  wait → stays
+given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; timebase.changed, midnightMs 1', `
+  in redClearance
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: -20000}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
+      conditions.detection = good
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: coordinated, greenS: 40, stage: P}
+    says clock.wake {id: phases:decide, atMs: 19000}
+    current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
+      conditions.lampControl = running
 `);
 
-given('a node with a fallback cycle; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; arrivals.expected, flows q 0.2, lanes l q 1 5; wait', `
+given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait; timebase.changed, offsetMs 1', `
   in green.undecided
-  arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
-    current.hold.rule = minimumGreen; current.hold.setsEnd = null
+  arrivals.expected → green.sensing
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
+      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = adaptive; mode.report.reason = null; mode.sensorMode = adaptive;
+      conditions.detection = good
 `);
 
-given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
+given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
+  in green.sensing
+  arrivals.lost → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = fixed;
+      mode.report.reason = sensorsLost; conditions.detection = lost
+`);
+
+given('a node; timebase.changed; lamps.ready; wait; lamps.shown; wait; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in green.sensing
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
@@ -2066,27 +2473,6 @@ given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait; arrivals
       keepsActuation: false}
     expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
       mode.report.reason = sensorsLost; conditions.detection = lost
-`);
-
-given('a node; arrivals.lost; lamps.ready; wait; lamps.shown; wait; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in green.sensing
-  arrivals.lost → green.undecided
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    expected = null; mode.sensorMode = null; mode.report.mode = free; mode.report.reason =
-      sensorsLost; conditions.detection = lost
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; arrivals.expected, flows q 0.2, lanes l q 1 5', `
-  in green.undecided
-  wait → green.decided
-    says lamps.show of 326 characters, digest 6d8068a9ba50af3f
-    says clock.wake {id: phases:change, atMs: 11000}
-    current.untilMs = 11000; next = 352 characters, digest 15b5a8f9e8e6f4d2; preemption = {id:
-      local:q, kind: local, group: q, rank: 10, fromMs: 5800, untilMs: null, adjustedGreenStartMs:
-      null}
 `);
 
 given('a node; lamps.ready; wait; lamps.shown; wait × 3', `
@@ -2197,17 +2583,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       adjustedGreenStartMs: null}; mode.report.reason = override; conditions.call = manual
 `);
 
-given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 2; lamps.input', `
-  in green.decided
-  wait → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 16800, untilMs: null,
-      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
-`);
-
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3', `
   in amber
   arrivals.expected → stays
@@ -2219,18 +2594,20 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3
       [], overdue: [], at: 17800}; conditions.detection = good
 `);
 
-given('a node with a fallback cycle; lamps.ready; wait; lamps.input; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; wait; timekeeper.synced', `
-  in green.decided
-  lamps.lost → dark
-    says clock.wake {id: phases:call, atMs: 600}
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
-      lost; conditions.call = none
+given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait × 3', `
+  in amber
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 17800}; mode.report.mode = adaptive; mode.report.reason = null;
+      mode.sensorMode = adaptive; conditions.detection = good
 `);
 
-given('a node; timekeeper.synced; lamps.ready; wait; lamps.shown; wait × 3', `
+given('a node; timebase.changed; lamps.ready; wait; lamps.shown; wait × 3', `
   in amber
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
@@ -2250,6 +2627,11 @@ given('a node; lamps.ready; arrivals.expected, flows q 0.2, lanes l q 1 5; wait;
       [{group: p, perS: 0.2}]; expected.at = 17800
 `);
 
+given('a node; lamps.ready; wait; lamps.shown; wait × 3; arrivals.expected, flows q 0.2, lanes l q 1 5', `
+  in amber
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+`);
+
 given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
   in redClearance
   wait → green.undecided
@@ -2263,6 +2645,50 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 4', `
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait', `
   in green.held
+  timetable.selected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
+      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan = true
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, source carried → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
@@ -2275,12 +2701,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
       false, keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    offsetMs = 7000; conditions.isSynced = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
@@ -2437,6 +2857,20 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5', `
   in green.sensing
+  timetable.selected, plan x → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = {id: x, cycleS: 6, intersections: []}; mode.report.mode = preempted; mode.report.reason =
+      preemption; conditions.call = preemption; conditions.isCallServed = true
+  timebase.changed, no offsetMs → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true; midnightMs = 0; hasTimeBase = true
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
@@ -2561,6 +2995,13 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait; replica.committed, command preempt.call fire, index 5 (3)', `
   in green.decided
+  timebase.changed, no offsetMs → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    mode.report.reason = preemption; conditions.call = preemption; midnightMs = 0; hasTimeBase =
+      true
   replica.restored → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
@@ -2570,6 +3011,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; mode.report.mode = fixed;
       mode.report.reason = preemption; conditions.call = preemption; conditions.hasPlan = true
+  orders.changed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    mode.report.reason = preemption; conditions.call = preemption
   wait → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
@@ -2659,18 +3106,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       [{intersection: x, order: fixed}]
 `);
 
-given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3; lamps.input', `
-  in amber
-  wait → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    says clock.wake {id: phases:change, atMs: 20800}
-    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 17800, untilMs: null,
-      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
-`);
-
 given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4', `
   in redClearance
   arrivals.expected → stays
@@ -2683,220 +3118,176 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
       [], overdue: [], at: 20800}; conditions.detection = good
 `);
 
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input', `
-  in green.undecided
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
-  arrivals.lost → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: lost, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    hasLostSensors = true; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says clock.wake {id: phases:start, atMs: 401400}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected;
-      conditions.call = preemption; conditions.isCallServed = true
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released;
-      conditions.call = preemption; conditions.isCallServed = true
-  replica.committed → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = preempted;
-      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
-  replica.restored → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.mode = preempted;
-      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
-  arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 400800}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = good
-  orders.changed → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: amber, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says lamps.show {notAfterMs: 640800, timelines: {}, flash: {lamps: amber, untilMs: 640800}}
-    says clock.wake {id: phases:flash, atMs: 430800}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.call =
-      preemption; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      true, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    mode.report.mode = preempted; mode.report.reason = preemption; mode.ignoresSensors = true;
-      conditions.hasFixedOrder = true; conditions.call = preemption; conditions.isCallServed = true;
-      orders = [{intersection: x, order: fixed}]
-  wait → green.decided
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says lamps.show of 337 characters, digest f195a224b833062d
-    says clock.wake {id: phases:change, atMs: 401800}
-    next = 348 characters, digest 796d0b9d88091c8e; mode.report.mode = preempted; mode.report.reason
-      = preemption; conditions.call = preemption; conditions.isCallServed = true
-`);
-
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input, group p', `
-  in green.undecided
-  replica.committed → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.reason = preemption;
-      conditions.call = preemption
-  replica.restored → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; mode.report.reason = preemption;
-      conditions.call = preemption
-  orders.changed → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    mode.report.reason = preemption; conditions.call = preemption
-  wait → green.decided
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says lamps.show of 337 characters, digest f195a224b833062d
-    says clock.wake {id: phases:change, atMs: 401800}
-    next = 348 characters, digest 796d0b9d88091c8e; mode.report.reason = preemption; conditions.call
-      = preemption
-`);
-
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; phases.ask', `
-  in green.undecided
-  lamps.lost → dark
-    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: lampDriverLost, stage: Q}}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: commandRejected, stage: Q}}
-    says clock.wake {id: phases:start, atMs: 401400}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: stopping, stage: Q}}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
-  replica.committed → stays
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: taken, mode: free, reason: configured, plan: plan}}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: flash, reason: override, stage: Q}}
-    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    says lamps.show {notAfterMs: 640800, timelines: {}, flash: {lamps: amber, untilMs: 640800}}
-    says clock.wake {id: phases:flash, atMs: 430800}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; orders = [{intersection:
-      x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: override, stage: Q}}
-    mode.report.reason = override; mode.ignoresSensors = true; conditions.hasFixedOrder = true;
-      orders = [{intersection: x, order: fixed}]
-`);
-
-given('a node; lamps.input, input call; lamps.ready; wait; lamps.shown; wait × 4', `
-  in redClearance
-  wait → green.undecided
-    says phases.changed {mode: free, greenS: 12, stage: Q}
-    says clock.wake {id: phases:decide, atMs: 33800}
-    current.stage.id = Q; current.stage.green = [q]; current.fromMs = 22800; current.times.p =
-      [{lamp: green, fromMs: 5800, untilMs: 17800, sinceMs: 5800, startRule: startUp, end: {reason:
-      forceOff, rule: fixedTime}}]; current.times.q = [{lamp: green, fromMs: 22800, untilMs: null,
-      sinceMs: 22800, startRule: fixedTime}]; current.untilMs = 34800; next = null; walks = [];
-      walkCallsMs.q = null
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 3', `
-  in redClearance
-  wait → green.held
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; timetable.selected', `
+  in green.held
+  timebase.changed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable:
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
       false, keepsActuation: false}
-    says phases.changed {mode: preempted, greenS: 5.2, stage: Q, call: local:q}
-    says clock.wake {id: phases:decide, atMs: 20200}
-    says clock.wake {id: phases:decide, atMs: 20200}
-    current.stage.id = Q; current.stage.green = [q]; current.fromMs = 16000; current.times.p =
-      [{lamp: green, fromMs: 5800, untilMs: 11000, sinceMs: 5800, startRule: startUp, end: {reason:
-      forceOff, rule: preemption}}]; current.times.q = [{lamp: green, fromMs: 16000, untilMs: null,
-      sinceMs: 16000, startRule: preemption}]; current.untilMs = 21200; current.hold.rule =
-      preemptionHold; current.call = local:q; next = null; mode.report.mode = preempted;
-      conditions.isCallServed = true
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timekeeper.synced → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation:
+      false}
+    lampControl = lost; mode.report.mode = fixed; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 6400}
+    lampControl = rejected; mode.report.mode = fixed; mode.report.reason = commandRejected;
+      conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    lampControl = released; mode.report.mode = fixed; mode.report.reason = stopping;
+      conditions.lampControl = released
+  replica.restored → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    plan.id = plan; plan.cycleS = 45; plan.intersections = [{id: x, offsetS: 0, splits: [{stage: P,
+      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]; calls = []
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
+      false, keepsActuation: false}
+    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
+    says clock.wake {id: phases:flash, atMs: 35800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
+      false; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; timebase.changed', `
+  in green.held
+  timetable.selected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
+      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan = true
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    hasLostSensors = true; conditions.detection = lost
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
+      false}
+    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 6400}
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
+      conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
+      conditions.lampControl = released
+  replica.committed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  replica.restored → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    says clock.wake {id: phases:call, atMs: 5800}
+    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
+      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; conditions.hasPlan = true
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
+    says clock.wake {id: phases:flash, atMs: 35800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
+      false; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.call fire, index 5', `
+  in green.held
+  wait → stays; says clock.wake {id: phases:call, atMs: 35800}
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6; wait', `
+  in green.undecided
+  arrivals.expected → green.sensing; current.hold.setsEnd = null
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.call fire, index 5 (2)', `
@@ -2926,18 +3317,43 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in green.switching
+  timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
+  timebase.changed, source carried → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, offsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 1; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, midnightMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 1; hasTimeBase = true
+  timebase.changed, planOffsetMs 1 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced, isOwn false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true
-  timekeeper.synced, offsetMs 7000 → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 7000; conditions.isSynced = true
   lamps.input, active false → stays
   lamps.input, group p → stays
     says clock.wake {id: phases:call, atMs: 10900}
@@ -3102,47 +3518,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       false; orders = [{intersection: x, order: flash}]
 `);
 
-given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4; lamps.input', `
-  in redClearance
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5; orders.changed, orders x flash', `
+  in ordered
   wait → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    says clock.wake {id: phases:change, atMs: 22800}
-    preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs: 20800, untilMs: null,
-      adjustedGreenStartMs: null}; mode.report.reason = preemption; conditions.call = preemption
-`);
-
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input; wait', `
-  in green.decided
-  arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 400800}; conditions.detection = good
-  wait → green.held
-    says lamps.show {timelines: {p: [{lamp: red, untilMs: 698800}], q: [{lamp: red, untilMs:
-      400800}, {lamp: green, untilMs: 406000}, {lamp: amber, untilMs: 409000}, {lamp: red, untilMs:
-      698800}], r: [{lamp: red, untilMs: 698800}]}, notAfterMs: 401800}
-    says clock.wake {id: phases:decide, atMs: 405000}
-    current.untilMs = 406000; current.hold.rule = preemptionHold; current.call = local:q;
-      current.reportedMs = 400800; next = null; preemption = {id: local:q, kind: local, group: q,
-      rank: 10, fromMs: 400800, untilMs: null, adjustedGreenStartMs: null}
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4', `
-  in green.held
-  replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+    says clock.wake {id: phases:call, atMs: 35800}
+    preemption = {id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800,
+      adjustedGreenStartMs: null}
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.clear fire, index 7; wait', `
@@ -3153,7 +3534,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     next = 335 characters, digest 4c0713e699911ed7
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; arrivals.lost', `
+  in green.switching
+  arrivals.lost → stays
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5 (3)', `
   in green.switching
   arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
@@ -3161,101 +3547,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
     mode.report.reason = preemption; conditions.call = preemption
-`);
-
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input, group p', `
-  in green.switching
-  wait → green.held
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 13900},
-      {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
-      r: [{lamp: red, untilMs: 21900}]}, notAfterMs: 11100}
-    says clock.wake {id: phases:decide, atMs: 12900}
-    current.untilMs = 13900; current.hold.rule = preemptionHold; current.hold.setsEnd = true;
-      current.call = local:p; current.reportedMs = 10900; next = null; preemption = {id: local:p,
-      kind: local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null};
-      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
-      conditions.isCallServed = true
-`);
-
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; phases.ask', `
-  in green.switching
-  arrivals.lost → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: sensorsLost, stage: P}}
-    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
-      mode.report.reason = sensorsLost; conditions.detection = lost
-  lamps.lost → dark
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: good, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: adaptive, reason: lampDriverLost, stage: P}}
-    lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: adaptive, reason: commandRejected, stage: P}}
-    says clock.wake {id: phases:start, atMs: 11500}
-    lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: adaptive, reason: stopping, stage: P}}
-    lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
-  replica.committed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: taken, mode: adaptive, plan: plan}}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: flash, reason: override, stage: P}}
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says lamps.show {notAfterMs: 250900, timelines: {}, flash: {lamps: amber, untilMs: 250900}}
-    says clock.wake {id: phases:flash, atMs: 40900}
-    current = null; next = null; lampControl = starting; mode.report.mode = flash;
-      mode.report.reason = override; conditions.lampControl = starting; conditions.orderedLamps =
-      amber; orders = [{intersection: x, order: flash}]
-  orders.changed, orders x fixed → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: true, call: none, isCallServed: false, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: override, stage: P}}
-    mode.sensorMode = null; mode.report.mode = free; mode.report.reason = override;
-      mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x,
-      order: fixed}]
-`);
-
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5 (3)', `
-  in green.switching
   wait → green.decided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: good, hasMispredicted:
@@ -3319,68 +3610,22 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → redClearance; says clock.wake {id: phases:change, atMs: 19400}
 `);
 
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 4; lamps.input', `
-  in amber
-  arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 401800}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = good
-  wait → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says lamps.show {timelines: {p: [{lamp: red, untilMs: 699800}], q: [{lamp: red, untilMs:
-      400800}, {lamp: green, untilMs: 407200}, {lamp: amber, untilMs: 410200}, {lamp: red, untilMs:
-      699800}], r: [{lamp: red, untilMs: 699800}]}, notAfterMs: 402000}
-    says clock.wake {id: phases:change, atMs: 401800}
-    next.stage.id = Q; next.stage.green = [q]; next.fromMs = 402000; next.times.p = []; next.times.q
-      = [{lamp: green, fromMs: 400800, untilMs: null, sinceMs: 400800, startRule: startUp}];
-      next.untilMs = 407200; next.hold.rule = preemptionHold; next.call = local:q; preemption = {id:
-      local:q, kind: local, group: q, rank: 10, fromMs: 401800, untilMs: null, adjustedGreenStartMs:
-      null}; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
-      preemption; conditions.isCallServed = true
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; timekeeper.synced', `
-  in green.held
-  replica.committed → stays
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; lamps.input, group p', `
+  in green.switching
+  wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-  replica.restored → stays
-    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
-      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
-      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
-      15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; lamps.input, group p', `
-  in green.held
-  wait → stays
-`);
-
-given('a node; lamps.ready; wait; lamps.shown; wait; lamps.input; wait × 4; phases.ask', `
-  in green.held
-  lamps.lost → dark
-    says clock.wake {id: phases:call, atMs: 16000}
-    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: lampDriverLost, stage: Q}}
-    calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost; conditions.call = none; conditions.isCallServed = false
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 13900},
+      {lamp: amber, untilMs: 16900}, {lamp: red, untilMs: 21900}], q: [{lamp: red, untilMs: 21900}],
+      r: [{lamp: red, untilMs: 21900}]}, notAfterMs: 11100}
+    says clock.wake {id: phases:decide, atMs: 12900}
+    current.untilMs = 13900; current.hold.rule = preemptionHold; current.hold.setsEnd = true;
+      current.call = local:p; current.reportedMs = 10900; next = null; preemption = {id: local:p,
+      kind: local, group: p, rank: 10, fromMs: 10900, untilMs: null, adjustedGreenStartMs: null};
+      mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; wait × 2; lamps.shown, lamps amber red; wait; stall 1200', `
@@ -3452,93 +3697,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       forceOff, rule: earlyGreen}}]; current.times.q = [{lamp: green, fromMs: 19400, untilMs: null,
       sinceMs: 19400, startRule: fixedTime}]; current.untilMs = 31400; current.hold.rule =
       fixedTime; next = null; calls = []
-`);
-
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input; wait × 2; lamps.input, active false', `
-  in green.held
-  wait → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    preemption = null; mode.report.mode = free; mode.report.reason = configured; conditions.call =
-      none; conditions.isCallServed = false
-`);
-
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 2; lamps.input; wait × 2; phases.ask', `
-  in green.held
-  lamps.lost → dark
-    says clock.wake {id: phases:call, atMs: 400800}
-    says phases.assessed {control: fixed, lampControl: lost, orderedLamps: none, hasFixedOrder:
-      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation: false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: lampDriverLost, stage: Q}}
-    calls = []; lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
-      conditions.lampControl = lost; conditions.call = none; conditions.isCallServed = false
-  lamps.refused → startUp.waiting
-    says phases.assessed {control: fixed, lampControl: rejected, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: commandRejected, stage: Q}}
-    says clock.wake {id: phases:start, atMs: 401400}
-    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
-      conditions.lampControl = rejected
-  node.stopping → stopped
-    says lamps.leave
-    says phases.assessed {control: fixed, lampControl: released, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: free, reason: stopping, stage: Q}}
-    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
-      conditions.lampControl = released
-  orders.changed, orders x flash → ordered
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: amber, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: asked, mode: flash, reason: override, stage: Q}}
-    says phases.assessed {control: fixed, lampControl: starting, orderedLamps: amber, hasFixedOrder:
-      false, call: preemption, isCallServed: false, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says lamps.show {notAfterMs: 640800, timelines: {}, flash: {lamps: amber, untilMs: 640800}}
-    says clock.wake {id: phases:flash, atMs: 430800}
-    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
-      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
-      false; orders = [{intersection: x, order: flash}]
-`);
-
-given('a node with a long intergreen; timekeeper.synced, offsetMs 7000; lamps.ready; wait; lamps.shown; wait × 5; lamps.input', `
-  in redClearance
-  arrivals.expected → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: good, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says clock.wake {id: phases:change, atMs: 410820}
-    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
-      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
-      [], overdue: [], at: 408820}; mode.report.mode = preempted; mode.report.reason = preemption;
-      conditions.call = preemption; conditions.isCallServed = true; conditions.detection = good
-  wait → stays
-    says phases.assessed {control: fixed, lampControl: running, orderedLamps: none, hasFixedOrder:
-      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
-      hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false, keepsActuation:
-      false}
-    says lamps.show of 337 characters, digest 6a599685301b80d5
-    says clock.wake {id: phases:change, atMs: 409820}
-    next.stage.id = Q; next.stage.green = [q]; next.fromMs = 409820; next.times.p = []; next.times.q
-      = [{lamp: green, fromMs: 400800, untilMs: 405820, sinceMs: 400800, startRule: startUp, end:
-      {reason: forceOff, rule: waitingLimit}}, {lamp: green, fromMs: 409820, untilMs: null, sinceMs:
-      409820, startRule: preemption}]; next.untilMs = 415020; next.hold.rule = preemptionHold;
-      next.call = local:q; preemption = {id: local:q, kind: local, group: q, rank: 10, fromMs:
-      408820, untilMs: null, adjustedGreenStartMs: null}; mode.report.mode = preempted;
-      mode.report.reason = preemption; conditions.call = preemption; conditions.isCallServed = true
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 5100; arrivals.expected, flows q 0.2, lanes l q 1 5; replica.committed, command preempt.call fire, index 5; stall 5000; wait', `

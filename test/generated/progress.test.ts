@@ -56,6 +56,7 @@ const usual = {
   },
   'timekeeper.ask': {
     type: 'timekeeper.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, sentMs: 0,
+    host: '127.0.0.1',
   },
   'wire.lost': { type: 'wire.lost', peer: 'a', why: 'reset' },
   'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },

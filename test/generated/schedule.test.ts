@@ -75,6 +75,10 @@ const usual = {
       members: [],
     },
   },
+  'timebase.changed': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    midnightMs: 0, planOffsetMs: 0,
+  },
   'timekeeper.kept': { type: 'timekeeper.kept', term: 1, offsetMs: 0, related: [] },
   'timekeeper.present': { type: 'timekeeper.present', peer: 'a', term: 2, sinceMs: 0 },
 };
@@ -85,8 +89,8 @@ const events = {
     ...usual['demand.changed'], calls: ['p'], isDark: false,
   },
   'demand.tell, calls none': { ...usual['demand.tell'], calls: [] },
+  'demand.tell, calls none, from b': { ...usual['demand.tell'], from: 'b', calls: [] },
   'demand.tell, calls none, isDark false': { ...usual['demand.tell'], calls: [], isDark: false },
-  'demand.tell, from b, isDark false': { ...usual['demand.tell'], from: 'b', isDark: false },
   'demand.tell, from c': { ...usual['demand.tell'], from: 'c' },
   'demand.tell, isDark false': { ...usual['demand.tell'], isDark: false },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
@@ -167,6 +171,15 @@ const events = {
       driftPpm: 1000,
     },
   },
+  'timebase.changed, local 0 0': { ...usual['timebase.changed'], local: { aheadMs: 0, zoneMs: 0 } },
+  'timebase.changed, midnightMs 1': { ...usual['timebase.changed'], midnightMs: 1 },
+  'timebase.changed, no planOffsetMs': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    midnightMs: 0,
+  },
+  'timebase.changed, offsetMs 1': { ...usual['timebase.changed'], offsetMs: 1 },
+  'timebase.changed, planOffsetMs 1': { ...usual['timebase.changed'], planOffsetMs: 1 },
+  'timebase.changed, source carried': { ...usual['timebase.changed'], source: 'carried' },
   'timekeeper.present, term 1': { ...usual['timekeeper.present'], term: 1 },
 };
 
@@ -182,6 +195,8 @@ given('a node', `
       false; preemptionsReceivedAt = {}; transits = []; cabinets = {}; deadlines = {}; ticket = 0;
       pendingProposals = {}
   contract.changed → stays; timing.retryMs = 500
+  timebase.changed → stays; planOffsetMs = 0
+  timebase.changed, no planOffsetMs → stays
   membership.joined → stays; peers = [a]
   membership.left → stays
   demand.tell → stays; cabinets.a = {intersection: x, calls: [p], isDark: true, atMs: 0}
@@ -206,13 +221,18 @@ given('a node; membership.joined', `
   membership.left → stays; peers = []
 `);
 
-given('a node; demand.tell, from b, isDark false', `
+given('a node; demand.tell, calls none, from b', `
   in following
-  demand.changed, calls p, isDark false → stays
+  demand.changed → stays
 `);
 
 given('a node; timekeeper.kept', `
   in idle
+  timebase.changed, source carried → stays; planOffsetMs = 0
+  timebase.changed, local 0 0 → stays; planOffsetMs = 0
+  timebase.changed, offsetMs 1 → stays; planOffsetMs = 0
+  timebase.changed, midnightMs 1 → stays; planOffsetMs = 0
+  timebase.changed, planOffsetMs 1 → stays; planOffsetMs = 1
   membership.joined, store other → stays; peers = [a]
   demand.tell, isDark false → stays
     cabinets.a = {intersection: x, calls: [p], isDark: false, atMs: 0}

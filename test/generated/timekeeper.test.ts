@@ -25,6 +25,9 @@ const starts = {
 const usual = {
   'clock.due': { type: 'clock.due', id: 'timekeeper:stranger', atMs: 0 },
   'clock.jumped': { type: 'clock.jumped', byMs: 100 },
+  'clock.sampled': {
+    type: 'clock.sampled', host: '127.0.0.1', district: 'd', zoneChange: { fromMs: 0, toMs: 0 },
+  },
   'contract.changed': {
     type: 'contract.changed',
     timing: {
@@ -38,12 +41,17 @@ const usual = {
   },
   'election.elected': { type: 'election.elected', leader: 'b', term: 0 },
   'holder.settled': { type: 'holder.settled' },
+  'timebase.changed': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    midnightMs: 0, planOffsetMs: 0,
+  },
   'timekeeper.ask': {
     type: 'timekeeper.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, sentMs: 0,
+    host: '127.0.0.1',
   },
   'timekeeper.tell': {
     type: 'timekeeper.tell', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 0, sentMs: 0,
-    groupMs: 1000, life: 1,
+    groupMs: 1000, life: 1, local: { aheadMs: 0, zoneMs: 1 },
   },
 };
 const events = {
@@ -52,9 +60,13 @@ const events = {
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, leader a, term 1': { ...usual['election.elected'], leader: 'a', term: 1 },
   'election.elected, term 1': { ...usual['election.elected'], term: 1 },
+  'timebase.changed, no local': {
+    type: 'timebase.changed', source: 'leader', offsetMs: 0, midnightMs: 0, planOffsetMs: 0,
+  },
   'timekeeper.tell, from c': { ...usual['timekeeper.tell'], from: 'c' },
   'timekeeper.tell, groupMs 9000000': { ...usual['timekeeper.tell'], groupMs: 9000000 },
   'timekeeper.tell, life 2': { ...usual['timekeeper.tell'], life: 2 },
+  'timekeeper.tell, local 0 0': { ...usual['timekeeper.tell'], local: { aheadMs: 0, zoneMs: 0 } },
   'timekeeper.tell, sentMs 2000': { ...usual['timekeeper.tell'], sentMs: 2000 },
   'timekeeper.tell, term 1': { ...usual['timekeeper.tell'], term: 1 },
 };
@@ -86,6 +98,9 @@ given('a node', `
     says wire.send {to: a, message: timekeeper.ask {sentMs: 0}}
     says clock.wake {id: timekeeper:ask, atMs: 200}
     pendingRequests = [0]; leader = a; term = 1
+  clock.sampled → stays; host = 127.0.0.1
+  timebase.changed → stays; local = {aheadMs: 0, zoneMs: 1}
+  timebase.changed, no local → stays
   holder.settled → stays; settled = true
   clock.jumped → stays
     says timekeeper.voided {reason: the local clock paused or jumped by 100 ms}
@@ -136,22 +151,34 @@ given('a node; election.elected, leader a', `
   clock.due → stays
   clock.due, atMs 1 → stays
   timekeeper.tell → stays
-    says timekeeper.synced {offsetMs: 1000, boundMs: 0, term: 0, isOwn: false}
+    says timekeeper.synced {offsetMs: 1000, boundMs: 0, term: 0, isOwn: false, local: {aheadMs: 0,
+      zoneMs: 1}}
     pendingRequests = []; samples = [{offsetMs: 1000, boundMs: 0, takenMs: 0}]; estimates =
       [{offsetMs: 1000, boundMs: 0, takenMs: 0, term: 0, isOwn: false}]; lastLeaderTimeMs = 1000
   timekeeper.tell, from c → stays
   timekeeper.tell, term 1 → stays
   timekeeper.tell, sentMs 2000 → stays
   timekeeper.tell, groupMs 9000000 → stays
-    says timekeeper.synced {offsetMs: 9000000, boundMs: 0, term: 0, isOwn: false}
+    says timekeeper.synced {offsetMs: 9000000, boundMs: 0, term: 0, isOwn: false, local: {aheadMs:
+      0, zoneMs: 1}}
     pendingRequests = []; samples = [{offsetMs: 9000000, boundMs: 0, takenMs: 0}]; estimates =
       [{offsetMs: 9000000, boundMs: 0, takenMs: 0, term: 0, isOwn: false}]; lastLeaderTimeMs =
       9000000
   timekeeper.tell, life 2 → stays
+  timekeeper.tell, local 0 0 → stays
+    says timekeeper.synced {offsetMs: 1000, boundMs: 0, term: 0, isOwn: false, local: {aheadMs: 0,
+      zoneMs: 0}}
+    pendingRequests = []; samples = [{offsetMs: 1000, boundMs: 0, takenMs: 0}]; estimates =
+      [{offsetMs: 1000, boundMs: 0, takenMs: 0, term: 0, isOwn: false}]; lastLeaderTimeMs = 1000
   wait → stays
     says wire.send {to: a, message: timekeeper.ask {sentMs: 200}}
     says clock.wake {id: timekeeper:ask, atMs: 400}
     pendingRequests = [0, 200]
+`);
+
+given('a node; clock.sampled', `
+  in unsynced
+  clock.sampled → stays
 `);
 
 given('a node; holder.settled', `
@@ -187,6 +214,12 @@ given('a node; election.elected; election.elected, leader a', `
     says wire.send {to: a, message: timekeeper.ask {sentMs: 0}}
     says clock.wake {id: timekeeper:ask, atMs: 200}
     estimates = []; discardedAtMs = 0
+  timekeeper.tell, local 0 0 → stays
+    says timekeeper.voided {reason: a time sample from the leader contradicts the current clock
+      estimate}
+    says wire.send {to: a, message: timekeeper.ask {sentMs: 0}}
+    says clock.wake {id: timekeeper:ask, atMs: 200}
+    estimates = []; discardedAtMs = 0
 `);
 
 given('a node; election.elected; election.elected, leader a, term 1', `
@@ -195,23 +228,6 @@ given('a node; election.elected; election.elected, leader a, term 1', `
     says timekeeper.kept {term: 0, offsetMs: 0, related: [{term: 0, boundMs: 0}]}
     says timekeeper.synced {offsetMs: 0, boundMs: 0, term: 0, isOwn: true}
     pendingRequests = []; leader = b; term = 0
-`);
-
-given('a node; election.elected; clock.jumped', `
-  in unsynced
-  election.elected → keeping
-    says timekeeper.kept {term: 0, offsetMs: 0, related: []}
-    says timekeeper.synced {offsetMs: 0, boundMs: 0, term: 0, isOwn: true}
-    estimates = [{term: 0, offsetMs: 0, boundMs: 0, takenMs: 0, isOwn: true}]
-`);
-
-given('a node; election.elected, leader a; clock.jumped', `
-  in asking
-  clock.jumped → stays
-    says timekeeper.voided {reason: the local clock paused or jumped by 100 ms}
-    says wire.send {to: a, message: timekeeper.ask {sentMs: 0}}
-    says clock.wake {id: timekeeper:ask, atMs: 200}
-  timekeeper.tell, groupMs 9000000 → stays
 `);
 
 given('a node; election.elected, leader a; timekeeper.tell, groupMs 9000000', `
@@ -240,4 +256,6 @@ given('a node; election.elected, leader a; timekeeper.tell, groupMs 9000000', `
     says wire.send {to: a, message: timekeeper.ask {sentMs: 0}}
     says clock.wake {id: timekeeper:ask, atMs: 200}
     pendingRequests = [0]; samples = []; estimates = []; lastLeaderTimeMs = null; discardedAtMs = 0
+  timekeeper.tell, groupMs 9000000 → stays
+  timekeeper.tell, local 0 0 → stays
 `);

@@ -58,7 +58,10 @@ const usual = {
       grants: [{ group: 'p', permissive: false, fromMs: 2000, untilMs: 20000 }],
     },
   },
-  'timekeeper.synced': { type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true },
+  'timekeeper.synced': {
+    type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true,
+    local: { aheadMs: 0, zoneMs: 1 },
+  },
 };
 const events = {
   ...usual,
@@ -84,6 +87,9 @@ const events = {
     ...usual['replica.committed'], index: 6, command: { kind: 'term.open', leader: 'a' },
   },
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
+  'timekeeper.synced, local 0 0': {
+    ...usual['timekeeper.synced'], local: { aheadMs: 0, zoneMs: 0 },
+  },
 };
 
 const given = (moves: string, table: string) =>
@@ -112,6 +118,7 @@ given('a node with an unshared intersection', `
   starts in absent; subscribers = []; stages = []; offsets = []; shown = null
   timekeeper.synced → stays
   timekeeper.synced, isOwn false → stays
+  timekeeper.synced, local 0 0 → stays
   lamps.shown, lamps red red → stays
   phases.ask, from c → stays
   phases.ask, forMs 0 → stays

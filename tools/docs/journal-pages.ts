@@ -33,6 +33,7 @@ const TOPICS = [
   'Fallback',
   'Vehicle detection',
   'Orders',
+  'Time base',
   'Coordination',
 ];
 /**

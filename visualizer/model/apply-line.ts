@@ -102,6 +102,14 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
     case 'mode':
       updateNode(district, line, () => ({ control: line }));
       return;
+    case 'timeBase':
+      updateNode(district, line, () => ({
+        planAheadMs: line.planMs === undefined ? undefined : line.planMs - line.t,
+      }));
+      return;
+    case 'timetable':
+      updateNode(district, line, () => ({ plan: line.plan.id }));
+      return;
     case 'activity':
       applyActivity(district, line);
       return;

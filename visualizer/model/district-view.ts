@@ -113,6 +113,8 @@ export interface NodeView {
    * the journal line.
    */
   readonly groupAheadMs: number | undefined;
+  /** The same offset for the time in which the plan's cycles count. Earlier releases record none. */
+  readonly planAheadMs: number | undefined;
   /**
    * The failure detector's suspicion level φ for the node, as reported by a passive observer such
    * as `greenwave watch`.
@@ -258,6 +260,7 @@ export const createNodeView = (node: string, intersection: string | undefined): 
   boundMs: undefined,
   driftPpm: 0,
   groupAheadMs: undefined,
+  planAheadMs: undefined,
   phi: undefined,
   view: new Map(),
   departures: new Map(),

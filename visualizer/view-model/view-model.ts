@@ -265,7 +265,7 @@ export class ViewModel implements SourceListener {
  * traffic, arrivals, clock synchronisation and leases are skipped.
  */
 const isStepTarget = (line: JournalLine): boolean => {
-  if (/^(said|heard|log|activity|roads|traffic)$/.test(line.kind)) return false;
+  if (/^(said|heard|log|activity|roads|traffic|timeBase)$/.test(line.kind)) return false;
   return line.kind !== 'fact' || !/^(timekeeper|lease|arrivals)\./.test(line.event.type);
 };
 

@@ -64,6 +64,8 @@ export const createJournalEvents = (
     handle,
     read: (line) => {
       if (line.kind === 'fact') return handle(line.node, line.event, line.t);
+      if (line.kind === 'timetable')
+        return handle(line.node, { type: 'timetable.selected', plan: line.plan }, line.t);
       if (line.kind === 'activity' && line.terminations) {
         const { node, intersection, terminations, t } = line;
         return handle(node, { type: 'phases.terminated', intersection, terminations }, t);

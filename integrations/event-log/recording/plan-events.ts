@@ -55,6 +55,7 @@ export const createPlanEvents = ({
   return {
     handle: (fact, at): CabinetEvent[] => {
       if (fact.type === 'replica.restored') adopted = fact.state.plan ?? adopted;
+      if (fact.type === 'timetable.selected') adopted = fact.plan;
       if (fact.type === 'replica.committed' && fact.command.kind === 'plan.adopt') {
         adopted = fact.command.plan;
       }

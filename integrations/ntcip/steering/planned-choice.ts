@@ -29,7 +29,7 @@ import {
 
 export interface Schedule {
   readonly plan: IntersectionPlan;
-  /** Cluster time minus the local clock. */
+  /** Cycle time minus the local clock. */
   readonly offsetMs: number;
   /** For each phase, the force-off of the window in which it was last served. */
   readonly servedUntilMs: PhaseTimes;

@@ -11,7 +11,7 @@
  * status, so the controller's backup timer fires if this machine stops.
  *
  * *Modes.* As on a node, `adaptive` control needs detectors and `coordinated` control needs a plan
- * and cluster time. Each falls back to the other. Without either, the controller's own program runs.
+ * and cycle time. Each falls back to the other. Without either, the controller's own program runs.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
@@ -51,7 +51,7 @@ export interface SteeringInput {
 export interface DistrictInputs {
   readonly expected: TrafficEstimate | null;
   readonly plan: IntersectionPlan | null;
-  /** Cluster time minus the local clock, or null while cluster time is unknown. */
+  /** Cycle time minus the local clock, or null while cycle time is unknown. */
   readonly offsetMs: number | null;
 }
 
@@ -182,7 +182,7 @@ export const steeringMachine = setup({
       actions: 'updateTimers',
     },
     'district.changed': {
-      description: 'Stores the traffic estimate, the plan or cluster time.',
+      description: 'Stores the traffic estimate, the plan or cycle time.',
       actions: 'storeInputs',
     },
   },

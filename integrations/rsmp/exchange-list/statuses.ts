@@ -498,7 +498,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     componentKind: 'controller',
     title: 'Coordinated control',
     how:
-      '`centralized` while the intersection is coordinated with the district, using cluster time as ' +
+      '`centralized` while the intersection is coordinated with the district, using local time as ' +
       'the common time base.',
     since: '1.1',
     values: {

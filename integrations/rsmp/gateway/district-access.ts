@@ -17,7 +17,7 @@ const toAudit = (supervisor: string): Audit => ({ user: toAuditName(supervisor),
 
 type Client = Pick<
   Observer,
-  'state' | 'tentativeState' | 'leader' | 'commit' | 'acknowledge' | 'commonMs'
+  'state' | 'tentativeState' | 'leader' | 'commit' | 'acknowledge' | 'planTimeMs'
 >;
 
 export class DistrictAccess {

@@ -55,8 +55,8 @@ export interface ViewOptions {
   readonly alarms: ActiveAlarms;
   /** Returns monotonic time in milliseconds. */
   readonly now: () => number;
-  /** Returns the cluster time in milliseconds, or undefined while it is unknown. */
-  readonly commonMs: () => number | undefined;
+  /** Returns the time in which the plan's offsets count, or undefined while it is unknown. */
+  readonly planTimeMs: () => number | undefined;
   /** Returns the time on the site's clock, which is used for message timestamps. */
   readonly nowMs: () => number;
 }
@@ -294,22 +294,22 @@ export class IntersectionView {
   }
 
   #planStatus() {
-    const { district, state, commonMs } = this.#options;
+    const { district, state, planTimeMs } = this.#options;
     const { plan } = state();
     const { id: intersection } = this.intersection;
     const plans = toTimePlans(district, this.numbers, { intersection, plan });
     if (!plan) return { plans, isPlanForced: false };
     const cycleS = cycleSecondsOf(plan, intersection);
     const offsetS = plan.intersections.find(({ id }) => id === intersection)?.offsetS ?? 0;
-    const clusterMs = commonMs();
+    const timeMs = planTimeMs();
     return {
       plans,
       isPlanForced: !isAutomaticPlan(plan),
       cycleS,
       plan: numberOfPlan(this.numbers, plan),
-      ...(clusterMs !== undefined && {
-        baseCycleS: mod(clusterMs / 1000, cycleS),
-        ownCycleS: mod(clusterMs / 1000 - offsetS, cycleS),
+      ...(timeMs !== undefined && {
+        baseCycleS: mod(timeMs / 1000, cycleS),
+        ownCycleS: mod(timeMs / 1000 - offsetS, cycleS),
       }),
     };
   }

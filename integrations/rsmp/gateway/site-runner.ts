@@ -79,7 +79,7 @@ export class SiteRunner {
       alarms,
       state: () => observer.state(),
       hasLeader: () => access.hasLeader,
-      commonMs: () => observer.commonMs(),
+      planTimeMs: () => observer.planTimeMs(),
       now: realClock.now,
       nowMs: () => Date.now() + this.#clockOffsetMs,
     });

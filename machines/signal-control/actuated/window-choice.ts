@@ -39,7 +39,7 @@ import {
   type Window,
 } from './plan-windows.ts';
 
-/** Tolerance for comparing a time with the plan, because cluster time is corrected now and then. */
+/** Tolerance for comparing a time with the plan, because cycle time is corrected now and then. */
 const TOLERANCE_MS = 300;
 
 /** The demand of each signal group. */

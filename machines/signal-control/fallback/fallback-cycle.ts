@@ -56,7 +56,7 @@ export interface Recording {
 const cache = new WeakMap<Intersection, { key: string; recording: Recording | null }>();
 
 /**
- * Returns a cycle that starts at cluster time 0. Returns null if no timing serves every signal group,
+ * Returns a cycle that starts at cycle time 0. Returns null if no timing serves every signal group,
  * or an intergreen is too long for a lamp sequence.
  */
 export const fallbackCycleOf = (

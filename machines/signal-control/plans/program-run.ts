@@ -1,9 +1,9 @@
 /**
- * Runs a fixed-time program step by step, in time with the cluster. `own-program.ts` compiles the
+ * Runs a fixed-time program step by step, in step with cycle time. `own-program.ts` compiles the
  * steps. Pure helper functions for `stage-choice.ts`.
  *
  * A step is treated like any other stage. It can be lengthened or shortened for preemption, transit
- * priority or synchronisation with cluster time. A step can be shorter than the minimum green of its
+ * priority or synchronisation with cycle time. A step can be shorter than the minimum green of its
  * signal groups, because their greens start before it or continue after it. Such a step is only ever
  * lengthened.
  */
@@ -208,7 +208,7 @@ const enterSynchronised = (run: ProgramRun, index: number, offsetMs: number): Gr
 const DRIFT_MS = 10;
 /**
  * The first interval of a cycle may be shortened by this many milliseconds, so that even a program
- * without spare green time can synchronise with cluster time.
+ * without spare green time can synchronise with cycle time.
  */
 const FIRST_STEP_SLACK_MS = 30;
 

@@ -15,6 +15,7 @@ import {
   endWalksAtMinimum,
   endWalksBefore,
 } from '../../intersection-model/walks.ts';
+import { advanceCycleTime } from '../../time-base/cycle-time.ts';
 import { findCycle, nextWindowGreen, planFieldOf } from '../actuated/actuated-coordination.ts';
 import { activePreemption, activePriority, type Call } from '../stages/preemption-calls.ts';
 import { canServe, firstCallGreen, preempt } from '../stages/preemption-stage.ts';
@@ -192,7 +193,8 @@ const keepWaitingLimit = (state: ControllerState, planned: Green, at: number): G
  * Returns the green that follows in the cycle. Without a current green, it starts at `fromMs` after
  * all-red.
  */
-const nextGreenInSequence = (state: ControllerState, fromMs: number): Green => {
+const nextGreenInSequence = (controller: ControllerState, fromMs: number): Green => {
+  const state = advanceCycleTime(controller, fromMs);
   const { intersection, current, program, offsetMs } = state;
   if (program) {
     const green = nextProgramGreen({ intersection, program, offsetMs, current, fromMs });

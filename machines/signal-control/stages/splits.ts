@@ -1,6 +1,6 @@
 /**
  * Computes the splits of a plan at one intersection: the planned duration of each green, its
- * bounds, and the duration that synchronises the intersection with cluster time. Pure helper
+ * bounds, and the duration that synchronises the intersection with cycle time. Pure helper
  * functions for `phases.ts`.
  *
  * Synchronisation never extends a green beyond the maximum green of its signal groups. However, the
@@ -18,6 +18,7 @@ import {
   minGreenMs,
   shortestGreenMs,
 } from '../../intersection-model/stage-sequence.ts';
+import type { CycleTime } from '../../time-base/cycle-time.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
 import type { Call } from './preemption-calls.ts';
 
@@ -54,17 +55,15 @@ export interface Step {
 
 export interface OwnProgram {
   readonly cycleMs: number;
-  /** Start of the cycle, in cluster time. */
+  /** Start of the cycle, in cycle time. */
   readonly offsetMs: number;
   readonly steps: readonly Step[];
 }
 
 /** The controller state from which stages and green times are decided. */
-export interface ControllerState {
+export interface ControllerState extends CycleTime {
   readonly intersection: Intersection;
   readonly plan: Plan | null;
-  /** Cluster time minus the node's clock, or null while cluster time is unknown. */
-  readonly offsetMs: number | null;
   /** The current green, or the most recent one during a stage change. */
   readonly current: Green | null;
   readonly calls: readonly Call[];

@@ -40,7 +40,9 @@ import { reload } from './reload.ts';
 import { replica } from './replica.ts';
 import { schedule } from './schedule.ts';
 import { startup } from './startup.ts';
+import { timebase } from './timebase.ts';
 import { timekeeper } from './timekeeper.ts';
+import { timetable } from './timetable.ts';
 import { witness } from './witness.ts';
 
 const eventDomains: Readonly<Record<string, EventDomain>> = {
@@ -56,7 +58,9 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   enrolment,
   electorate,
   timekeeper,
+  timebase,
   coordination,
+  timetable,
   orders,
   description,
   startup,

@@ -4,9 +4,9 @@
  * `diagram.tsx` renders the data. Bands that extend past the displayed time are continued using
  * planned greens.
  *
- * A plan is defined in cluster time (the leader's clock), which the journal reports with each
- * `timekeeper.synced` event. The plan's timing is deliberately not inferred from stage changes,
- * because every district would then appear to follow its plan.
+ * A plan's cycles count in the time that the journal reports with each `timeBase` line, or
+ * in a journal of an earlier release with each `timekeeper.synced`. The plan's timing is deliberately
+ * not inferred from stage changes, because every district would then appear to follow its plan.
  */
 
 import type { Plan } from '../../../protocol/district/plan.ts';
@@ -92,12 +92,14 @@ export interface TimeSpaceScene {
 
 /**
  * Returns the active signal plan with its cycle timing. Returns undefined if the plan or the
- * cluster time (the leader's clock) is unknown.
+ * time in which it counts is unknown.
  */
 export const findSchedule = (district: DistrictView): Schedule | undefined => {
   const { plan } = district;
   const nodes = [leaderOf(district), ...district.nodes.values()];
-  const aheadMs = nodes.find((node) => node?.groupAheadMs !== undefined)?.groupAheadMs;
+  const aheadMs = nodes
+    .map((node) => node?.planAheadMs ?? node?.groupAheadMs)
+    .find((ms) => ms !== undefined);
   return plan && aheadMs !== undefined ? { ...plan, aheadMs } : undefined;
 };
 

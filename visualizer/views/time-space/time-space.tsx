@@ -137,7 +137,8 @@ const Drawings = ({ model, corridor, playback, cycles }: DrawingsProps) => {
       {hasNoLampData && <p class="warn">This part of the journal contains no lamp data.</p>}
       {!scene.schedule && district.plan && (
         <p class="warn">
-          The plan cannot be drawn, because this journal does not record cluster time.
+          The plan cannot be drawn, because this journal does not record the time in which its
+          cycles count.
         </p>
       )}
       <div class="time-space-place" ref={containerRef}>

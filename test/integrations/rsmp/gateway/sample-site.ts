@@ -49,7 +49,7 @@ export class SampleSite {
     {
       state: () => this.state,
       leader: () => this.leader,
-      commonMs: this.now,
+      planTimeMs: this.now,
       acknowledge: () => {},
       commit: async (command) => {
         this.apply(command);
@@ -64,7 +64,7 @@ export class SampleSite {
     alarms: this.alarms,
     state: () => this.state,
     hasLeader: () => this.access.hasLeader,
-    commonMs: this.now,
+    planTimeMs: this.now,
     now: this.now,
     nowMs: this.now,
   });

@@ -1,0 +1,104 @@
+/**
+ * Answers the machines' requests for the time of day. It reads the host's clock and time zone rules,
+ * which machines cannot, and leaves the choice of a time to `machines/time-base/timebase.ts`.
+ */
+import { utcAheadOf } from '../../machines/time-base/local-time.ts';
+import type { BusEvent, Fact, FactOf } from '../../protocol/cluster/event.ts';
+import {
+  CLOCK_TOLERANCE_MS,
+  DATE_MS_MAX,
+  type LocalClock,
+} from '../../protocol/cluster/time-base.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { type Clock, createLocalTimeConverter, getDayNames, type LocalTime } from './clock.ts';
+import type { DistrictClock } from './district-clock.ts';
+
+/** A clock that shows an earlier date has never been set. Boards start in 1970, 2000 or 2010. */
+const SET_FROM_MS = Date.UTC(2025, 0, 1);
+/** How long a change of the UTC offset is reported, so that every sample interval sees it. */
+const ZONE_CHANGE_MS = 600_000;
+/** Readings are rounded, so that a clock that has not moved gives the same one. */
+const RESOLUTION_MS = 10;
+const MINUTE_MS = 60_000;
+
+export interface HostTimeOptions {
+  readonly district: Pick<District, 'timeZone' | 'holidays'>;
+  readonly clock: Clock;
+  readonly wall: () => number;
+  /** Replaces the minutes since midnight. Its caller also vouches for the date of `wall`. */
+  readonly minute?: () => number;
+}
+
+const readUtc = createLocalTimeConverter('UTC');
+
+export class HostTime {
+  readonly #options: HostTimeOptions;
+  readonly #districtClock: DistrictClock;
+  readonly #toLocalTime: (wallMs: number) => LocalTime;
+  /** The local time that the node uses. */
+  #local: LocalClock | undefined;
+
+  constructor(options: HostTimeOptions, districtClock: DistrictClock) {
+    this.#options = options;
+    this.#districtClock = districtClock;
+    // The host's time zone must not be applied to a time of day that the caller provides.
+    this.#toLocalTime = createLocalTimeConverter(
+      options.district.timeZone ?? (options.minute && 'UTC'),
+    );
+  }
+
+  onEvent(event: BusEvent): void {
+    if (event.type === 'timebase.changed') this.#local = event.local;
+  }
+
+  /** Answers `clock.ask`. Plans are selected by the same local time in which their cycles count. */
+  tell(): Fact {
+    const { district, clock, wall, minute } = this.#options;
+    const { wallMs, isUnconfirmed } = this.#districtClock.read();
+    const local = this.#local;
+    const time = local ? readUtc(clock.now() + local.aheadMs) : this.#toLocalTime(wallMs);
+    const utcMs = local ? clock.now() + utcAheadOf(local) : wallMs;
+    const isOwnTime = Math.abs(utcMs - wall()) <= CLOCK_TOLERANCE_MS;
+    return {
+      type: 'clock.told',
+      minute: minute && isOwnTime ? minute() : time.minute,
+      ...getDayNames(time.date, district.holidays ?? []),
+      wallMs,
+      ...(isUnconfirmed && { isUnconfirmed }),
+    };
+  }
+
+  /** Answers `clock.sampleRequested`. */
+  sample({ utcAheadMs }: FactOf<'clock.sampleRequested'>): Fact {
+    const { clock, wall } = this.#options;
+    const host = this.#toLocalClock(wall());
+    const agreed = this.#districtClock.read();
+    const district = agreed.isUnconfirmed ? undefined : this.#toLocalClock(agreed.wallMs);
+    const zoneChange = utcAheadMs !== undefined && this.#findZoneChange(clock.now() + utcAheadMs);
+    return {
+      type: 'clock.sampled',
+      ...(host && { host }),
+      ...(district && { district }),
+      ...(zoneChange && { zoneChange }),
+    };
+  }
+
+  #toLocalClock(wallMs: number): LocalClock | undefined {
+    const { clock, minute } = this.#options;
+    const steps = Math.floor((wallMs - clock.now()) / RESOLUTION_MS + 0.5);
+    if (wallMs > DATE_MS_MAX || (wallMs < SET_FROM_MS && !minute)) return undefined;
+    const zoneMs = this.#findZoneMs(wallMs);
+    return { aheadMs: steps * RESOLUTION_MS + zoneMs, zoneMs };
+  }
+
+  #findZoneChange(utcMs: number) {
+    const [fromMs, toMs] = [this.#findZoneMs(utcMs - ZONE_CHANGE_MS), this.#findZoneMs(utcMs)];
+    return fromMs === toMs ? undefined : { fromMs, toMs };
+  }
+
+  #findZoneMs(utcMs: number): number {
+    const wholeMs = Math.floor(utcMs / MINUTE_MS) * MINUTE_MS;
+    const { date, minute } = this.#toLocalTime(wholeMs);
+    return Date.parse(date) + minute * MINUTE_MS - wholeMs;
+  }
+}
