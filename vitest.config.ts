@@ -90,6 +90,13 @@ const NEEDS = [
     paths: ['test/simulation/reference/**'],
     options: { ...computing, setupFiles: ['test/by-xstate.ts'] },
   },
+  // Without isolation, `vi.mock` would miss the modules that an earlier file has loaded, and would
+  // stay in effect for later files.
+  {
+    need: 'mocks',
+    paths: ['test/cli/commands/life-cycle/**'],
+    options: { ...computing, isolate: true },
+  },
   { need: 'virtual', paths: ['test/**'], options: computing },
 ];
 
