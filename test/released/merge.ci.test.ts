@@ -44,5 +44,4 @@ test.each(RELEASES)(
     expect(merged.history).toEqual(base.state.history);
     expect(merged.merges).toMatchObject({ conflicts: [], disputes: [] });
   },
-  120_000,
 );

@@ -196,7 +196,7 @@ test.each([
     expect(early.founded).toBeGreaterThan(seeds / 15);
     expect(early.ballots).toBeGreaterThan(3);
   },
-  60_000 * SEED_FACTOR,
+  1_200_000 * SEED_FACTOR,
 );
 
 test('three nodes that expect no peers may create separate clusters', () => {

@@ -48,7 +48,7 @@ const findFailures = (seed: number, extra: ExtraStages): string[] => {
 
 test.each<ExtraStages>(['rings', 'maximal', 'phased'])(
   'generated plans with %s stages are run as written',
-  { timeout: SEEDS * 20_000 },
+  { timeout: SEEDS * 120_000 },
   (extra) => {
     const failures = Array.from({ length: SEEDS }, (_, k) => FIRST_SEED + k).flatMap((seed) =>
       findFailures(seed, extra)

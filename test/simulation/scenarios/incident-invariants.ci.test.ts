@@ -1,5 +1,5 @@
 /** Runs successions of incidents, and shows that they detect faults of the operator's commands. */
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { emptyStoredState } from '../../../actors/storage.ts';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
@@ -9,8 +9,6 @@ import { withOperator } from '../../../simulation/scenarios/incident-operator.ts
 import { settle } from '../../../simulation/scenarios/incident-settlement.ts';
 import type { OperatorTools } from '../../../simulation/scenarios/operator-tools.ts';
 import { generateRunSchedule, simulate } from '../../../simulation/scenarios/run-seed.ts';
-
-vi.setConfig({ testTimeout: 120_000 });
 
 const found = async (tools: Partial<OperatorTools> = {}) => {
   const district = createDistrict(3);
