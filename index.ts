@@ -91,6 +91,7 @@ export { membershipMachine } from './machines/membership/membership.ts';
 export { mergeMachine } from './machines/merge/merge.ts';
 export type { NodeInput } from './machines/node.ts';
 export { concerns as machines, nodeMachine } from './machines/node.ts';
+export { callsMachine } from './machines/orders/calls.ts';
 export { ordersMachine } from './machines/orders/orders.ts';
 export { demandMachine } from './machines/shared-intersection/demand.ts';
 export { holderMachine } from './machines/shared-intersection/holder.ts';

@@ -10,6 +10,7 @@ import type { BusEvent } from '../protocol/cluster/event.ts';
 import { REPORTED_ORDERS_MAX } from '../protocol/cluster/messages.ts';
 import { intersectionOf } from '../protocol/district/queries.ts';
 import { isWaiting } from '../protocol/startup-status.ts';
+import { readCalls, watchDroppedCalls } from './call-status.ts';
 import { watchClocks } from './clock-alarms.ts';
 import { watchCommits } from './commit-alarm.ts';
 import { watchRevokedKeys } from './key-alarms.ts';
@@ -59,9 +60,11 @@ export const createStatusResponder = (
   const storedOrders = new OrderDurability(options.store);
   const sendAlarms = ({ host, port }: ReplyAddress, details = {}) => {
     const ended = alarms.ended();
+    const calls = readCalls(wiring.stateOf, clock.now());
     const status = {
       alarms: alarms.standing(),
       ...(ended.length > 0 && { ended }),
+      ...(calls.length > 0 && { calls }),
       ...intersectionStatus.getOverrides(),
       ...storedOrders.getReport(),
       ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
@@ -133,6 +136,7 @@ export const createStatusResponder = (
 
   if (!options.isObserver) {
     watchClocks(wiring, options, alarms);
+    watchDroppedCalls(wiring, options, alarms);
     watchCommits(wiring, options, alarms);
     watchRevokedKeys(wiring, options, alarms);
     watchRoster(wiring, options, alarms);

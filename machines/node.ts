@@ -36,6 +36,7 @@ import { genesisMachine } from './membership/genesis.ts';
 import { membershipMachine } from './membership/membership.ts';
 import { findOrdersAhead } from './merge/carried.ts';
 import { mergeMachine } from './merge/merge.ts';
+import { callsMachine } from './orders/calls.ts';
 import { ordersMachine } from './orders/orders.ts';
 import { recoverOrders, type StoredOrders } from './orders/stored-orders.ts';
 import { findStoredEnd } from './replicated-state/log-replay.ts';
@@ -71,6 +72,7 @@ export const concerns = {
   coordination: coordinationMachine,
   timetable: timetableMachine,
   orders: ordersMachine,
+  calls: callsMachine,
   description: descriptionMachine,
   startup: startupMachine,
   reload: reloadMachine,
@@ -373,6 +375,16 @@ export const nodeMachine = setup({
           }),
         },
         {
+          src: 'calls',
+          systemId: 'calls',
+          input: ({ context }) => ({
+            id: context.id,
+            intersection: context.intersection?.id ?? null,
+            isObserver: context.isObserver,
+            storedEnd: findStoredEnd(context.stored.log),
+          }),
+        },
+        {
           src: 'description',
           systemId: 'description',
           input: ({ context: { id, store, incarnation, intersection, description, stored } }) => ({
@@ -407,7 +419,11 @@ export const nodeMachine = setup({
           systemId: 'demand',
           input: ({ context }) => ({ ...baseInput(context), intersection: context.intersection }),
         },
-        { src: 'schedule', systemId: 'schedule', input: ({ context }) => baseInput(context) },
+        {
+          src: 'schedule',
+          systemId: 'schedule',
+          input: ({ context }) => ({ ...baseInput(context), awaitsCallStart: true }),
+        },
         {
           src: 'holder',
           systemId: 'holder',
@@ -417,6 +433,7 @@ export const nodeMachine = setup({
             filed: context.filed,
             intersection: context.intersection,
             settled: context.stored.settled?.group ?? null,
+            awaitsCallStart: true,
           }),
         },
         { src: 'arrivals', systemId: 'arrivals', input: ({ context }) => linksInput(context) },
@@ -426,6 +443,7 @@ export const nodeMachine = setup({
           input: ({ context }) => ({
             intersection: context.intersection,
             isEnabled: context.fallbackCycle === true,
+            awaitsCallStart: true,
             plan: recoverStoredPlan(context.stored.log, context.intersection),
             storedEnd: findStoredEnd(context.stored.log),
           }),
@@ -438,6 +456,7 @@ export const nodeMachine = setup({
             ...baseInput(context),
             ...intersectionInput(context),
             ...(context.fallbackCycle && { fallbackCycle: true }),
+            awaitsCallStart: true,
             plan: recoverStoredPlan(context.stored.log, context.intersection),
             storedEnd: findStoredEnd(context.stored.log),
           }),

@@ -61,6 +61,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<Exclude<AlarmKind, PeerAlarmKind>, str
   processPaused: 'was paused, and lost the leadership',
   timeZoneRulesDiffer: 'has time zone rules that differ from its host’s',
   clockJumped: 'saw the time of day jump',
+  callDropped: 'has had a preemption dropped',
   orderExpiryInDoubt: 'has an order whose end is in doubt',
 };
 

@@ -85,6 +85,8 @@ export const alarmTable = {
   timeZoneRulesDiffer: 'passing',
   /** The time of day disagrees with the measured duration of an operator override. */
   orderExpiryInDoubt: 'passing',
+  /** The leader has dropped a preemption, because no node knew its age. */
+  callDropped: 'passing',
 } as const satisfies Record<string, 'urgent' | 'passing'>;
 export type AlarmKind = keyof typeof alarmTable;
 

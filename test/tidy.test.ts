@@ -34,6 +34,7 @@ const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'fallback.checked': 'the alarm list',
   'startup.held': 'the alarm list',
   'startup.ask': 'each node, which responds from its log',
+  'calls.dropped': 'the alarm list',
   'orders.doubted': 'the alarm tracker',
   'wire.revokedKeyUsed': 'the alarm list',
   'wire.unproven': 'the alarm list',

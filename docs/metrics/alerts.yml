@@ -234,6 +234,12 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} was paused, and lost the leadership"
           action: "Reduce the load of the host"
+      - alert: GreenwaveCallDropped
+        expr: greenwave_alarm{alarm="callDropped"} == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "A preemption at {{ $labels.about }} was dropped, because no node knew its age"
+          action: "Call again if it is still needed"
       - alert: GreenwaveStoreSlow
         expr: greenwave_alarm{alarm="storeSlow"} == 1
         for: 5m

@@ -27,6 +27,7 @@ import { findUnknownPlans } from '../../protocol/cluster/timetable.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { lookUp, withKey } from '../collections/immutable-map.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../compatibility/register-upgrade.ts';
+import { findRenewal } from '../orders/call-entries.ts';
 import { validateCommand } from '../replicated-state/apply-command.ts';
 import { validateActiveContract } from '../replicated-state/contract-commands.ts';
 import { findOutdatedBase } from '../replicated-state/derived-commands.ts';
@@ -193,7 +194,11 @@ const findObstacles = (replica: Replica, command: Command): readonly string[] =>
       return [`unknown plan ${unknown.join(', ')}; the district file of ${replica.id} ${choices}`];
     }
   }
-  return [...findOutdatedBase(state, command), ...findUnsupported(state, command)];
+  return [
+    ...findRenewal(log, command),
+    ...findOutdatedBase(state, command),
+    ...findUnsupported(state, command),
+  ];
 };
 
 const isOnTimescale = (command: Command) =>

@@ -4,6 +4,7 @@ import { checkCommandFormat } from '../../protocol/cluster/command-format.ts';
 import type { Emitted, FactOf, InboundMessageOf, Stamped } from '../../protocol/cluster/event.ts';
 import type { AppendRequest } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
+import { recordProposalTime, recordReceiptTimes } from '../orders/call-entries.ts';
 import { initialState } from '../replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
 import { assertReplicaStep } from './invariants.ts';
@@ -290,7 +291,8 @@ export const replicaSetup = setup({
     }),
     appendEntries: replicaAction((replica, event) => {
       assertEvent(event, 'replica.prepare');
-      return refuseStaleLeader(replica, event) ?? appendEntries(replica, event);
+      const { next, emits } = refuseStaleLeader(replica, event) ?? appendEntries(replica, event);
+      return { next: recordReceiptTimes(replica, next, event), emits };
     }),
     forgetStaleLeader: replicaAction((replica, event) => {
       assertEvent(event, ['membership.joined', 'membership.left']);
@@ -331,7 +333,7 @@ export const replicaSetup = setup({
     propose: replicaAction((replica, event) => {
       assertEvent(event, ['replica.propose', 'replica.request']);
       const { next, result } = propose(replica, event.command);
-      const flushed = flush(next);
+      const flushed = flush(recordProposalTime(replica, next, event.at));
       return { next: flushed.next, emits: [...flushed.emits, ...buildResponse(event, result)] };
     }),
     takeOver: replicaAction((replica, event) => {

@@ -6,6 +6,7 @@
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../protocol/cluster/log-commands.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
+import { dropAppendTimes, findAppendTime, type TimedLog } from '../orders/call-entries.ts';
 import { apply } from '../replicated-state/apply-command.ts';
 import type { Snapshot, StoredLog } from '../replicated-state/snapshot.ts';
 import {
@@ -41,7 +42,7 @@ export interface Follower {
   readonly beatIndex: number;
 }
 
-export interface Replica {
+export interface Replica extends TimedLog {
   readonly id: string;
   readonly store: string;
   readonly incarnation?: number;
@@ -191,11 +192,12 @@ export const commitThrough = (replica: Replica, index: number): Step => {
   entriesAfter(replica.log, replica.commit, index - replica.commit).forEach((entry, k) => {
     state = apply(state, entry.command);
     const position = { index: replica.commit + k + 1, term: entry.term, state };
-    emits.push({ type: 'replica.committed', command: entry.command, ...position });
+    const time = findAppendTime(replica, position);
+    emits.push({ type: 'replica.committed', command: entry.command, ...position, ...time });
     // A merge can change any part of the state, so the machines read it as they read a snapshot.
     if (changesValues(entry.command)) emits.push({ type: 'replica.restored', ...position });
   });
-  const compacted = compact({ ...replica, state, commit: index });
+  const compacted = compact({ ...dropAppendTimes(replica, index), state, commit: index });
   return { next: compacted.next, emits: [...emits, ...compacted.emits] };
 };
 

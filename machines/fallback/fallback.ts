@@ -21,7 +21,7 @@ import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
-import { findExpiredCalls } from '../intersection-model/active-calls.ts';
+import { type CallTiming, findExpiredCalls } from '../intersection-model/active-calls.ts';
 import { findNewPlan, type LogPosition } from '../replicated-state/log-replay.ts';
 import { fallbackCycleOf } from '../signal-control/fallback/fallback-cycle.ts';
 import {
@@ -36,7 +36,7 @@ const TAKEOVER_RETRY_MS = 2_000;
 const OFFSET_TOLERANCE_MS = 100;
 const NO_CYCLE = 'no timing of the intersection repeats and serves every signal group';
 
-export interface FallbackInput {
+export interface FallbackInput extends CallTiming {
   readonly intersection: Intersection | null;
   /** The setting `fallbackCycle` of the district file. */
   readonly isEnabled: boolean;
@@ -112,15 +112,17 @@ export const fallbackMachine = setup({
     }),
     recordDriver: assign({ hasDriver: true }),
     recordDriverLoss: assign({ hasDriver: false }),
-    updateCalls: assign(({ context: { calls, intersection, storedEnd }, event }) => {
+    updateCalls: assign(({ context, event }) => {
+      const { calls, intersection } = context;
       assertEvent(event, [
+        'calls.started',
         'lamps.input',
         'lamps.lost',
         'orders.changed',
         'replica.committed',
         'replica.restored',
       ]);
-      const updated = intersection ? applyCallEvent(calls, event, intersection, storedEnd) : calls;
+      const updated = intersection ? applyCallEvent(calls, event, intersection, context) : calls;
       return { calls: updated.filter(({ kind }) => kind !== 'transit') };
     }),
     /** A node without a leader never receives the log entry that clears an expired preemption. */
@@ -200,6 +202,7 @@ export const fallbackMachine = setup({
           description: 'Records the offset of cycle time.',
           actions: 'storeClockOffset',
         },
+        'calls.started': { description: 'Updates the preemptions.', actions: 'updateCalls' },
         'timekeeper.synced': {
           description: 'Without a time base, cycles count in cluster time.',
           actions: 'storeClockOffset',

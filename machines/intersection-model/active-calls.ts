@@ -8,16 +8,15 @@
  * arrival. A delayed call (`afterS`) arrives when its delay ends, so it never interrupts its own
  * rank.
  *
- * A district preemption is timed on the clock of the node that receives it, so it depends on
- * neither cluster time nor the leader. A node that receives a preemption late, or again after a
- * restart, starts timing from that point.
- *
- * Rejected alternative: timestamps in cluster time. A node that is partitioned or has just started
- * does not know cluster time, and cluster time jumps when no node that knew it remains. The cost of
- * local timing is that a snapshot can restore calls that have already expired on this node. The
- * node then clears those calls again.
+ * In a node, `orders/calls.ts` determines the age of a call over the network, and clears it when it
+ * has expired. A machine that runs without it times a call from its commit, and clears it itself.
  */
-import type { Preemption } from '../../protocol/cluster/log-commands.ts';
+import type { FactOf } from '../../protocol/cluster/event.ts';
+import {
+  type Command,
+  isNetworkCall,
+  type Preemption,
+} from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
 const DEFAULT_RANKS = { local: 10, remote: 20 } as const;
@@ -35,7 +34,22 @@ export interface TimedCall {
   readonly untilMs: number | null;
 }
 
-/** Returns the active period of a preemption that was received at `receivedMs`. */
+export interface CallTiming {
+  /** True if a call over the network waits for `calls.started`. Otherwise it starts at its commit. */
+  readonly awaitsCallStart?: boolean;
+}
+
+/** Returns the command that an event puts in effect, and the time from which its durations run. */
+export const findEffectiveCommand = (
+  event: FactOf<'replica.committed' | 'calls.started'>,
+  { awaitsCallStart }: CallTiming,
+): { readonly command: Command; readonly sinceMs: number } | undefined => {
+  const { command, at } = event;
+  if (event.type === 'calls.started') return { command, sinceMs: at - event.ageMs };
+  return awaitsCallStart && isNetworkCall(command) ? undefined : { command, sinceMs: at };
+};
+
+/** Returns the active period of a preemption whose time runs from `receivedMs`. */
 export const preemptionPeriod = ({ afterS = 0, forS }: Preemption, receivedMs: number) => {
   const fromMs = receivedMs + afterS * 1000;
   return { fromMs, untilMs: fromMs + forS * 1000 };

@@ -1,9 +1,9 @@
 /**
- * Measures the remaining duration of timed operator overrides on the node's monotonic clock. Pure
- * helper functions for `orders.ts`.
+ * Measures the remaining duration of timed operator overrides and of calls on the node's monotonic
+ * clock. Pure helper functions for `orders.ts` and `calls.ts`.
  *
- * A countdown starts when the node first sees the override, and pauses while the node is down. It
- * can therefore end late, but never early.
+ * The countdown of an override starts when the node first sees it, and pauses while the node is down.
+ * It can therefore end late, but never early.
  */
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { isForcingOrder, isTimed, withSuspended } from '../replicated-state/orders.ts';
@@ -14,10 +14,14 @@ const CLOCK_TOLERANCE_MS = 30_000;
 const FORCED_TOLERANCE_MS = 600_000;
 /** An expiry time that is further away than this indicates a clock that is far behind. */
 const DURATION_MS_MAX = 367 * 86_400_000;
+/** Interval at which a node proposes again to remove what has expired. */
+const REMOVAL_RETRY_MS = 5_000;
+/** Spacing of the nodes' grace periods, so that usually only one of them proposes a removal. */
+export const GRACE_STEP_MS = 1_000;
 
 export interface Countdown {
   readonly endsAt: number;
-  /** When this node last proposed the removal of the expired override. */
+  /** When this node last proposed the removal of the expired override or call. */
   readonly proposedAt?: number;
 }
 export type Countdowns = Readonly<Record<string, Countdown>>;
@@ -78,12 +82,18 @@ export const isInDoubt = ({ untilMs, forMs = DURATION_MS_MAX }: Order, { wallMs 
   untilMs !== undefined &&
   (wallMs > untilMs + CLOCK_TOLERANCE_MS || wallMs < untilMs - forMs - CLOCK_TOLERANCE_MS);
 
+export const computeLeftMs = ({ endsAt }: Countdown, at: number): number =>
+  Math.max(0, Math.ceil(endsAt - at));
+
+/** Returns when a node with this grace period next proposes the removal. */
+export const computeRemovalAt = ({ endsAt, proposedAt }: Countdown, graceMs: number): number =>
+  proposedAt === undefined || proposedAt < endsAt + graceMs
+    ? endsAt + graceMs
+    : proposedAt + REMOVAL_RETRY_MS;
+
 export const saveCountdowns = (countdowns: Countdowns, at: number): StoredCountdowns =>
   Object.fromEntries(
-    Object.entries(countdowns).map(([key, { endsAt }]) => [
-      key,
-      Math.max(0, Math.ceil(endsAt - at)),
-    ]),
+    Object.entries(countdowns).map(([key, countdown]) => [key, computeLeftMs(countdown, at)]),
   );
 
 export const resumeCountdowns = (stored: StoredCountdowns, at: number): Countdowns =>

@@ -5,10 +5,14 @@
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { withSuspended } from '../replicated-state/orders.ts';
-import { type Countdowns, isExpired, isInDoubt, keyOf, type Now } from './countdowns.ts';
-
-/** Interval at which the removal of an expired override is proposed again. */
-const REMOVAL_RETRY_MS = 5_000;
+import {
+  type Countdowns,
+  computeRemovalAt,
+  isExpired,
+  isInDoubt,
+  keyOf,
+  type Now,
+} from './countdowns.ts';
 
 /** An override that preempts stops all other traffic, so it must not outlast its time. */
 const isPreempting = ({ order, of = '', on }: Order): boolean =>
@@ -64,25 +68,24 @@ export const planRemovals = (
   const commands: Command[] = [];
   const updated = { ...countdowns };
   let nextAt = Number.POSITIVE_INFINITY;
-  for (const [key, { endsAt, proposedAt }] of Object.entries(countdowns)) {
+  for (const [key, countdown] of Object.entries(countdowns)) {
+    const { endsAt, proposedAt } = countdown;
     const matching = orders.filter((order) => keyOf(order) === key);
     const own = matching.filter((order) => order.intersection === intersection);
     // Without a duration, the override may stem from a release that cannot apply `alsoAt`.
     const others = matching.filter((order) => !own.includes(order) && order.forMs !== undefined);
-    const helpsAt = graceMs !== null && others.length > 0 ? endsAt + graceMs : undefined;
-    const firstAt = own.length > 0 ? endsAt : helpsAt;
+    const helpsAfterMs = others.length > 0 ? graceMs : null;
     if (endsAt > at) nextAt = Math.min(nextAt, endsAt);
-    if (firstAt === undefined) continue;
-    const hasHelped = helpsAt === undefined || (proposedAt ?? helpsAt) >= helpsAt;
-    const dueAt =
-      proposedAt === undefined ? firstAt : hasHelped ? proposedAt + REMOVAL_RETRY_MS : helpsAt;
+    if (own.length === 0 && helpsAfterMs === null) continue;
+    const isOwnFirst = own.length > 0 && proposedAt === undefined;
+    const dueAt = isOwnFirst ? endsAt : computeRemovalAt(countdown, helpsAfterMs ?? 0);
     if (dueAt > at) {
       nextAt = Math.min(nextAt, dueAt);
       continue;
     }
     commands.push(...own.map((order) => buildRemoval(order, [])));
     const [first, ...rest] = others;
-    const isHelping = first !== undefined && helpsAt !== undefined && helpsAt <= at;
+    const isHelping = first !== undefined && helpsAfterMs !== null && endsAt + helpsAfterMs <= at;
     if (isHelping)
       commands.push(
         buildRemoval(
@@ -90,8 +93,9 @@ export const planRemovals = (
           rest.map((order) => order.intersection),
         ),
       );
-    updated[key] = { endsAt, proposedAt: at };
-    nextAt = Math.min(nextAt, isHelping || helpsAt === undefined ? at + REMOVAL_RETRY_MS : helpsAt);
+    const proposed = { endsAt, proposedAt: at };
+    updated[key] = proposed;
+    nextAt = Math.min(nextAt, computeRemovalAt(proposed, helpsAfterMs ?? 0));
   }
   return { commands, countdowns: updated, nextAt };
 };

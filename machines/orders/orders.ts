@@ -31,6 +31,7 @@ import { isSuperseded } from '../replicated-state/log-replay.ts';
 import { isTimed } from '../replicated-state/orders.ts';
 import {
   type Countdowns,
+  GRACE_STEP_MS,
   resumeCountdowns,
   type StoredCountdowns,
   saveCountdowns,
@@ -47,8 +48,6 @@ const POLL_TIMER_ID = 'orders:look';
  */
 const POLL_INTERVAL_MS_MIN = 5_000;
 const POLL_INTERVAL_MS_MAX = 60_000;
-/** Spacing of the voters' grace periods, so that usually only one of them proposes a removal. */
-const GRACE_STEP_MS = 1_000;
 
 export interface OrdersInput {
   /** The id of this node. A voter also removes the expired overrides of other intersections. */

@@ -7,7 +7,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Estimate, withEstimate } from '../consensus/clock-estimate.ts';
-import { nextBoundaryMs } from '../intersection-model/active-calls.ts';
+import { type CallTiming, nextBoundaryMs } from '../intersection-model/active-calls.ts';
 import { applyEventToState } from '../replicated-state/apply-command.ts';
 import { isReadyToFlash } from '../replicated-state/flash-intervals.ts';
 import { computeSettlingTimeMs } from '../replicated-state/right-of-way.ts';
@@ -30,7 +30,7 @@ import {
   updateReceivedTimes,
 } from './preemptions.ts';
 
-export interface LeaseholderInput {
+export interface LeaseholderInput extends CallTiming {
   readonly id: string;
   readonly incarnation: number;
   readonly timing: Timing;
@@ -73,7 +73,7 @@ export interface Context extends LeaseholderInput {
 
 export type Events =
   | FactOf<'genesis.formed' | 'storage.written' | 'election.elected' | 'clock.due'>
-  | FactOf<'replica.committed' | 'replica.restored'>
+  | FactOf<'replica.committed' | 'replica.restored' | 'calls.started'>
   | FactOf<'timekeeper.synced' | 'timekeeper.voided'>
   | FactOf<'lamps.ready' | 'lamps.lost' | 'lamps.refused' | 'lamps.accepted' | 'node.stopping'>
   | FactOf<'contract.changed'>;
@@ -131,16 +131,16 @@ export const holderSetup = setup({
         state,
         context.intersection?.id ?? '',
       );
-      const command = event.type === 'replica.committed' ? { command: event.command } : {};
-      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, {
-        now: event.at,
-        ...command,
-      });
+      const preemptionsReceivedAt = updateReceivedTimes(context, state, event);
       enqueue.assign({ state, pendingReleases, preemptionsReceivedAt });
       const by = registeredIncarnationOf(state, context.id);
       if (by <= context.incarnation || by === registeredIncarnationOf(context.state, context.id))
         return;
       enqueue.emit({ type: 'holder.outlived', by });
+    }),
+    startCall: assign(({ context, event }) => {
+      assertEvent(event, 'calls.started');
+      return { preemptionsReceivedAt: updateReceivedTimes(context, context.state, event) };
     }),
     recordClockEstimate: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.synced');

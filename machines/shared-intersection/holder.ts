@@ -100,6 +100,7 @@ export const holderMachine = holderSetup.createMachine({
               description: 'Restores the state from a snapshot.',
               actions: 'applyEntry',
             },
+            'calls.started': { description: 'Records the age of a call.', actions: 'startCall' },
             'timekeeper.synced': {
               description: 'Records a clock offset and its error bound.',
               actions: 'recordClockEstimate',
@@ -261,6 +262,10 @@ export const holderMachine = holderSetup.createMachine({
                 },
                 'replica.restored': {
                   description: 'Updates the sequence for leases and preemptions.',
+                  actions: ['releaseForPreemption', 'sendLampSequence'],
+                },
+                'calls.started': {
+                  description: 'Updates the sequence for a preemption.',
                   actions: ['releaseForPreemption', 'sendLampSequence'],
                 },
                 'timekeeper.synced': {

@@ -7,12 +7,14 @@
  * then schedules the preemption's green. An unresponsive node keeps its right-of-way leases, so the
  * preemption's green is delayed until they expire.
  */
-import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import type { FactOf } from '../../protocol/cluster/event.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { hasPair, opposingPairsOf } from '../../protocol/district/signal-rules.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 import {
+  type CallTiming,
   firstActiveCall,
   isCallActive,
   preemptionPeriod,
@@ -27,31 +29,49 @@ import {
 import { findProtectedStage } from './grant.ts';
 
 /**
- * Maps each preemption id to the times at which this node first and last received the preemption,
- * on the node's own clock. They differ for a cabinet input, which is renewed while it is active.
+ * Maps each preemption id to the times from which its delay and its duration run, on the node's own
+ * clock. They differ for a cabinet input, which is renewed while it is active. Null stands for a
+ * call that has not started.
  */
 export type ReceivedTimes = Readonly<
-  Record<string, { readonly firstMs: number; readonly lastMs: number }>
+  Record<string, { readonly firstMs: number; readonly lastMs: number } | null>
 >;
 
+interface PreemptionContext extends CallTiming {
+  readonly state: State;
+  readonly preemptionsReceivedAt: ReceivedTimes;
+}
+
 /**
- * Returns the times at which this node received each preemption in `state`. The times of a known
- * preemption change only if `command` renews that preemption.
+ * Returns the times of the preemptions in `state`, which results from `event`. The times of a known
+ * preemption change only if the event starts or renews that preemption.
  */
 export const updateReceivedTimes = (
+  context: PreemptionContext,
   { preemptions = [] }: State,
-  before: ReceivedTimes,
-  { now, command }: { readonly now: number; readonly command?: Command },
+  event: FactOf<'replica.committed' | 'replica.restored' | 'calls.started'>,
 ): ReceivedTimes => {
+  const { preemptionsReceivedAt: before, awaitsCallStart } = context;
   if (preemptions.length === 0 && Object.keys(before).length === 0) return before;
-  const renewedId = command?.kind === 'preempt.call' ? command.id : null;
+  const command = event.type === 'replica.restored' ? undefined : event.command;
+  const calledId = command?.kind === 'preempt.call' ? command.id : null;
+  const sinceMs = event.type === 'calls.started' ? event.at - event.ageMs : event.at;
   return Object.fromEntries(
     preemptions.map(({ id, isLocal }) => {
       const known = lookUp(before, id);
-      if (known && id !== renewedId) return [id, known];
-      return [id, { firstMs: known && isLocal ? known.firstMs : now, lastMs: now }];
+      if (known !== undefined && id !== calledId) return [id, known];
+      // A renewal must not interrupt the green while the node confirms its age.
+      const isWaiting = awaitsCallStart && !isLocal && event.type !== 'calls.started';
+      if (isWaiting && !isRunning(context, id, event.at)) return [id, null];
+      return [id, { firstMs: known && isLocal ? known.firstMs : sinceMs, lastMs: sinceMs }];
     }),
   );
+};
+
+const isRunning = ({ state, preemptionsReceivedAt }: PreemptionContext, id: string, at: number) => {
+  const call = state.preemptions?.find((one) => one.id === id);
+  const times = lookUp(preemptionsReceivedAt, id);
+  return call && times && at < preemptionPeriod(call, times.lastMs).untilMs;
 };
 
 interface CallQuery {
@@ -59,14 +79,14 @@ interface CallQuery {
   readonly now: number;
 }
 
-/** Returns the preemption calls at `intersection`, in log order. */
+/** Returns the preemption calls at `intersection` that have started, in log order. */
 export const listPreemptionCalls = (
   { preemptions = [] }: State,
   receivedAt: ReceivedTimes,
   { intersection, now }: CallQuery,
 ): TimedCall[] =>
   preemptions
-    .filter((call) => call.intersection === intersection.id)
+    .filter((call) => call.intersection === intersection.id && lookUp(receivedAt, call.id) !== null)
     .map((call) => {
       const { firstMs = now, lastMs = now } = lookUp(receivedAt, call.id) ?? {};
       return {

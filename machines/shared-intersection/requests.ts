@@ -13,7 +13,11 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../collections/immutable-map.ts';
-import { findExpiredCalls } from '../intersection-model/active-calls.ts';
+import {
+  type CallTiming,
+  findEffectiveCommand,
+  findExpiredCalls,
+} from '../intersection-model/active-calls.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import type { TransitCall } from './grant-priority.ts';
@@ -45,7 +49,7 @@ interface CabinetReport {
 
 export type CabinetReports = Readonly<Record<string, CabinetReport>>;
 
-interface RequestContext {
+interface RequestContext extends CallTiming {
   readonly id: string;
   readonly state: State;
   readonly preemptionsReceivedAt: ReceivedTimes;
@@ -107,16 +111,23 @@ export const findTransitCall = (
  * adds a vehicle. A vehicle whose green was extended is removed when the next stage is scheduled.
  */
 export const updateTransitVehicles = (
-  { transits, state }: RequestContext,
-  { command, at }: FactOf<'replica.committed'>,
+  context: RequestContext,
+  event: FactOf<'replica.committed' | 'calls.started'>,
 ): readonly TransitVehicle[] => {
+  const { transits, state } = context;
+  const effective = findEffectiveCommand(event, context);
+  if (!effective) return transits;
+  const { command, sinceMs } = effective;
   if (command.kind === 'priority.call') {
     const { id, intersection, group, forS } = command;
     if (command.checksOut) return transits.filter((one) => one.id !== id);
     const others = transits.filter(
-      (one) => one.untilMs > at && !(one.intersection === intersection && one.group === group),
+      (one) =>
+        one.untilMs > event.at && !(one.intersection === intersection && one.group === group),
     );
-    return [...others, { id, intersection, group, untilMs: at + forS * 1000 }].slice(-TRANSITS_MAX);
+    return [...others, { id, intersection, group, untilMs: sinceMs + forS * 1000 }].slice(
+      -TRANSITS_MAX,
+    );
   }
   if (command.kind !== 'right.grant') return transits;
   const previousCall = rightOf(state, command.intersection)?.last.call;
@@ -162,15 +173,19 @@ interface ClearCallsInput {
 }
 
 /**
- * Returns the commands that cancel expired preemptions. Also cancels the current preemption if no
- * node with working lamps can serve it.
+ * Returns the commands that cancel expired preemptions, except those that `orders/calls.ts` counts
+ * down. Also cancels the current preemption if no node with working lamps can serve it.
  */
 export const createClearCommands = (
-  { state, preemptionsReceivedAt }: RequestContext,
+  { state, preemptionsReceivedAt, awaitsCallStart }: RequestContext,
   { intersection, view, preemption, nowMs }: ClearCallsInput,
 ): [string, Command][] => {
   const calls = listPreemptionCalls(state, preemptionsReceivedAt, { intersection, now: nowMs });
-  const expired = findExpiredCalls(calls, nowMs).map(({ id }) => id);
+  const expired = findExpiredCalls(calls, nowMs)
+    .map(({ id }) => id)
+    .filter(
+      (id) => !awaitsCallStart || state.preemptions?.some((one) => one.id === id && one.isLocal),
+    );
   const isUnservable =
     preemption?.isReleaseOverdue && !canServeGroup(view, intersection, preemption.group);
   return [...expired, ...(preemption && isUnservable ? [preemption.id] : [])].map((id) => [

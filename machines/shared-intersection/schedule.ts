@@ -27,6 +27,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../collections/immutable-map.ts';
+import type { CallTiming } from '../intersection-model/active-calls.ts';
 import {
   applyEventToState,
   initialState,
@@ -53,7 +54,7 @@ import {
 } from './requests.ts';
 import { type Deadlines, updateDeadlines } from './waiting-limit.ts';
 
-export interface ScheduleInput {
+export interface ScheduleInput extends CallTiming {
   readonly id: string;
   readonly timing: Timing;
 }
@@ -115,7 +116,7 @@ export type Events =
   | FactOf<'timekeeper.kept' | 'timekeeper.present' | 'holder.settled'>
   | FactOf<'membership.joined' | 'membership.left'>
   | FactOf<'election.elected' | 'election.lost' | 'clock.jumped' | 'clock.due'>
-  | FactOf<'replica.committed' | 'replica.restored' | 'replica.answered'>
+  | FactOf<'replica.committed' | 'replica.restored' | 'replica.answered' | 'calls.started'>
   | FactOf<'contract.changed' | 'timebase.changed'>;
 
 const PROPOSAL_TIMER = 'schedule:look';
@@ -250,14 +251,8 @@ export const scheduleMachine = setup({
     applyEntry: assign(({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       const state = applyEventToState(context.state, event);
-      if (event.type === 'replica.restored') {
-        return {
-          state,
-          preemptionsReceivedAt: updateReceivedTimes(state, context.preemptionsReceivedAt, {
-            now: event.at,
-          }),
-        };
-      }
+      const preemptionsReceivedAt = updateReceivedTimes(context, state, event);
+      if (event.type === 'replica.restored') return { state, preemptionsReceivedAt };
       const { command } = event;
       const subject =
         command.kind === 'timescale.open'
@@ -267,14 +262,17 @@ export const scheduleMachine = setup({
             : null;
       const pendingProposals =
         subject === null ? context.pendingProposals : withoutKey(context.pendingProposals, subject);
-      const preemptionsReceivedAt = updateReceivedTimes(state, context.preemptionsReceivedAt, {
-        now: event.at,
-        command,
-      });
       return {
         state,
         pendingProposals,
         preemptionsReceivedAt,
+        transits: updateTransitVehicles(context, event),
+      };
+    }),
+    startCall: assign(({ context, event }) => {
+      assertEvent(event, 'calls.started');
+      return {
+        preemptionsReceivedAt: updateReceivedTimes(context, context.state, event),
         transits: updateTransitVehicles(context, event),
       };
     }),
@@ -366,6 +364,7 @@ export const scheduleMachine = setup({
       description: 'Restores the state from a snapshot.',
       actions: 'applyEntry',
     },
+    'calls.started': { description: 'Records the age of a call.', actions: 'startCall' },
     'demand.tell': {
       description: "Records a peer's pedestrian calls and lamp availability.",
       actions: 'recordCabinetReport',
@@ -418,6 +417,10 @@ export const scheduleMachine = setup({
           description: 'Proposes the leases that are due.',
           guard: 'isProposalTimer',
           actions: ['propose', 'startProposalTimer'],
+        },
+        'calls.started': {
+          description: 'A call starts: proposes what is due.',
+          actions: ['startCall', 'propose'],
         },
         'timekeeper.present': {
           description: 'Records when a peer was last known to be in this cluster.',

@@ -6,6 +6,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
+import type { CallTiming } from '../intersection-model/active-calls.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';
@@ -20,7 +21,7 @@ import type { Call, CallEvent } from './stages/preemption-calls.ts';
 import { type ControllerState, followsPlan, planFromProgram } from './stages/splits.ts';
 import type { Subscriber } from './status-subscribers.ts';
 
-export interface PhasesInput {
+export interface PhasesInput extends CallTiming {
   readonly id: string;
   readonly timing: Timing;
   readonly intersection: Intersection | null;

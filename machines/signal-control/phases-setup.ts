@@ -7,6 +7,7 @@ import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import { greenGroupsOf, isShared } from '../../protocol/district/queries.ts';
 import { findSequenceWarnings } from '../../protocol/district/sequence-limit.ts';
 import {
+  findEffectiveCommand,
   findExpiredCalls,
   isCallActive,
   nextBoundaryMs,
@@ -249,7 +250,7 @@ export const phasesSetup = setup({
     updateCalls: enqueueActions(({ context, event, enqueue }) => {
       const { intersection, calls } = context;
       if (!intersection || isShared(intersection)) return;
-      const updated = applyCallEvent(calls, event as CallEvent, intersection, context.storedEnd);
+      const updated = applyCallEvent(calls, event as CallEvent, intersection, context);
       if (updated === calls) return;
       enqueue.assign({ calls: updated });
       enqueue.emit({ type: 'clock.wake', id: 'phases:call', atMs: event.at });
@@ -272,7 +273,7 @@ export const phasesSetup = setup({
       for (const { id, kind } of expired) {
         // Clear the expired preemption from the replicated state, because the caller may never
         // cancel it.
-        if (kind !== 'district') continue;
+        if (kind !== 'district' || context.awaitsCallStart) continue;
         const command = { kind: 'preempt.clear' as const, id };
         enqueue.emit({ type: 'replica.request', owner: 'phases', ticket: 1, command });
       }
@@ -293,8 +294,8 @@ export const phasesSetup = setup({
         enqueue.emit(message);
     }),
     acknowledge: enqueueActions(({ context, event, enqueue }) => {
-      assertEvent(event, 'replica.committed');
-      if (!context.intersection) return;
+      assertEvent(event, ['replica.committed', 'calls.started']);
+      if (!context.intersection || !findEffectiveCommand(event, context)) return;
       const fields = acknowledgementOf(event, context.intersection);
       if (!fields) return;
       const status = { moment: 'taken' as const, ...fields };

@@ -114,6 +114,10 @@ export const phasesMachine = phasesSetup.createMachine({
       description: 'Records the offset of cycle time.',
       actions: 'storeClockOffset',
     },
+    'calls.started': {
+      description: 'Records and acknowledges a call whose age is known.',
+      actions: ['updateCalls', 'acknowledge'],
+    },
     'timekeeper.synced': {
       description: 'Without a time base, cycles count in cluster time.',
       actions: 'storeClockOffset',

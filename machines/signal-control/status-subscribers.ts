@@ -73,7 +73,7 @@ export const statusMessages = (
  * null if the entry has no plan or call for this intersection.
  */
 export const acknowledgementOf = (
-  { command }: FactOf<'replica.committed'>,
+  { command }: FactOf<'replica.committed' | 'calls.started'>,
   { id }: Intersection,
 ): Pick<StatusMessage, 'plan' | 'call'> | null => {
   if (command.kind === 'plan.adopt') {

@@ -35,6 +35,8 @@ const DESCRIPTIONS = {
   stretchedTimetables: 'timetables that are stretched to the splits of a plan',
   // No command needs this either. Each node checks it before it counts cycles from midnight.
   timeBase: 'cycles that count from midnight',
+  // Nor this. A node asks only a member that has it for the remaining time of calls.
+  callCountdowns: 'countdowns of preemption and priority calls',
   // The following depend on the cabinet, and are needed only where a command applies.
   lampOverrides: 'flash and dark orders',
   controlOverrides: 'stage, fixed, input and output orders',

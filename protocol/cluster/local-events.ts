@@ -149,6 +149,13 @@ export const facts = {
    * active overrides.
    */
   'orders.changed': Type.Object({ orders: Type.Array(orderSchema) }),
+  /**
+   * The node knows the age of a committed preemption or priority call, so it may serve the
+   * remainder.
+   */
+  'calls.started': Type.Object({ command, ageMs: milliseconds }),
+  /** The leader clears a preemption, because no node that it reaches knows its age. */
+  'calls.dropped': Type.Object({ id: nameSchema, intersection: text, group: text }),
   /** The lamp driver reported the current lamp states. */
   'lamps.shown': Type.Object({ lamps: recordOf(lampSchema) }),
   /**
@@ -448,8 +455,16 @@ export const facts = {
     former: Type.Optional(Type.Array(voterSchema)),
     index: count,
   }),
-  /** The log entry at `index` is committed. */
-  'replica.committed': Type.Object({ index: count, term: count, command }),
+  /**
+   * The log entry at `index` is committed. For a call that the node received while it was new,
+   * `appendedAtMs` is the time of that on its monotonic clock.
+   */
+  'replica.committed': Type.Object({
+    index: count,
+    term: count,
+    command,
+    appendedAtMs: Type.Optional(milliseconds),
+  }),
   /**
    * The leader rejected a peer's command, or a follower a faulty leader's entries. If `code` is set,
    * this event has a different meaning: committed log entries have been lost.

@@ -87,7 +87,7 @@ const preemptionFields = {
       minimum: 0,
       maximum: 600,
       description:
-        'Delay before the preemption begins, in seconds. Each node measures the delay on its own clock, starting when it receives the call.',
+        'Delay before the preemption begins, in seconds. It runs from when the leader appends the call.',
     }),
   ),
   forS: callDurationSchema,
@@ -255,11 +255,8 @@ export const commandTable = {
    * Starts a preemption: a signal group receives green regardless of the plan. A call with an
    * existing id replaces the earlier call.
    *
-   * The call specifies relative delays, which each node measures on its own clock. Timestamps in
-   * cluster time would be unreliable: a partitioned or newly started node does not know the cluster
-   * time, and the cluster time jumps if all synchronised nodes fail. Relative delays have two
-   * drawbacks. If a node restarts during a call, the call's timer also restarts. A snapshot may
-   * also restore a call that has already ended, in which case the node clears the call again.
+   * The call's delay and duration run from when the leader appends it. Nodes count them down on their
+   * monotonic clocks, and a node that has missed the entry asks for the remainder (`calls.ask`).
    */
   'preempt.call': Type.Object({ ...preemptionFields, ...auditFields }),
   /**
@@ -397,6 +394,14 @@ export const isOperatorCommand = (written: Command): boolean => {
       return false;
   }
 };
+
+/** A call that an operator or a gateway has placed, as opposed to a cabinet's contact. */
+export type NetworkCall = Extract<Command, { kind: 'preempt.call' | 'priority.call' }>;
+
+/** True for the commands that start or renew a call whose time all nodes count down. */
+export const isNetworkCall = (command: Command): boolean =>
+  (command.kind === 'preempt.call' && !command.isLocal) ||
+  (command.kind === 'priority.call' && !command.checksOut);
 
 /** True for the kinds of entry that only exist once all members keep registers. */
 export const needsRegisters = ({ kind }: Command): boolean =>

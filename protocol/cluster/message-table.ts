@@ -699,6 +699,25 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'The district’s local time, in the form of the request’s `host`. Cycles count from its midnight if every member has the feature `timeBase`. Absent while no host’s clock is set.',
     },
   },
+  'calls.ask': {
+    from: 'a voter, the node of a call’s intersection, a node that does not know a call’s age, or a leader that has inherited a call',
+    to: 'the leader, or from the leader to other members; only to nodes with the feature `callCountdowns`',
+    via: 'one',
+    when: 'Sent when the call is applied, and repeated every 250 ms until its age is settled.',
+    fields: { sentMs: 'Time on the sender’s monotonic clock, in milliseconds.' },
+  },
+  'calls.tell': {
+    from: 'a node with the feature `callCountdowns`',
+    to: 'the node that asked',
+    via: 'one',
+    when: 'Sent immediately. The receiver ignores a response that takes more than 2 s.',
+    fields: {
+      sentMs: 'Copied from the request.',
+      commit: 'Commit index of the sender.',
+      calls:
+        'The calls over the network. Each has been in force without a renewal from `index` to `commit`, and expires in `leftMs` milliseconds, if the sender knows.',
+    },
+  },
   'demand.tell': {
     from: 'a follower at a shared intersection',
     to: 'the leader',

@@ -14,7 +14,7 @@ import { retimingExclusionsSchema } from '../retiming-exclusion.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import { CALLS_MAX, callStatusSchema } from './calls.ts';
+import { CALLS_MAX, callKindSchema, callStatusSchema } from './calls.ts';
 import {
   addressFields,
   command,
@@ -694,6 +694,25 @@ export const messages = {
       groupMs: milliseconds,
       life: count,
       local: Type.Optional(localClockSchema),
+    }),
+  },
+  /** Asks for the remaining time of the preemption and priority calls. */
+  'calls.ask': { scope: 'group', payload: Type.Object({ sentMs: milliseconds }) },
+  /** Response to `calls.ask`: the calls that are in force at the sender's commit index. */
+  'calls.tell': {
+    scope: 'group',
+    payload: Type.Object({
+      sentMs: milliseconds,
+      commit: count,
+      calls: Type.Array(
+        Type.Object({
+          kind: callKindSchema,
+          id: nameSchema,
+          index: count,
+          leftMs: Type.Optional(count),
+        }),
+        { maxItems: CALLS_MAX },
+      ),
     }),
   },
   /**

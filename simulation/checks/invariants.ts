@@ -22,6 +22,7 @@ import {
   createWaitingLimitChecker,
   type WaitingLimitChecker,
 } from '../../protocol/journal/waiting-limit-checker.ts';
+import { CallChecker, callInvariants } from './call-invariants.ts';
 import {
   type ClusterRecord,
   createClusterRecord,
@@ -54,6 +55,7 @@ export const invariants = {
   ...orderInvariants,
   ...maintenanceInvariants,
   ...ruleInvariants,
+  ...callInvariants,
   'lamps are safe':
     'conflicting signal groups are never lit together, and all minimum times and stated waiting limits are observed',
   'nodes do not fail': 'no actor of a node throws an exception',
@@ -83,6 +85,8 @@ export class Invariants {
   readonly streets: RightOfWayChecker;
   /** The checker for the invariants of operator commands. */
   readonly orders: OrderChecker;
+  /** The checker for the preemptions that a script has registered. */
+  readonly calls: CallChecker;
   /** The checker that follows confirmed commands across stores and clusters. */
   readonly maintenance: MaintenanceChecker;
   /** The stores that were restored from an image. Raft promises nothing about their own nodes. */
@@ -102,6 +106,7 @@ export class Invariants {
     this.orders = new OrderChecker(intersections, now, (...violation) =>
       this.violate(...violation),
     );
+    this.calls = new CallChecker(intersections, now, (...violation) => this.violate(...violation));
     this.maintenance = new MaintenanceChecker(intersections, now, (...violation) =>
       this.violate(...violation),
     );
@@ -116,6 +121,7 @@ export class Invariants {
    */
   started({ id }: Pick<ObservedNode, 'id'>): void {
     this.streets.started(id);
+    this.calls.onStart(id);
     this.#clusterOf.delete(id);
     this.#logs.delete(id);
   }
@@ -127,6 +133,7 @@ export class Invariants {
       this.#clusterOf.set(node.id, this.#getOrCreateRecord(event.group));
     const cluster = this.#clusterOf.get(node.id);
     this.orders.heard(node, event, cluster?.name);
+    this.calls.onEvent(node.id, event);
     this.maintenance.onEvent(node, cluster?.name ?? '', event);
     if (!cluster || this.restoredStores.has(node.store)) return;
     this.streets.heard(node, cluster.name, event);

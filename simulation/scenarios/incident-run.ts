@@ -4,6 +4,7 @@
  */
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { createRandom } from '../district/random.ts';
+import { placeCall } from './call-incident.ts';
 import { clockErrorsOf } from './fault-schedule.ts';
 import { Field, ViolationError } from './incident-field.ts';
 import { type Founding, foundDistrict } from './incident-founding.ts';
@@ -18,6 +19,8 @@ export interface Incident {
   readonly kind: IncidentKind;
   /** The position in the full schedule, which names the incident's random stream. */
   readonly index: number;
+  /** True if a preemption is placed just before the incident. */
+  readonly hasCall?: boolean;
 }
 
 interface IncidentRunOptions extends SimulateOptions {
@@ -42,6 +45,9 @@ const KINDS: readonly IncidentKind[] = [
   ...(['missOrder', 'retireCutOff', 'revokeBoard', 'revokeOperator'] as const),
   ...(['freeDisk', 'freeDisk'] as const),
 ];
+/** The shares of incidents that are `missCall`, and that begin during a preemption. */
+const MISSED_CALL_RATIO = 0.15;
+const CALL_RATIO = 0.3;
 /** Poor, but good enough that every command of a healthy majority must be confirmed. */
 const POOR_NETWORK = { lossRatio: 0.02, duplicationRatio: 0.05, latencyMsMax: 20 };
 const POOR_NETWORK_RATIOS = { none: 0, light: 0.2, heavy: 0.5 };
@@ -49,17 +55,29 @@ const POOR_NETWORK_RATIOS = { none: 0, light: 0.2, heavy: 0.5 };
 export const generateIncidents = ({ seed, durationMs, only }: SimulateOptions): Incident[] => {
   const rng = createRandom(seed, 'incidents');
   const length = Math.ceil(durationMs / INCIDENT_MS);
-  const schedule = Array.from({ length }, (_, index) => ({ kind: rng.pick(KINDS), index }));
+  const callers = createRandom(seed, 'incident calls');
+  const schedule = Array.from({ length }, (_, index): Incident => {
+    const kind = rng.pick(KINDS);
+    const isMissedCall = callers.chance(MISSED_CALL_RATIO);
+    return { kind: isMissedCall ? 'missCall' : kind, index, hasCall: callers.chance(CALL_RATIO) };
+  });
   return schedule.filter(({ index }) => !only || only.includes(index));
 };
 
 /** Runs one incident with the commands that precede it. Returns the time to convergence. */
-export const runIncident = async (field: Field, { kind, index }: Incident): Promise<number> => {
+export const runIncident = async (
+  field: Field,
+  { kind, index, hasCall }: Incident,
+): Promise<number> => {
   const rng = field.simulation.random(`incident ${index}`);
   const scene = { field, rng, focus: rng.pick(field.nodes) };
   field.takeImage(rng.pick(field.nodes));
   await improvise(scene, field.nodes, 3);
   field.common = field.rule.ledger.heldBy(field.nodes);
+  if (hasCall) {
+    placeCall(scene);
+    await field.wait(rng.between(500, 3_000));
+  }
   await incidents[kind](scene);
   return settle(field);
 };

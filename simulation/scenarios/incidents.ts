@@ -4,6 +4,7 @@
  *
  * Commands are only given while it is certain which boards receive them, so the ledger is exact.
  */
+import { missCall } from './call-incident.ts';
 import { freeDisk } from './disk-incident.ts';
 import { HolderKeys } from './incident-keys.ts';
 import { expectRefusal, withOperator } from './incident-operator.ts';
@@ -288,6 +289,7 @@ export const incidents = {
   bootWithoutLink,
   lockOut,
   missOrder,
+  missCall,
 } satisfies Record<string, (scene: Scene) => Promise<void>>;
 
 export type IncidentKind = keyof typeof incidents;

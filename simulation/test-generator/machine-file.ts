@@ -8,7 +8,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   fallback: ['fallback'],
   keys: ['keys'],
   operator: ['command'],
-  orders: ['orders'],
+  orders: ['calls', 'orders'],
   'member-lifecycle': ['departure', 'rejoin'],
   membership: ['detector', 'genesis', 'membership'],
   merge: ['merge'],

@@ -41,6 +41,11 @@ const starts = {
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
 const usual = {
+  'calls.started': {
+    type: 'calls.started',
+    command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group: 'p', forS: 30 },
+    ageMs: 1000,
+  },
   'description.checked': { type: 'description.checked', allowsGreen: true },
   'lamps.input': { type: 'lamps.input', input: 'preempt', group: 'p', active: true },
   'lamps.lost': { type: 'lamps.lost', reason: 'a reason' },
@@ -169,6 +174,9 @@ given('a node', `
       adjustedGreenStartMs: null}]
   lamps.input, active false → stays
   lamps.ready → stays; hasDriver = true
+  calls.started → stays
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: -1000, untilMs: 29000,
+      adjustedGreenStartMs: null}]
 `);
 
 given('a node without the setting', `
@@ -221,6 +229,9 @@ given('a node; description.checked', `
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
     hasDriver = true
     retry of enabled.armed.takingOver in 2000 ms
+  calls.started → stays
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: -1000, untilMs: 29000,
+      adjustedGreenStartMs: null}]
 `);
 
 given('a node; description.checked, allowsGreen false', `
@@ -254,6 +265,9 @@ given('a node; description.checked, allowsGreen false', `
       adjustedGreenStartMs: null}]
   lamps.input, active false → stays
   lamps.ready → stays; hasDriver = true
+  calls.started → stays
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: -1000, untilMs: 29000,
+      adjustedGreenStartMs: null}]
 `);
 
 given('a node; timetable.selected', `
@@ -315,6 +329,9 @@ given('a node; description.checked; orders.changed, orders x flash', `
       adjustedGreenStartMs: null}]
   lamps.input, active false → stays
   lamps.ready → stays; hasDriver = true
+  calls.started → stays
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: -1000, untilMs: 29000,
+      adjustedGreenStartMs: null}]
 `);
 
 given('a node; description.checked; lamps.ready', `
@@ -394,6 +411,11 @@ given('a node; description.checked; lamps.ready', `
     no retry of enabled.armed.takingOver
   lamps.input, active false → stays
   lamps.ready → stays
+  calls.started → enabled.withdrawn
+    says fallback.requested
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: -1000, untilMs: 29000,
+      adjustedGreenStartMs: null}]
+    no retry of enabled.armed.takingOver
   wait → stays
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
     retry of enabled.armed.takingOver in 2000 ms

@@ -51,6 +51,11 @@ const starts = {
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
 const usual = {
+  'calls.started': {
+    type: 'calls.started',
+    command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group: 'q', forS: 30 },
+    ageMs: 1000,
+  },
   'clock.due': { type: 'clock.due', id: 'holder:stranger', atMs: 0 },
   'contract.changed': {
     type: 'contract.changed',
@@ -232,6 +237,7 @@ given('a node', `
   replica.committed, command right.grant, index 7 → stays
   replica.committed, command preempt.call fire, index 8 → stays
   replica.committed, command preempt.call fire, index 8 (2) → stays
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 9 → stays
   replica.committed, command order.give, index 10 → stays
   replica.committed, command order.ready b, index 11 → stays
@@ -268,6 +274,7 @@ given('a node with an unshared intersection', `
   replica.committed, command right.grant, index 7 → stays
   replica.committed, command preempt.call fire, index 8 → stays
   replica.committed, command preempt.call fire, index 8 (2) → stays
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 9 → stays
   replica.committed, command order.give, index 10 → stays
   replica.committed, command order.ready b, index 11 → stays
@@ -301,6 +308,7 @@ given('a node; genesis.formed', `
   replica.committed, command right.grant, index 7 → stays
   replica.committed, command preempt.call fire, index 8 → stays
   replica.committed, command preempt.call fire, index 8 (2) → stays
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 9 → stays
   replica.committed, command order.give, index 10 → stays
   replica.committed, command order.ready b, index 11 → stays
@@ -360,6 +368,7 @@ given('a node; genesis.formed; node.stopping', `
   replica.committed, command right.grant, index 7 → stays
   replica.committed, command preempt.call fire, index 8 → stays
   replica.committed, command preempt.call fire, index 8 (2) → stays
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 9 → stays
   replica.committed, command order.give, index 10 → stays
   replica.committed, command order.ready b, index 11 → stays
@@ -456,6 +465,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     says clock.wake {id: holder:call, atMs: 5000}
     state.preemptions = [{id: fire, intersection: x, group: q, forS: 30, afterS: 5}];
       preemptionsReceivedAt.fire = {firstMs: 0, lastMs: 0}
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 9 → stays
   replica.committed, command order.give, index 10 → stays
     says lamps.show {ticket: 1, boundMs: 0, notAfterMs: 240000, timelines: {}, flash: {lamps: red,
@@ -511,6 +521,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command preempt.call fire, index 8 (2) → stays
     state.preemptions = [{id: fire, intersection: x, group: q, forS: 30, afterS: 5}];
       preemptionsReceivedAt.fire = {firstMs: 0, lastMs: 0}
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 9 → stays
   replica.committed, command order.give, index 10 → stays
     state.orders = [{intersection: x, order: flash}]
@@ -559,6 +570,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command preempt.call fire, index 8 (2) → stays
     state.preemptions = [{id: fire, intersection: x, group: q, forS: 30, afterS: 5}];
       preemptionsReceivedAt.fire = {firstMs: 0, lastMs: 0}
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 9 → stays
   replica.committed, command order.give, index 10 → stays
     state.orders = [{intersection: x, order: flash}]
@@ -654,6 +666,9 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       15000, term: 1}, intervals: [{group: p, permissive: false, fromMs: 2000, untilMs: 20000, node:
       b, term: 1, released: false}]}]; pendingReleases = [{group: p, term: 1, fromMs: 2000, untilMs:
       2000}]; ticket = 1; sentTimelines = {p: [{lamp: red, untilMs: 5000}]}
+  calls.started → stays
+    says clock.wake {id: holder:call, atMs: 29000}
+    preemptionsReceivedAt.fire.firstMs = -1000; preemptionsReceivedAt.fire.lastMs = -1000
   wait → stays
 `);
 
@@ -717,6 +732,8 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       = []; state.entered = null; state.timescales = null; state.preemptions = null;
       preemptionsReceivedAt.fire = null
     retry of active.standing.entering in 600 ms
+  calls.started → stays
+    preemptionsReceivedAt.fire.firstMs = -1000; preemptionsReceivedAt.fire.lastMs = -1000
 `);
 
 given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command order.give, index 10', `

@@ -78,20 +78,22 @@ given('a node', `
     spawns 17.node.running from timetable with 512 characters, digest baca67d37ce05629
     spawns 18.node.running from coordination with 478 characters, digest dab4570d6e4d09e0
     spawns 19.node.running from orders with 492 characters, digest 6d4316c72d1e1440
-    spawns 20.node.running from description with 472 characters, digest 85f1c00217179488
-    spawns 21.node.running from startup with 608 characters, digest b3b0f6209afc1f2e
-    spawns 22.node.running from reload
-    spawns 23.node.running from demand with 895 characters, digest 806f7a0d0d1db5b8
-    spawns 24.node.running from schedule with 467 characters, digest 89d5de77c9a08f22
-    spawns 25.node.running from holder with 1374 characters, digest b687fca28a273881
-    spawns 26.node.running from arrivals with 446 characters, digest ee0ee1313a703759
-    spawns 27.node.running from fallback with 490 characters, digest 295f971887f8eccf
-    spawns 28.node.running from mode
-    spawns 29.node.running from phases with 939 characters, digest 188b14daf59f82f6
-    spawns 30.node.running from witness with 435 characters, digest c188ef3cac11668c
-    spawns 31.node.running from keys with {id: b, district: d}
-    spawns 32.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
-    spawns 33.node.running from wire with 1680 characters, digest 5b87daf11efc9940
+    spawns 20.node.running from calls with {id: b, intersection: x, isObserver: false, storedEnd:
+      {index: 0, term: 0}}
+    spawns 21.node.running from description with 472 characters, digest 85f1c00217179488
+    spawns 22.node.running from startup with 608 characters, digest b3b0f6209afc1f2e
+    spawns 23.node.running from reload
+    spawns 24.node.running from demand with 895 characters, digest 806f7a0d0d1db5b8
+    spawns 25.node.running from schedule with 490 characters, digest e0c1f09d04517fdb
+    spawns 26.node.running from holder with 1397 characters, digest 7d6bea97ae9f1382
+    spawns 27.node.running from arrivals with 446 characters, digest ee0ee1313a703759
+    spawns 28.node.running from fallback with 513 characters, digest d6546c46b65c45c8
+    spawns 29.node.running from mode
+    spawns 30.node.running from phases with 962 characters, digest 2ba1234f16fdf353
+    spawns 31.node.running from witness with 435 characters, digest c188ef3cac11668c
+    spawns 32.node.running from keys with {id: b, district: d}
+    spawns 33.node.running from sensors with 1680 characters, digest 5b87daf11efc9940
+    spawns 34.node.running from wire with 1680 characters, digest 5b87daf11efc9940
   node.failed → failSafe
     stops 0.node.running
     stops 1.node.running
@@ -127,6 +129,7 @@ given('a node', `
     stops 31.node.running
     stops 32.node.running
     stops 33.node.running
+    stops 34.node.running
     says node.failed {reason: a reason}
   node.stop → stopped
     stops 0.node.running
@@ -163,6 +166,7 @@ given('a node', `
     stops 31.node.running
     stops 32.node.running
     stops 33.node.running
+    stops 34.node.running
     is done
   xstate.error.actor.wire → failSafe
     stops 0.node.running
@@ -199,6 +203,7 @@ given('a node', `
     stops 31.node.running
     stops 32.node.running
     stops 33.node.running
+    stops 34.node.running
     says node.failed {reason: a reason}
 `);
 

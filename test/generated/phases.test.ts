@@ -83,6 +83,11 @@ const usual = {
     flows: [{ group: 'p', perS: 0.2 }], inside: 0, stuck: [], barred: [], overdue: [],
   },
   'arrivals.lost': { type: 'arrivals.lost', reason: 'a reason' },
+  'calls.started': {
+    type: 'calls.started',
+    command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group: 'q', forS: 30 },
+    ageMs: 1000,
+  },
   'clock.due': { type: 'clock.due', id: 'phases:stranger', atMs: 0 },
   'contract.changed': {
     type: 'contract.changed',
@@ -105,7 +110,7 @@ const usual = {
   'orders.changed': { type: 'orders.changed', orders: [] },
   'phases.ask': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, stateFrom: 'x',
   },
   'replica.committed': {
     type: 'replica.committed', index: 3, term: 1,
@@ -243,9 +248,13 @@ const events = {
   },
   'phases.ask, alarmChanges false': { ...usual['phases.ask'], alarmChanges: false },
   'phases.ask, from c': { ...usual['phases.ask'], from: 'c' },
-  'phases.ask, no alarmChanges, forMs 60000': {
+  'phases.ask, no alarmChanges, forMs 60000, no stateFrom': {
     type: 'phases.ask', reply: { host: '127.0.0.1', port: 7000 }, forMs: 60000, from: 'a',
     group: 'g', incarnation: 1, bytes: 100,
+  },
+  'phases.ask, no stateFrom': {
+    type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true,
   },
   'replica.committed, command preempt.call fire, index 5': {
     ...usual['replica.committed'], index: 5,
@@ -404,6 +413,10 @@ given('a node', `
     says clock.wake {id: phases:call, atMs: 0}
     calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 0, untilMs: 30000,
       adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 0}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: -1000, untilMs: 29000,
+      adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
@@ -516,6 +529,7 @@ given('a node with a shared intersection', `
       false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
     lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
       conditions.lampControl = running
+  calls.started → stays
 `);
 
 given('a node without lamps', `
@@ -961,11 +975,15 @@ given('a node; lamps.ready; wait', `
     says clock.wake {id: phases:start, atMs: 1200}
     lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
   clock.due, atMs 1 → stays
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
-  phases.ask, from c → stays
+  phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
@@ -1011,6 +1029,10 @@ given('a node; lamps.ready; wait', `
   replica.committed, command preempt.call fire, index 5 (3) → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 600, untilMs: 30600,
+      adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: -400, untilMs: 29600,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   replica.committed, command priority.call bus, index 6 → stays
@@ -1146,11 +1168,15 @@ given('a node with a fallback cycle; lamps.ready; wait', `
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 600
   clock.due → stays
   clock.due, atMs 1 → stays
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: startUp}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
-  phases.ask, from c → stays
+  phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: startUp}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 5600}]
@@ -1206,6 +1232,10 @@ given('a node with a fallback cycle; lamps.ready; wait', `
   replica.committed, command preempt.call fire, index 5 (3) → stays
     says clock.wake {id: phases:call, atMs: 600}
     calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 600, untilMs: 30600,
+      adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 600}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: -400, untilMs: 29600,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   replica.committed, command priority.call bus, index 6 → stays
@@ -1751,11 +1781,15 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
   clock.due → stays
   clock.due, atMs 1 → stays
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: noSensors, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
-  phases.ask, from c → stays
+  phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
@@ -1794,6 +1828,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
   replica.committed, command preempt.call fire, index 5 (3) → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 5800, untilMs: 35800,
+      adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 4800, untilMs: 34800,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   replica.committed, command priority.call bus, index 6 → stays
@@ -2129,11 +2167,15 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 5800
   clock.due → stays
   clock.due, atMs 1 → stays
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
-  phases.ask, from c → stays
+  phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
@@ -2170,6 +2212,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
   replica.committed, command preempt.call fire, index 5 (3) → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 5800, untilMs: 35800,
+      adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 4800, untilMs: 34800,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   replica.committed, command priority.call bus, index 6 → stays
@@ -2251,11 +2297,15 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 16800
   clock.due → stays
   clock.due, atMs 1 → stays
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: free, reason: noSensors, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
-  phases.ask, from c → stays
+  phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: free, reason: noSensors, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 21800}]
@@ -2294,6 +2344,10 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
   replica.committed, command preempt.call fire, index 5 (3) → stays
     says clock.wake {id: phases:call, atMs: 16800}
     calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 16800, untilMs: 46800,
+      adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 16800}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 15800, untilMs: 45800,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   replica.committed, command priority.call bus, index 6 → stays
@@ -2554,7 +2608,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       = starting
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom', `
   in green.undecided
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
@@ -2731,11 +2785,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       conditions.lampControl = rejected
   clock.due → stays
   clock.due, atMs 1 → stays
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: preempted, reason: preemption, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
-  phases.ask, from c → stays
+  phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: preempted, reason: preemption, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 10800}]
@@ -2779,6 +2837,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.committed, command preempt.call fire, index 5 (3) → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 5800, untilMs: 35800,
+      adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 4800, untilMs: 34800,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
     says clock.wake {id: phases:call, atMs: 5800}
@@ -3047,7 +3109,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   wait → stays; says clock.wake {id: phases:call, atMs: 25800}
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5', `
   in green.undecided
   wait → green.held
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
@@ -3362,11 +3424,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   lamps.input, input call → stays; walks = [q]; walkCallsMs.q = 10900
   clock.due → stays
   clock.due, atMs 1 → stays
+  phases.ask, from c → stays
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: asked, mode: adaptive, stage: P}}
+    subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
   phases.ask, alarmChanges false → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
-  phases.ask, from c → stays
+  phases.ask, no stateFrom → stays
     says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
       moment: asked, mode: adaptive, stage: P}}
     subscribers = [{host: 127.0.0.1, port: 7000, untilMs: 15900}]
@@ -3409,6 +3475,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
   replica.committed, command preempt.call fire, index 5 (3) → stays
     says clock.wake {id: phases:call, atMs: 10900}
     calls = [{id: fire, kind: district, group: r, rank: 20, fromMs: 10900, untilMs: 40900,
+      adjustedGreenStartMs: null}]
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 10900}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 9900, untilMs: 39900,
       adjustedGreenStartMs: null}]
   replica.committed, command preempt.clear fire, index 7 → stays
   replica.committed, command priority.call bus, index 6 → stays
@@ -3460,7 +3530,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       23600, hold: {rule: fixedTime, setsEnd: true}}; startedMs = 11600
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5; wait', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5; wait', `
   in green.held
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
@@ -3500,6 +3570,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       moment: taken, mode: preempted, reason: preemption, plan: plan}}
     plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS:
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; conditions.hasPlan = true
+  calls.started → stays
+    says clock.wake {id: phases:call, atMs: 5800}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: taken, mode: preempted, reason: preemption, call: fire}}
+    calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 4800, untilMs: 34800,
+      adjustedGreenStartMs: null}]
   orders.changed, orders x flash → ordered
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
@@ -3710,7 +3786,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       next.hold.rule = preemptionHold; next.hold.setsEnd = true; next.call = fire
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
   in green.held
   wait → stays
     says clock.wake {id: phases:call, atMs: 36800}

@@ -35,6 +35,11 @@ const starts = {
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
 const usual = {
+  'calls.started': {
+    type: 'calls.started',
+    command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group: 'q', forS: 30 },
+    ageMs: 1000,
+  },
   'clock.due': { type: 'clock.due', id: 'schedule:stranger', atMs: 1 },
   'clock.jumped': { type: 'clock.jumped', byMs: 100 },
   'contract.changed': {
@@ -212,6 +217,7 @@ given('a node', `
     state.voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   replica.committed → stays; state.members = 479 characters, digest ab3e2d6ae295f9ce
   replica.committed, command right.grant, index 4 → stays
+  calls.started → stays
   demand.changed → stays; cabinets.b = {intersection: x, calls: [], isDark: true, atMs: 0}
 `);
 
@@ -267,6 +273,7 @@ given('a node; timekeeper.kept', `
       related: []}]
   replica.committed, command right.grant, index 4 → stays
   replica.committed, command preempt.call fire, index 5 → stays
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 6 → stays
   replica.committed, command order.give, index 7 → stays
   demand.changed → stays; cabinets.b = {intersection: x, calls: [], isDark: true, atMs: 0}
@@ -315,6 +322,7 @@ given('a node; timekeeper.kept; replica.committed', `
   replica.committed, command preempt.call fire, index 5 → stays
     state.preemptions = [{id: fire, intersection: x, group: q, forS: 30}];
       preemptionsReceivedAt.fire = {firstMs: 0, lastMs: 0}
+  calls.started → stays
   replica.committed, command preempt.clear fire, index 6 → stays
   replica.committed, command order.give, index 7 → stays
     state.orders = [{intersection: x, order: flash}]

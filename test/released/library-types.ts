@@ -840,6 +840,8 @@ export type InvariantName =
   | 'orders survive merges'
   | 'boards are checked'
   | 'the roster is kept'
+  | 'calls end on time'
+  | 'calls are served'
   | 'orders hold'
   | 'settings follow the rule'
   | 'conflicts raise an alarm'

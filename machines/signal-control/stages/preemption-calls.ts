@@ -12,6 +12,8 @@ import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, Preemption } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
+  type CallTiming,
+  findEffectiveCommand,
   firstActiveCall,
   LOWEST_RANK,
   preemptionPeriod,
@@ -51,7 +53,12 @@ export interface Call extends TimedCall {
 }
 
 export type CallEvent = FactOf<
-  'lamps.input' | 'lamps.lost' | 'replica.committed' | 'replica.restored' | 'orders.changed'
+  | 'lamps.input'
+  | 'lamps.lost'
+  | 'replica.committed'
+  | 'replica.restored'
+  | 'orders.changed'
+  | 'calls.started'
 >;
 
 /** Applies an event to the calls. Returns the same array if the event changes nothing. */
@@ -59,7 +66,7 @@ export const applyCallEvent = (
   calls: readonly Call[],
   event: CallEvent,
   intersection: Intersection,
-  storedEnd?: LogPosition,
+  timing: CallTiming & { readonly storedEnd?: LogPosition } = {},
 ): readonly Call[] => {
   switch (event.type) {
     case 'lamps.input':
@@ -69,19 +76,23 @@ export const applyCallEvent = (
     case 'orders.changed':
       return applyOrders(calls, event, intersection);
     case 'replica.restored':
-    case 'replica.committed': {
-      const current = skipReplay(event, storedEnd);
-      if (!current) return calls;
-      const scope = { intersection, at: event.at };
-      return current.type === 'replica.restored'
-        ? applySnapshot(calls, current.state.preemptions ?? [], scope)
-        : applyCommand(calls, current.command, scope);
+    case 'replica.committed':
+    case 'calls.started': {
+      const current = event.type === 'calls.started' ? event : skipReplay(event, timing.storedEnd);
+      if (current?.type === 'replica.restored') {
+        const { preemptions = [] } = current.state;
+        return applySnapshot(calls, preemptions, { intersection, at: event.at }, timing);
+      }
+      const effective = current && findEffectiveCommand(current, timing);
+      if (!effective) return calls;
+      return applyCommand(calls, effective.command, { intersection, at: effective.sinceMs });
     }
   }
 };
 
 interface CallScope {
   readonly intersection: Intersection;
+  /** The time from which a call's durations run. */
   readonly at: number;
 }
 
@@ -240,13 +251,13 @@ const createDistrictCall = (preemption: Preemption, { intersection, at }: CallSc
 
 /**
  * Replaces the calls that came from the replicated log with the preemptions in a snapshot. Calls
- * that are already known keep their start and end times. If the snapshot restores a call that has
- * already expired on this node, the node cancels that call again.
+ * that are already known keep their start and end times.
  */
 const applySnapshot = (
   calls: readonly Call[],
   preemptions: readonly Preemption[],
   scope: CallScope,
+  { awaitsCallStart }: CallTiming,
 ): readonly Call[] => {
   const relevant = preemptions.filter((call) => isAtIntersection(call, scope.intersection));
   const findExisting = ({ id, group }: Preemption) =>
@@ -255,7 +266,11 @@ const applySnapshot = (
   if (relevant.length === 0) return others;
   return sortAndLimit([
     ...others,
-    ...relevant.map((call) => findExisting(call) ?? createDistrictCall(call, scope)),
+    ...relevant.flatMap(
+      (call) =>
+        findExisting(call) ??
+        (awaitsCallStart && !call.isLocal ? [] : createDistrictCall(call, scope)),
+    ),
   ]);
 };
 

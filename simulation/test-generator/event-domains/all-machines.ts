@@ -12,6 +12,7 @@ import { commandMachine } from '../../../machines/operator/command.ts';
 import { compiledNodeMachines } from '../../stepper/compiled-copies.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { arrivals } from './arrivals.ts';
+import { calls } from './calls.ts';
 import { command } from './command.ts';
 import { contract } from './contract.ts';
 import { coordination } from './coordination.ts';
@@ -62,6 +63,7 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   coordination,
   timetable,
   orders,
+  calls,
   description,
   startup,
   reload,

@@ -1,6 +1,7 @@
 /** Test generator inputs for `fallback`: everything that arms the cycle or withdraws it. */
 import type { EventDomain } from '../event-domain.ts';
 import {
+  callStartedEvent,
   committedEvent,
   restoredEvent,
   sharedIntersection,
@@ -17,6 +18,7 @@ const events = [
   { type: 'lamps.input', input: 'preempt', group: 'p', active: true },
   { type: 'lamps.input', input: 'preempt', group: 'p', active: false },
   { type: 'lamps.ready' },
+  callStartedEvent('p'),
 ];
 
 export const fallback: EventDomain = {

@@ -17,6 +17,7 @@ import {
   startupCommands,
 } from './rights.ts';
 import {
+  callStartedEvent,
   committedEvent,
   receive,
   restoredEvent,
@@ -44,7 +45,7 @@ export const holder: EventDomain = {
     'a node that is new to the cluster': input,
     'a node with an unshared intersection': { ...input, intersection: soleIntersection },
   },
-  leaves: ['replica.committed', 'replica.restored'],
+  leaves: ['calls.started', 'replica.committed', 'replica.restored'],
   values: {
     'lamps.accepted ticket': ({ ticket }) => [ticket, 0],
     'storage.written ticket': [1, 2],
@@ -62,6 +63,7 @@ export const holder: EventDomain = {
     committedEvent(grantRight('p', 2_000, 20_000), 7),
     committedEvent(callPreemption('q'), 8),
     committedEvent({ ...callPreemption('q'), afterS: 5 } as Command, 8),
+    callStartedEvent('q'),
     committedEvent(clearPreemption, 9),
     committedEvent(flashOrder, 10),
     committedEvent(reportReadyToFlash('b'), 11),

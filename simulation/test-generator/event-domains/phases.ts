@@ -7,6 +7,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { EventDomain } from '../event-domain.ts';
 import type { MachineEvent, Move } from '../machine-run.ts';
 import {
+  callStartedEvent,
   committedEvent,
   messageFrom,
   plan,
@@ -97,6 +98,7 @@ export const phases: EventDomain = {
     'a node without lamps': { ...input, intersection: null },
   },
   leaves: [
+    'calls.started',
     'replica.committed',
     'replica.restored',
     'arrivals.expected',
@@ -129,6 +131,7 @@ export const phases: EventDomain = {
     preempt('p'),
     preempt('q'),
     preempt('r'),
+    callStartedEvent('q'),
     preemptionCleared,
     transitPriority('p', 20),
     transitPriority('q', 20),

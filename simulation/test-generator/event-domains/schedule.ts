@@ -14,6 +14,7 @@ import {
 } from './rights.ts';
 import {
   admit,
+  callStartedEvent,
   committedEvent,
   receive,
   restoredEvent,
@@ -25,7 +26,7 @@ const timescaleKept = { type: 'timekeeper.kept', term: 1, offsetMs: 0, related: 
 
 export const schedule: EventDomain = {
   starts: { 'a node': { id: 'b', timing: self.timing } },
-  leaves: ['replica.committed', 'replica.restored', 'demand.changed'],
+  leaves: ['calls.started', 'replica.committed', 'replica.restored', 'demand.changed'],
   values: {
     'election.elected leader': ['b', 'a'],
     'timekeeper.kept term': [1],
@@ -48,6 +49,7 @@ export const schedule: EventDomain = {
     committedEvent(openTimescale(), 3),
     committedEvent(grantRight('p', 2_000, 20_000), 4),
     committedEvent(callPreemption('q'), 5),
+    callStartedEvent('q'),
     committedEvent(clearPreemption, 6),
     committedEvent(flashOrder, 7),
     ...[true, false].map((isDark) => ({

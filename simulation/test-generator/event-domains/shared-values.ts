@@ -73,6 +73,12 @@ export const committedEvent = (command: Command, index = 1, term = 1): MachineEv
   term,
   command,
 });
+/** A preemption for a signal group of intersection `x` that was appended a second ago. */
+export const callStartedEvent = (group: string): MachineEvent => ({
+  type: 'calls.started',
+  command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group, forS: 30 },
+  ageMs: 1_000,
+});
 export const restoredEvent = (overrides: Partial<State> = {}, index = 0): MachineEvent => ({
   type: 'replica.restored',
   index,

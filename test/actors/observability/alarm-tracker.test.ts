@@ -278,6 +278,7 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'clockJumped',
     'timeZoneRulesDiffer',
     'orderExpiryInDoubt',
+    'callDropped',
     'descriptionDiffers',
     'keyFileUnusable',
     'keysNotStored',

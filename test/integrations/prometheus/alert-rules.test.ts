@@ -140,6 +140,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   FallbackUnavailable: [`greenwave_alarm{${node}, alarm="fallbackUnavailable"}`],
   NetworkPartlyBlocked: [`greenwave_alarm{${node}, alarm="nodeOutsideCluster", about="n3"}`],
   ProcessPaused: [`greenwave_alarm{${node}, alarm="processPaused"}`],
+  CallDropped: [`greenwave_alarm{${node}, alarm="callDropped", about="x1"}`],
   StoreSlow: [`greenwave_alarm{${node}, alarm="storeSlow"}`],
   ClockJumped: [`greenwave_alarm{${node}, alarm="clockJumped"}`],
   TimeZoneRulesDiffer: [`greenwave_alarm{${node}, alarm="timeZoneRulesDiffer"}`],

@@ -42,8 +42,15 @@ const applyCalls = (...commands: readonly [nowMs: number, command: Command][]) =
   let state: State = replicatedState();
   let times: ReceivedTimes = {};
   for (const [now, command] of commands) {
+    const context = { state, preemptionsReceivedAt: times };
     state = apply(state, command);
-    times = updateReceivedTimes(state, times, { now, command });
+    times = updateReceivedTimes(context, state, {
+      type: 'replica.committed',
+      index: 1,
+      term: 1,
+      command,
+      at: now,
+    });
   }
   return { at: (now: number) => select(state, times, now), state };
 };
@@ -97,6 +104,8 @@ describe('a preemption', () => {
   test('that is being served keeps its turn on a node that restores a snapshot', () => {
     const { state: logged } = applyCalls([0, call('a')], [0, call('b')]);
     const state = { ...logged, ...replicatedState({ last: lastStage({ call: 'b' }) }) };
-    expect(select(state, updateReceivedTimes(state, {}, { now: 9_000 }), 9_000)).toBe('b');
+    const restored = { type: 'replica.restored', index: 2, term: 1, state, at: 9_000 } as const;
+    const times = updateReceivedTimes({ state, preemptionsReceivedAt: {} }, state, restored);
+    expect(select(state, times, 9_000)).toBe('b');
   });
 });

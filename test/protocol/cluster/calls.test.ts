@@ -1,3 +1,4 @@
+/** Merges the calls that the nodes report into one list for operators. */
 import { expect, test } from 'vitest';
 import { type CallStatus, formatCall, listCalls } from '../../../protocol/cluster/calls.ts';
 

@@ -42,6 +42,8 @@ const runs: [nodes: number, seed: number, keys: KeyScheme, kinds: IncidentKind[]
   [4, 7, 'shared', ['freeDisk']],
   [2, 3, 'holders', ['freeDisk']],
   [4, 12, 'holders', ['freeDisk']],
+  // These fail with release 0.7.0.
+  [3, 1, 'none', ['missCall', 'missCall', 'missCall']],
   // No release has failed these.
   [3, 2, 'holders', ['bootWithoutLink', 'revokeBoard']],
 ];
