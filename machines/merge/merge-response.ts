@@ -85,19 +85,18 @@ const decideDirection = (
 
 /**
  * True if the member that asks has a stored cluster that is larger, and may still elect a leader. It
- * cannot once half of its voters are on this roster, or once it has begun to move here.
+ * cannot once it has begun to move here. Its majority must also consist of voters that can return:
+ * those that have a store on disk, and are not on this roster.
  */
 const keepsItsCluster = (
-  { group, weight = 0, storedVoters = [] }: Request,
+  { group, weight = 0, storedVoters = [], voterCount = 0 }: Request,
   { state }: Source,
   committed: CommittedMerges,
 ): boolean => {
   const hasYielded = committed.merges.directions.some((one) => one.group === group && !one.yields);
-  const moved = storedVoters.filter((id) => state.members.some(({ node }) => node === id));
+  const remaining = storedVoters.filter((id) => state.members.every(({ node }) => node !== id));
   return (
-    !hasYielded &&
-    countMembers(weight) > state.members.length &&
-    2 * moved.length < storedVoters.length
+    !hasYielded && countMembers(weight) > state.members.length && 2 * remaining.length > voterCount
   );
 };
 

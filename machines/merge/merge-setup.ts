@@ -10,6 +10,7 @@ import type {
 } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { ALL, type Write } from '../../protocol/cluster/requests.ts';
+import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { buildOfferedState, exceedsOffer } from '../compatibility/state-offer.ts';
 import type { StoredLog } from '../consensus/replica-state.ts';
@@ -135,8 +136,15 @@ const readSource = ({ log, group, status }: Context): Source => ({
   lacksFiles: withholdsFile(status),
 });
 
-const listVoterIds = ({ log, firstVoters }: Context): string[] =>
-  replayLog(log, firstVoters).state.voters.map(({ node }) => node);
+const describeVoters = ({ log, firstVoters }: Context) => {
+  const { voters, members } = replayLog(log, firstVoters).state;
+  const isStored = (id: string) =>
+    members.some(({ node, features }) => node === id && !features?.includes(VOLATILE_STORE));
+  return {
+    storedVoters: voters.map(({ node }) => node).filter(isStored),
+    voterCount: voters.length,
+  };
+};
 
 const holdsCommands = (context: Context) =>
   context.intersection !== undefined && listCommandValues(readSource(context)).length > 0;
@@ -272,9 +280,7 @@ export const mergeSetup = setup({
         }),
         ...(isLeaderless(context, askedAt) && {
           isLeaderless: true,
-          ...(context.isStoredMember && {
-            storedVoters: listVoterIds(context),
-          }),
+          ...(context.isStoredMember && describeVoters(context)),
         }),
       };
       enqueue.emit({ type: 'wire.send', to: ALL, message });

@@ -362,7 +362,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'Digest of the sender’s state transfer, and the position of its last log entry. Observers omit it.',
       isLeaderless: 'True if the sender has had no leader for longer than an election can take.',
       storedVoters:
-        'The ids of the voters of the sender’s cluster, if the sender is an application’s member with a stored log and no leader.',
+        'The ids of the voters of the sender’s cluster that have a store on disk. Sent by an application’s member that has such a store and no leader.',
+      voterCount: 'The number of all voters of that cluster. Sent with `storedVoters`.',
       follows:
         'The digest of the description that the sender’s cabinet runs, and the ids of its flash and dark overrides.',
     },

@@ -436,6 +436,7 @@ export const messages = {
       version: Type.Optional(stateTransferVersionSchema),
       isLeaderless: Type.Optional(Type.Boolean()),
       storedVoters: Type.Optional(Type.Array(nameSchema, { maxItems: VOTERS_MAX + 1 })),
+      voterCount: Type.Optional(count),
       follows: Type.Optional(followsSchema),
     }),
   },

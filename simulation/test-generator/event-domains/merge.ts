@@ -62,6 +62,7 @@ export const merge: EventDomain = {
     'membership.sighted group': [HIGHER, OWN, LOWER, EARLIER, ''],
     'merge.ask wanted': [OWN, LOWER],
     'merge.ask storedVoters': [undefined],
+    'merge.ask voterCount': [undefined],
     'merge.ask group': [LOWER, HIGHER],
     'merge.invite group': [HIGHER, EARLIER],
     'merge.invite part': [undefined, 0, 1],

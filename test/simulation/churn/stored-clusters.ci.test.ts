@@ -56,3 +56,16 @@ test.each([
   expect((await expectLeader(20_000)).cluster).toBe(rival);
   expect(moving.warnings).toEqual([LEAVES]);
 });
+
+test('a member does not wait for voters without data, which cannot return', async () => {
+  const { members, oracle, expectLeader, listVoters } = await startCluster(['a'], DATA);
+  for (const id of ['b', 'c']) members.start(id);
+  await members.run(6_000);
+  expect(listVoters()).toHaveLength(3);
+  oracle.expectsProgress = false;
+  for (const member of members.up) members.crash(member);
+  members.start('x');
+  const { cluster } = await expectLeader(5_000);
+  members.start('a', DATA);
+  expect((await expectLeader(20_000)).cluster).toBe(cluster);
+});
