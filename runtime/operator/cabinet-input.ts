@@ -87,6 +87,8 @@ class CabinetCall {
   #findObstacle(): Obstacle | undefined {
     const { intersection: id, group, input } = this.#line;
     const { status } = this.driver;
+    // Only the node knows the author of an order.
+    if (status?.ordered && this.#node === undefined) return undefined;
     const cabinet = { id, driver: status, node: this.#node ?? undefined };
     if (input === 'call') {
       // The fallback cycle serves every crossing.
