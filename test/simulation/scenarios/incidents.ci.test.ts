@@ -43,7 +43,8 @@ const runs: [nodes: number, seed: number, keys: KeyScheme, kinds: IncidentKind[]
   [2, 3, 'holders', ['freeDisk']],
   [4, 12, 'holders', ['freeDisk']],
   // These fail with release 0.7.0.
-  [3, 1, 'none', ['missCall', 'missCall', 'missCall']],
+  [3, 2, 'none', ['missCall', 'missCall']],
+  [3, 4, 'none', ['missCall']],
   // No release has failed these.
   [3, 2, 'holders', ['bootWithoutLink', 'revokeBoard']],
 ];
