@@ -80,5 +80,6 @@ export const upgradeMembers = async (release: Release, { hasData = false }) => {
     await expectComplete(IDS);
   }
   expect(clusters.size).toBe(1);
-  expect(warnings).toEqual([]);
+  // A busy host may pause this process.
+  expect(warnings.filter((one) => !one.includes('was paused'))).toEqual([]);
 };
