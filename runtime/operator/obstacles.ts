@@ -72,8 +72,13 @@ export const findObstacles = (evidence: Evidence, site?: Site): Obstacle[] => {
   return site.nodes
     .flatMap((node) => findAtNode(evidence, site, node))
     .filter(({ cause }, k, all) => all.findIndex((other) => other.cause === cause) === k)
+    .sort((a, b) => Number(isFault(b)) - Number(isFault(a)))
     .map((obstacle) => ({ ...obstacle, intersection: site.id }));
 };
+
+/** The fault of one node of a shared intersection precedes what the other nodes are busy with. */
+const isFault = (obstacle: Obstacle): boolean =>
+  ['nodeLost', 'driverLost', 'latched'].includes(obstacle.kind) || isStartUpWait(obstacle);
 
 /** Returns an obstacle that is named, but ends no wait, because the command may succeed despite it. */
 export const tolerate = (obstacle: Obstacle | undefined): Obstacle | undefined =>

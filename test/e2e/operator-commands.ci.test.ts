@@ -152,13 +152,14 @@ describe('greenwave order', () => {
       requestId: expect.any(String),
       by: { user: 'ann', atMs: expect.any(Number) },
     };
-    expect((await order()).json()).toEqual({ orders: [activeOrder] });
+    // The list also has the priority call of the previous test, until that expires.
+    expect((await order()).json().orders).toEqual([activeOrder]);
     const status = await greenwave('status', run.file, '--json');
     expect(status.json().orders).toEqual([activeOrder]);
     const normal = await order('x2', 'normal');
     expect(normal.code).toBe(0);
     expect(lampAt('x2', 'NS', Date.now())).toMatch(/^(red|green|amber)$/);
-    expect((await order()).json()).toEqual({ orders: [] });
+    expect((await order()).json().orders).toEqual([]);
     expectSafeLamps();
   });
 
