@@ -55,6 +55,8 @@ export const UNJOURNALED_FACTS: ReadonlySet<string> = new Set([
   'fallback.checked',
   'orders.checked',
   'orders.doubted',
+  'calls.started',
+  'calls.dropped',
   'membership.sighted',
   'lamps.shown',
   'sensors.read',
