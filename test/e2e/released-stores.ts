@@ -14,10 +14,7 @@ export const resume = async (
   { release, file, count }: { release: string; file: string; count: number },
 ) => {
   unpackStores(sandbox, release);
-  // Another test may be running the bundled district on the default port.
-  const discovery = { port: discoveryPort(0) };
-  sandbox.file('district.json', { ...JSON.parse(readFileSync(file, 'utf8')), discovery });
-  const up = sandbox.start('up', 'district.json', '--data', 'store', '--json', '--no-page');
+  const up = sandbox.start('up', file, '--data', sandbox.path('store'), '--json', '--no-page');
   const firstPlans = () => {
     const plans = new Map<string, string | undefined>();
     for (const line of up.lines) {
@@ -47,7 +44,9 @@ export const expectResumedFlash = async (
   sandbox: Sandbox,
   { release, plan, district = 'arterial.json' }: StoredDistrict,
 ) => {
-  const file = releasedFile(release, district);
+  const released = JSON.parse(readFileSync(releasedFile(release, district), 'utf8'));
+  // Another test may be running the bundled district on the default port.
+  const file = sandbox.file(district, { ...released, discovery: { port: discoveryPort(0) } });
   const { firstPlans, lines } = await resume(sandbox, { release, file, count: 5 });
   expect(firstPlans).toEqual(samePlanAt(['n1', 'n2', 'n4', 'n5', 'n6'], plan));
   const lampsAtA3 = lines.flatMap((line) =>

@@ -1,8 +1,8 @@
 /** Runs `greenwave up` without arguments, as the README does, for a set time, and without a driver. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { crossroads } from './crossroads.ts';
-import { discoveryPort, processesWith, Sandbox } from './processes.ts';
-import { waitUntilRunning } from './up-progress.ts';
+import { crossroads } from '../e2e/crossroads.ts';
+import { discoveryPort, processesWith, Sandbox } from '../e2e/processes.ts';
+import { waitUntilRunning } from '../e2e/up-progress.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
