@@ -78,6 +78,7 @@ export interface Context extends TimekeeperInput {
   /** The host's clock and the local time in use, relative to the node's clock, if they are known. */
   readonly host?: LocalClock | undefined;
   readonly local?: LocalClock | undefined;
+  readonly isConfirmed?: boolean | undefined;
 }
 
 export type Events =
@@ -132,14 +133,22 @@ const toClusterTime = (clock: LocalClock | undefined, estimate: Estimate | undef
 
 const buildSyncedEvents = (
   { estimates, timing }: Context,
-  { local, at }: TimeResponse,
+  { local, isConfirmed, at }: TimeResponse,
 ): Emitted[] => {
   const last = estimates.at(-1);
   if (!last) return [];
   const { term, offsetMs } = last;
   const boundMs = boundAt(last, at, timing);
   return [
-    { type: 'timekeeper.synced', offsetMs, boundMs, term, isOwn: false, ...(local && { local }) },
+    {
+      type: 'timekeeper.synced',
+      offsetMs,
+      boundMs,
+      term,
+      isOwn: false,
+      ...(local && { local }),
+      ...(isConfirmed && { isConfirmed }),
+    },
   ];
 };
 
@@ -217,15 +226,15 @@ export const timekeeperMachine = setup({
       });
       const echo =
         settled && lastLeaderTimeMs !== null ? { heard: { term, groupMs: lastLeaderTimeMs } } : {};
-      const host = toClusterTime(
-        context.host,
-        context.estimates.find((estimate) => estimate.term === term),
-      );
+      const estimate = context.estimates.find((one) => one.term === term);
+      const host = toClusterTime(context.host, estimate);
+      const local = context.isConfirmed && toClusterTime(context.local, estimate);
       const message = {
         type: 'timekeeper.ask' as const,
         sentMs: event.at,
         ...echo,
         ...(host && { host }),
+        ...(local && { local }),
       };
       enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
@@ -248,6 +257,7 @@ export const timekeeperMachine = setup({
         groupMs,
         life: event.incarnation,
         ...(local && { local }),
+        ...(local && context.isConfirmed && { isConfirmed: true }),
       };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
       const { heard: echo, from: peer } = event;
@@ -305,8 +315,8 @@ export const timekeeperMachine = setup({
       actions: assign({ host: ({ event }) => event.host }),
     },
     'timebase.changed': {
-      description: "Records the local time, for a leader's responses.",
-      actions: assign({ local: ({ event }) => event.local }),
+      description: 'Records the local time, for the next message.',
+      actions: assign(({ event: { local, isConfirmed } }) => ({ local, isConfirmed })),
     },
     'holder.settled': {
       description: 'All right-of-way leases of any previous cluster have expired.',

@@ -56,19 +56,19 @@ const findMedians = (values: readonly number[]): [low: number, high: number] => 
 /**
  * Corrects `current` to the median of the clocks that agree, if there are at least `quorum` of them,
  * and to the zone of a quorum of those. Between two clocks in the middle, every time is a median, so
- * a wrong clock moves nothing while half of the clocks are right.
+ * a wrong clock moves nothing while half of the clocks are right. Returns undefined without a quorum.
  */
 export const correctToMedian = (
   current: LocalClock,
   clocks: readonly LocalClock[],
   quorum: number,
-): LocalClock => {
+): LocalClock | undefined => {
   // If a majority agrees, it includes the median.
   const [middleMs] = findMedians(clocks.map(utcAheadOf));
   const agreeing = clocks.filter(
     (one) => Math.abs(utcAheadOf(one) - middleMs) <= CLOCK_TOLERANCE_MS,
   );
-  if (agreeing.length < quorum) return current;
+  if (agreeing.length < quorum) return undefined;
   const [lowMs, highMs] = findMedians(agreeing.map(utcAheadOf));
   const utc = { aheadMs: Math.min(Math.max(utcAheadOf(current), lowMs), highMs), zoneMs: 0 };
   const [zoneMs] = findMedians(agreeing.map((one) => one.zoneMs));

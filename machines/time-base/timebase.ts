@@ -8,6 +8,8 @@
  *   time to the median of the hosts' clocks, if a majority of the live nodes agrees on one.
  * - A node that loses its leader carries the time on, on its monotonic clock.
  * - A node that has never had the time follows its host's clock, unless that is unset.
+ * - A time that a majority has once *confirmed* prevails over one that none has. So a node that is
+ *   elected just after its start inherits the time from its followers.
  *
  * Cycles count in cluster time instead while a member lacks the feature `timeBase`, while the leader
  * has no local time, and under a city's corridor plan, whose offsets the gateway computes in it.
@@ -68,6 +70,8 @@ export interface Context extends TimebaseInput {
   readonly source: TimeSource | null;
   /** The local time in use, relative to the node's clock. Null while it is unknown. */
   readonly local: LocalClock | null;
+  /** True if `local` continues a time on which a majority of the clocks has agreed. */
+  readonly isConfirmed: boolean;
   /** Cluster time minus the node's clock, or null while cluster time is unknown. */
   readonly clusterOffsetMs: number | null;
   readonly syncedAtMs: number;
@@ -97,7 +101,7 @@ const describeTimeBase = (context: Context, source: TimeSource, atMs: number): P
   const offsetMs = ownMs ?? clusterOffsetMs;
   return {
     source,
-    ...(local && { local }),
+    ...(local && { local, isConfirmed: context.isConfirmed }),
     ...(offsetMs !== null && { offsetMs }),
     ...(ownMs !== null && { midnightMs: DAY_MS - ownMs }),
     ...(planOffsetMs !== null && { planOffsetMs }),
@@ -111,15 +115,16 @@ const readPeerClock = (
 ): LocalClock | null => fromClusterTime(host, clusterOffsetMs ?? 0);
 
 /** Returns the leader's time after comparing it with the hosts' clocks. */
-const correctByMajority = ({ local, host, peers, state }: Context): LocalClock | null => {
+const correctByMajority = ({ local, host, peers, state }: Context): Partial<Context> => {
   const live = [host, ...Object.values(peers)];
   const clocks = live.filter((one) => one !== null);
   // Any clock that is set is better than none.
   const current = local ?? clocks[0];
-  if (!current) return null;
+  if (!current) return {};
   // A leader that is being cut off must not take its own clock for a majority.
   const quorum = Math.max((live.length >> 1) + 1, Math.min(2, state.members.length));
-  return correctToMedian(current, clocks, quorum);
+  const corrected = correctToMedian(current, clocks, quorum);
+  return corrected ? { local: corrected, isConfirmed: true } : { local: current };
 };
 
 /**
@@ -139,6 +144,10 @@ export const timebaseMachine = setup({
     hasTime: ({ context }) => context.local !== null,
     isLeaderSilent: ({ context: { syncedAtMs, timing }, event }) =>
       event.at - syncedAtMs > MISSED_SYNCS_MAX * timing.timeSyncMs,
+    hasOnlyPeerConfirmedTime: ({ context, event }) => {
+      assertEvent(event, 'timekeeper.ask');
+      return !context.isConfirmed && !!event.local && Object.hasOwn(context.peers, event.from);
+    },
     /** Observers are no peers, so their clocks do not count. */
     hasPeerClockMoved: ({ context, event }) => {
       assertEvent(event, 'timekeeper.ask');
@@ -173,14 +182,17 @@ export const timebaseMachine = setup({
     followHost: assign(({ context: { local, host } }) => ({
       local: host ? correct(local, host) : local,
     })),
-    followLeader: assign(({ event }) => {
+    followLeader: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.synced');
-      const { offsetMs, local, at } = event;
+      const { offsetMs, local, isConfirmed = false, at } = event;
       return {
         source: 'leader' as const,
         clusterOffsetMs: offsetMs,
         syncedAtMs: at,
-        local: fromClusterTime(local, offsetMs),
+        ...((isConfirmed || !context.isConfirmed) && {
+          local: fromClusterTime(local, offsetMs),
+          isConfirmed,
+        }),
       };
     }),
     beginTerm: assign(({ context, event }) => {
@@ -202,7 +214,12 @@ export const timebaseMachine = setup({
       assertEvent(event, 'timekeeper.ask');
       return { peers: withKey(context.peers, event.from, readPeerClock(context, event)) };
     }),
-    correctByMajority: assign(({ context }) => ({ local: correctByMajority(context) })),
+    inheritFromPeer: assign(({ context, event }) => {
+      assertEvent(event, 'timekeeper.ask');
+      const local = fromClusterTime(event.local, context.clusterOffsetMs ?? 0);
+      return local ? { local, isConfirmed: true } : {};
+    }),
+    correctByMajority: assign(({ context }) => correctByMajority(context)),
     /** The monotonic clock stood still while the host was suspended, and the time of day did not. */
     addSuspension: assign(({ context: { local }, event }) => {
       assertEvent(event, 'clock.jumped');
@@ -226,6 +243,7 @@ export const timebaseMachine = setup({
     ...input,
     source: null,
     local: null,
+    isConfirmed: false,
     clusterOffsetMs: null,
     syncedAtMs: 0,
     hasLeader: false,
@@ -327,11 +345,18 @@ export const timebaseMachine = setup({
           description: "Compares the time with the hosts' clocks.",
           actions: ['recordSample', 'correctByMajority', 'publish'],
         },
-        'timekeeper.ask': {
-          description: "Records a peer's clock.",
-          guard: 'hasPeerClockMoved',
-          actions: 'recordPeerClock',
-        },
+        'timekeeper.ask': [
+          {
+            description: "Inherits a peer's time, which a majority has confirmed.",
+            guard: 'hasOnlyPeerConfirmedTime',
+            actions: ['recordPeerClock', 'inheritFromPeer', 'publish'],
+          },
+          {
+            description: "Records a peer's clock.",
+            guard: 'hasPeerClockMoved',
+            actions: 'recordPeerClock',
+          },
+        ],
         'election.lost': {
           description: 'This node has stepped down.',
           target: 'leaderless',

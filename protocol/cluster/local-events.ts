@@ -560,7 +560,7 @@ export const facts = {
   /**
    * The node has estimated the cluster time as its own clock plus `offsetMs`, with an error of at
    * most `boundMs`. If `isOwn` is true, this node's clock defines the cluster time, so the estimate
-   * does not drift. `local` is the leader's local time, relative to cluster time.
+   * does not drift. `local` and `isConfirmed` are those of the leader's response.
    */
   'timekeeper.synced': Type.Object({
     offsetMs: milliseconds,
@@ -568,6 +568,7 @@ export const facts = {
     term: count,
     isOwn: Type.Boolean(),
     local: Type.Optional(localClockSchema),
+    isConfirmed: Type.Optional(Type.Boolean()),
   }),
   /**
    * The node's time base has changed. `source` is `leader`, `carried` (from the last leader) or
@@ -578,6 +579,7 @@ export const facts = {
   'timebase.changed': Type.Object({
     source: timeSourceSchema,
     local: Type.Optional(localClockSchema),
+    isConfirmed: Type.Optional(Type.Boolean()),
     offsetMs: Type.Optional(milliseconds),
     midnightMs: Type.Optional(milliseconds),
     planOffsetMs: Type.Optional(milliseconds),

@@ -684,6 +684,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       heard:
         'The term and cluster time from the leader’s latest clock synchronisation response (`timekeeper.tell`) in this term. By echoing them, the sender proves that it was a cluster member at that time. A node omits the field until all its right-of-way leases from a previous cluster have expired.',
       host: 'The local time on the sender’s host: its lead over cluster time (`aheadMs`), and its offset from UTC (`zoneMs`). Absent while that clock is unset, or the sender does not know the cluster time of this term.',
+      local:
+        'The local time that the sender uses, in the same form, if it is confirmed. A leader without a confirmed time adopts it.',
     },
   },
   'timekeeper.tell': {
@@ -698,6 +700,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       life: 'Incarnation of the requesting node.',
       local:
         'The district’s local time, in the form of the request’s `host`. Cycles count from its midnight if every member has the feature `timeBase`. Absent while no host’s clock is set.',
+      isConfirmed:
+        'True if `local` continues a time on which a majority of the clocks has agreed. Otherwise a node that has such a time keeps it.',
     },
   },
   'calls.ask': {

@@ -681,6 +681,7 @@ export const messages = {
       sentMs: milliseconds,
       heard: Type.Optional(Type.Object({ term: count, groupMs: milliseconds })),
       host: Type.Optional(localClockSchema),
+      local: Type.Optional(localClockSchema),
     }),
   },
   /**
@@ -695,6 +696,7 @@ export const messages = {
       groupMs: milliseconds,
       life: count,
       local: Type.Optional(localClockSchema),
+      isConfirmed: Type.Optional(Type.Boolean()),
     }),
   },
   /** Asks for the remaining time of the preemption and priority calls. */

@@ -17,7 +17,7 @@ const HOUR_MS = 3_600_000;
 const right = { aheadMs: 8 * HOUR_MS, zoneMs: HOUR_MS };
 const wrong = { ...right, aheadMs: 9 * HOUR_MS };
 const synced = { type: 'timekeeper.synced', offsetMs: 500, boundMs: 5, term: 1, isOwn: false };
-const following = { ...synced, local: right };
+const following = { ...synced, local: right, isConfirmed: true };
 const leading = { ...synced, isOwn: true };
 const sampled = { type: 'clock.sampled', host: right };
 const joined = { type: 'membership.joined', peer: 'a' };
@@ -32,6 +32,7 @@ const events = [
   { ...sampled, zoneChange: { fromMs: HOUR_MS, toMs: 2 * HOUR_MS } },
   joined,
   asked,
+  { ...asked, local: right },
   committedEvent({ kind: 'plan.adopt', plan: { ...plan, id: 'corridor:main' } }),
   committedEvent(admit('a')),
   restoredEvent({ members: [member('a')] }),

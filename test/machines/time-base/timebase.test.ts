@@ -19,11 +19,16 @@ test.for([
   ['a larger one is corrected to the median', [0.4, 0.6, 20], 0.6],
   ['a clock that disagrees is left out', [2, 3, 900], 2],
   ['one wrong clock of two moves nothing', [0, 20], 0],
-  ['two clocks that disagree move nothing', [40, 900], 0],
-  ['one clock is no majority', [5], 0],
 ] as const)("a leader's time: %s", ([, errorsS, expectedS]) => {
   const clocks = errorsS.map((errorS) => clock(errorS));
   expect(correctToMedian(clock(0), clocks, 2)).toEqual(clock(expectedS));
+});
+
+test('neither one clock nor two that disagree are a majority', () => {
+  const corrected = [[clock(5)], [clock(40), clock(900)]].map((some) =>
+    correctToMedian(clock(0), some, 2),
+  );
+  expect(corrected).toEqual([undefined, undefined]);
 });
 
 test("a leader takes the majority's zone, and otherwise keeps its own", () => {

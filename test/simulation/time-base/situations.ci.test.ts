@@ -171,6 +171,34 @@ test.for([
   expect([street.moves, street.adopted]).toEqual([[], ['usual']]);
 });
 
+test.for([
+  ['15 s ahead', 15_000],
+  ['hours behind', -5 * HOUR_MS],
+  ['in 1970', -START_MS],
+] as const)(
+  'a leader that has just started %s inherits the time of its follower',
+  async ([, errorMs]) => {
+    const street = await startStreet(town);
+    const { simulation } = street;
+    expect(street.leader()).toBe('n1');
+    // Only n1 has the last entry, so only n1 can be elected.
+    simulation.kill('n3');
+    simulation.partition([['n1'], ['n2']]);
+    simulation.node('n1').propose({ kind: 'plan.adopt', plan: { ...usual, id: 'usual.t1.9' } });
+    await simulation.runFor(200);
+    simulation.kill('n1');
+    simulation.setWall('n1', errorMs);
+    simulation.heal();
+    simulation.restart('n1');
+    await simulation.runFor(30_000);
+    const { source, localMs = 0 } = street.statusOf('n1');
+    expect([street.leader(), source]).toEqual(['n1', 'leader']);
+    expect(Math.abs(localMs - HOUR_MS - START_MS - simulation.now())).toBeLessThan(50);
+    expect(street.moves).not.toContain('n2');
+    expect(street.adopted.filter((id) => id !== 'usual')).toEqual([]);
+  },
+);
+
 test('the leader follows a majority of the clocks once it is more than 0.5 s away', async () => {
   const street = await startStreet();
   for (const id of street.simulation.ids) street.simulation.setWall(id, 400);
