@@ -114,8 +114,8 @@ const usual = {
     },
   },
   'timebase.changed': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    midnightMs: 0, planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, midnightMs: 0, planOffsetMs: 0,
   },
 };
 const events = {

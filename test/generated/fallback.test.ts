@@ -68,12 +68,12 @@ const usual = {
     },
   },
   'timebase.changed': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    midnightMs: 0, planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, midnightMs: 0, planOffsetMs: 0,
   },
   'timekeeper.synced': {
     type: 'timekeeper.synced', offsetMs: 0, boundMs: 0, term: 1, isOwn: true,
-    local: { aheadMs: 0, zoneMs: 1 },
+    local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
   },
   'timetable.selected': {
     type: 'timetable.selected',
@@ -103,15 +103,16 @@ const events = {
   'phases.changed, no plan': {
     type: 'phases.changed', stage: 'x', mode: 'x', greenS: 0, call: 'x', endedBy: 'gapOut',
   },
+  'timebase.changed, isConfirmed false': { ...usual['timebase.changed'], isConfirmed: false },
   'timebase.changed, local 0 0': { ...usual['timebase.changed'], local: { aheadMs: 0, zoneMs: 0 } },
   'timebase.changed, midnightMs 1': { ...usual['timebase.changed'], midnightMs: 1 },
   'timebase.changed, no midnightMs': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, planOffsetMs: 0,
   },
   'timebase.changed, no offsetMs': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, midnightMs: 0,
-    planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    midnightMs: 0, planOffsetMs: 0,
   },
   'timebase.changed, offsetMs 1': { ...usual['timebase.changed'], offsetMs: 1 },
   'timebase.changed, planOffsetMs 1': { ...usual['timebase.changed'], planOffsetMs: 1 },
@@ -146,6 +147,8 @@ given('a node', `
   timebase.changed, source carried → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
     offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
@@ -203,6 +206,8 @@ given('a node; description.checked', `
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
     offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, midnightMs 1 → stays
@@ -242,6 +247,8 @@ given('a node; description.checked, allowsGreen false', `
   timebase.changed, source carried → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
     offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
@@ -308,6 +315,8 @@ given('a node; description.checked; orders.changed, orders x flash', `
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
     offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
+    offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
     offsetMs = 1; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, midnightMs 1 → stays
@@ -354,6 +363,9 @@ given('a node; description.checked; lamps.ready', `
     says fallback.requested of 416 characters, digest 157732d3295080f6
     offsetMs = 0; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
+    says fallback.requested of 416 characters, digest 157732d3295080f6
+    offsetMs = 0; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
     says fallback.requested of 416 characters, digest 157732d3295080f6
     offsetMs = 0; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
@@ -430,6 +442,7 @@ given('a node; description.checked; timebase.changed; lamps.ready', `
   in enabled.armed.takingOver
   timebase.changed, source carried → stays
   timebase.changed, local 0 0 → stays
+  timebase.changed, isConfirmed false → stays
   timebase.changed, midnightMs 1 → stays; midnightMs = 1
   timebase.changed, planOffsetMs 1 → stays
   timekeeper.synced, boundMs 1 → stays

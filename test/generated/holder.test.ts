@@ -88,7 +88,7 @@ const usual = {
   'storage.written': { type: 'storage.written', owner: 'holder', ticket: 2 },
   'timekeeper.synced': {
     type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true,
-    local: { aheadMs: 0, zoneMs: 1 },
+    local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
   },
   'timekeeper.voided': { type: 'timekeeper.voided', reason: 'a reason' },
 };
@@ -183,12 +183,13 @@ const events = {
     ...usual['storage.written'], owner: 'other', ticket: 1,
   },
   'storage.written, ticket 1': { ...usual['storage.written'], ticket: 1 },
+  'timekeeper.synced, isConfirmed false': { ...usual['timekeeper.synced'], isConfirmed: false },
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
-  'timekeeper.synced, isOwn false, no local': {
-    type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: false,
-  },
   'timekeeper.synced, local 0 0': {
     ...usual['timekeeper.synced'], local: { aheadMs: 0, zoneMs: 0 },
+  },
+  'timekeeper.synced, no isConfirmed, isOwn false, no local': {
+    type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: false,
   },
 };
 
@@ -209,6 +210,8 @@ given('a node', `
   timekeeper.synced, isOwn false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: false}]
   timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
+  timekeeper.synced, isConfirmed false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   timekeeper.voided → stays
   genesis.formed → active.standing.entering
@@ -262,6 +265,7 @@ given('a node with an unshared intersection', `
       acceptedTimelines = null; flash = null; litUntilMs = 0
   timekeeper.synced, isOwn false → stays
   timekeeper.synced, local 0 0 → stays
+  timekeeper.synced, isConfirmed false → stays
   clock.due, atMs 1 → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -292,6 +296,8 @@ given('a node; genesis.formed', `
   timekeeper.synced, isOwn false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: false}]
   timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
+  timekeeper.synced, isConfirmed false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
@@ -353,6 +359,8 @@ given('a node; genesis.formed; node.stopping', `
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: false}]
   timekeeper.synced, local 0 0 → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
+  timekeeper.synced, isConfirmed false → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
   storage.written, owner other, ticket 1 → stays
@@ -410,17 +418,19 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     cluster = g
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready, no canOverride → active.driver.present & active.lamps.speaking
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.synced → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   timekeeper.synced, isOwn false → stays
   timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
+  timekeeper.synced, isConfirmed false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   timekeeper.voided → stays; estimates = []
   clock.due → stays
@@ -476,7 +486,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; timekeeper.voided', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; timekeeper.voided', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.voided → stays
   replica.committed, command right.grant, index 7 → stays
@@ -485,10 +495,12 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       b, term: 1, released: false}]}]
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; lamps.lost', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   timekeeper.synced, isOwn false → stays
   timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
+  timekeeper.synced, isConfirmed false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
@@ -529,15 +541,17 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.refused', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; lamps.refused', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   wait → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; node.stopping', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; node.stopping', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.left
   timekeeper.synced, isOwn false → stays
   timekeeper.synced, local 0 0 → stays
+    estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
+  timekeeper.synced, isConfirmed false → stays
     estimates = [{term: 1, offsetMs: 0, boundMs: 5, takenMs: 0, isOwn: true}]
   clock.due, atMs 1 → stays
   storage.written → stays
@@ -578,7 +592,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command right.grant, index 7', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command right.grant, index 7', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.voided → stays
     says lamps.show {ticket: 2, boundMs: 0, timelines: {p: [{lamp: red, untilMs: 20750}]},
@@ -639,7 +653,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       {lamps: red, untilMs: 240000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   replica.restored → active.standing.entering & active.lamps.silent
     says replica.request {owner: holder, ticket: 1, command: {kind: right.enter, node: b,
@@ -672,12 +686,12 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   wait → stays
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8 (2)', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command preempt.call fire, index 8 (2)', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   wait → stays; says clock.wake {id: holder:call, atMs: 35000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command order.give, index 10', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command order.give, index 10', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   lamps.lost → active.driver.absent & active.lamps.silent; flash = null
   lamps.refused → stays; says clock.wake {id: holder:again, atMs: 600}; flash = null
@@ -703,7 +717,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
   replica.committed, command order.end, index 14 → stays; state.orders = null; flash = null
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command right.grant, index 7', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command right.grant, index 7', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready → active.driver.present & active.lamps.speaking
     says lamps.show {ticket: 1, boundMs: 0, timelines: {p: [{lamp: red, untilMs: 2000}, {lamp:
@@ -720,7 +734,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
       17750
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command preempt.call fire, index 8', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command preempt.call fire, index 8', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready → active.driver.present & active.lamps.speaking
     says clock.wake {id: holder:call, atMs: 30000}
@@ -736,7 +750,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     preemptionsReceivedAt.fire.firstMs = -1000; preemptionsReceivedAt.fire.lastMs = -1000
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command order.give, index 10', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; lamps.lost; replica.committed, command order.give, index 10', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready → active.driver.present & active.lamps.speaking
     says lamps.show {ticket: 1, boundMs: 0, notAfterMs: 240000, timelines: {}, flash: {lamps: red,
@@ -748,7 +762,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     lampBoundMs = 5; ticket = 1; flash = {lamps: red, untilMs: 240000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command right.grant, index 7; replica.committed, command preempt.call fire, index 8', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride; replica.committed, command right.grant, index 7; replica.committed, command preempt.call fire, index 8', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   lamps.ready → stays
     says lamps.show {ticket: 3, boundMs: 0, timelines: {p: [{lamp: red, untilMs: 20750}]},
@@ -775,7 +789,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     ticket = 3
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, isOwn false, no local', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local', `
   in active.knowledge & active.standing.following & active.driver.absent & active.lamps.silent
   lamps.ready, no canOverride → active.driver.present & active.lamps.speaking
     says clock.wake {id: holder:again, atMs: 2000}
@@ -784,7 +798,7 @@ given('a node; replica.committed, command district.admit a, index 1; replica.com
     ticket = 1; flash = {lamps: red, untilMs: 240000}
 `);
 
-given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, isOwn false, no local; lamps.ready, no canOverride', `
+given('a node; replica.committed, command district.admit a, index 1; replica.committed, command district.admit b, index 2; replica.committed, command right.enter a, index 3; replica.committed; replica.committed, command timescale.open, index 5; replica.committed, command order.give, index 10; replica.committed, command order.ready a, index 11; replica.committed, command order.ready b, index 12; replica.committed, command right.rest, index 13; genesis.formed; timekeeper.synced, no isConfirmed, isOwn false, no local; lamps.ready, no canOverride', `
   in active.knowledge & active.standing.following & active.driver.present & active.lamps.speaking
   timekeeper.synced → stays
     says clock.wake {id: holder:again, atMs: 2000}

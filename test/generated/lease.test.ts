@@ -58,6 +58,7 @@ const usual = {
   'node.stopping': { type: 'node.stopping' },
   'replica.committed': {
     type: 'replica.committed', index: 1, term: 0, command: { kind: 'term.open', leader: 'b' },
+    appendedAtMs: 0,
   },
   'replica.configured': {
     type: 'replica.configured',
@@ -93,12 +94,19 @@ const events = {
   'lease.renew, from c, term 1': { ...usual['lease.renew'], from: 'c', term: 1 },
   'lease.renew, term 1': { ...usual['lease.renew'], term: 1 },
   'lease.renew, term 2': { ...usual['lease.renew'], term: 2 },
-  'replica.committed, command contract.prepare': { ...usual['replica.committed'], command },
-  'replica.committed, command contract.prepare, term 1': {
-    ...usual['replica.committed'], term: 1, command,
+  'replica.committed, appendedAtMs 1, index 2, term 1': {
+    ...usual['replica.committed'], index: 2, term: 1, appendedAtMs: 1,
   },
   'replica.committed, index 2': { ...usual['replica.committed'], index: 2 },
-  'replica.committed, term 1': { ...usual['replica.committed'], term: 1 },
+  'replica.committed, no appendedAtMs, command contract.prepare': {
+    type: 'replica.committed', index: 1, term: 0, command,
+  },
+  'replica.committed, no appendedAtMs, command contract.prepare, term': {
+    type: 'replica.committed', index: 1, term: 1, command,
+  },
+  'replica.committed, no appendedAtMs, term 1': {
+    type: 'replica.committed', index: 1, term: 1, command: { kind: 'term.open', leader: 'b' },
+  },
   'replica.configured, voters a': {
     ...usual['replica.configured'], voters: [{ node: 'a', store: 'sa' }],
   },
@@ -157,7 +165,7 @@ given('a node; election.elected, leader a', `
 given('a node; replica.committed', `
   in following
   replica.restored → stays; commit.index = 0
-  replica.committed, command contract.prepare → stays
+  replica.committed, no appendedAtMs, command contract.prepare → stays
 `);
 
 given('a node; replica.configured', `
@@ -192,7 +200,7 @@ given('a node; election.elected, term 1; election.advanced, term 2', `
   election.elected, term 3 → leading.quiet; term = 3; leader = b
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100', `
   in leading.quiet
   lease.ask → leading.renewing
     says clock.wake {id: lease:round, atMs: 1700}
@@ -201,7 +209,7 @@ given('a node; replica.configured; election.elected, term 1; replica.committed, 
       rounds = 1
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask', `
   in leading.renewing
   election.advanced, term 1 → following
     says lease.answered {owner: x, ticket: 1, problems: [this node is no longer the leader],
@@ -231,6 +239,7 @@ given('a node; replica.configured; election.elected, term 1; replica.committed, 
     says lease.answered {owner: x, ticket: 1, problems: [this node is no longer the leader],
       transient: true}
     leader = null; waiting = []; granted = []; rounds = 0
+  replica.committed, appendedAtMs 1, index 2, term 1 → stays; commit.index = 2
   replica.committed, index 2 → stays; commit.index = 2; commit.term = 0
   replica.configured, voters a → stays; voters = [{node: a, store: sa}]
   lease.renew, term 2 → stays
@@ -254,20 +263,20 @@ given('a node; replica.configured; election.elected, term 1; replica.committed, 
   clock.due, atMs 1 → stays
   lease.ask → stays; waiting = [{owner: x, ticket: 1}, {owner: x, ticket: 1}]
   replica.restored → stays; commit.index = 0; commit.term = 0
-  replica.committed, command contract.prepare, term 1 → stays
+  replica.committed, no appendedAtMs, command contract.prepare, term → stays
   wait → stays
     says clock.wake {id: lease:round, atMs: 2300}
     says wire.send {to: *, message: lease.renew {term: 1, round: 2}}
     round = 2; sentAt = 1700; rounds = 2
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask; replica.configured, voters a', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask; replica.configured, voters a', `
   in leading.renewing
   lease.renew, from c, term 1 → stays
   lease.grant, from c, store sc → stays; granted = [{node: b, store: sb}, {node: c, store: sc}]
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask; lease.grant, store other', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask; lease.grant, store other', `
   in leading.renewing
   lease.grant, store other → stays
   wait → stays
@@ -276,7 +285,7 @@ given('a node; replica.configured; election.elected, term 1; replica.committed, 
     round = 2; sentAt = 1700; granted = [{node: b, store: sb}]; rounds = 2
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask; lease.grant', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask; lease.grant', `
   in leading.quiet
   election.advanced, term 1 → following; untilMs = null
   election.advanced, term 2 → following; term = 2; leader = null; untilMs = null
@@ -290,7 +299,7 @@ given('a node; replica.configured; election.elected, term 1; replica.committed, 
     says lease.answered {owner: x, ticket: 1, index: 1, problems: [], transient: false}
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask; wait', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask; wait', `
   in leading.renewing
   wait → stays
     says clock.wake {id: lease:round, atMs: 2900}
@@ -298,7 +307,7 @@ given('a node; replica.configured; election.elected, term 1; replica.committed, 
     round = 3; sentAt = 2300; rounds = 3
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask; wait × 2', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask; wait × 2', `
   in leading.renewing
   wait → leading.quiet
     says lease.answered {owner: x, ticket: 1, problems: [no response from a majority of voters],
@@ -306,12 +315,12 @@ given('a node; replica.configured; election.elected, term 1; replica.committed, 
     waiting = []; granted = []; rounds = 0
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask × 63', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask × 63', `
   in leading.renewing
   lease.ask → stays; waiting = 1472 characters, digest d2f0a75d2d516059
 `);
 
-given('a node; replica.configured; election.elected, term 1; replica.committed, term 1; stall 1100; lease.ask × 64', `
+given('a node; replica.configured; election.elected, term 1; replica.committed, no appendedAtMs, term 1; stall 1100; lease.ask × 64', `
   in leading.renewing
   lease.ask → stays
     says lease.answered {owner: x, ticket: 1, problems: [too many reads are waiting], transient:

@@ -148,12 +148,12 @@ const usual = {
     },
   },
   'timebase.changed': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    midnightMs: 0, planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, midnightMs: 0, planOffsetMs: 0,
   },
   'timekeeper.synced': {
     type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true,
-    local: { aheadMs: 0, zoneMs: 1 },
+    local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
   },
   'timetable.selected': {
     type: 'timetable.selected',
@@ -279,15 +279,16 @@ const events = {
     ...usual['replica.committed'], index: 6,
     command: { kind: 'priority.call', id: 'bus', intersection: 'x', group: 'q', forS: 20 },
   },
+  'timebase.changed, isConfirmed false': { ...usual['timebase.changed'], isConfirmed: false },
   'timebase.changed, local 0 0': { ...usual['timebase.changed'], local: { aheadMs: 0, zoneMs: 0 } },
   'timebase.changed, midnightMs 1': { ...usual['timebase.changed'], midnightMs: 1 },
   'timebase.changed, no midnightMs': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, planOffsetMs: 0,
   },
   'timebase.changed, no offsetMs': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, midnightMs: 0,
-    planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    midnightMs: 0, planOffsetMs: 0,
   },
   'timebase.changed, offsetMs 1': { ...usual['timebase.changed'], offsetMs: 1 },
   'timebase.changed, planOffsetMs 1': { ...usual['timebase.changed'], planOffsetMs: 1 },
@@ -937,6 +938,12 @@ given('a node; lamps.ready; wait', `
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -1131,6 +1138,12 @@ given('a node with a fallback cycle; lamps.ready; wait', `
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
@@ -1743,6 +1756,12 @@ given('a node; lamps.ready; wait; lamps.shown; wait', `
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
@@ -2128,6 +2147,12 @@ given('a node; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, offsetMs 1 → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
@@ -2260,6 +2285,12 @@ given('a node; lamps.ready; wait; lamps.shown; wait × 2', `
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
@@ -2720,6 +2751,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       false, keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
@@ -3387,6 +3424,12 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       keepsActuation: false}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, local 0 0 → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, isConfirmed false → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,

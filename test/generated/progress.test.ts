@@ -56,7 +56,7 @@ const usual = {
   },
   'timekeeper.ask': {
     type: 'timekeeper.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, sentMs: 0,
-    host: '127.0.0.1',
+    host: '127.0.0.1', local: { aheadMs: 0, zoneMs: 1 },
   },
   'wire.lost': { type: 'wire.lost', peer: 'a', why: 'reset' },
   'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
@@ -77,6 +77,7 @@ const events = {
   'replica.appended, term 2': { ...usual['replica.appended'], term: 2 },
   'replica.configured, index 0': { ...usual['replica.configured'], index: 0 },
   'timekeeper.ask, from c': { ...usual['timekeeper.ask'], from: 'c' },
+  'timekeeper.ask, local 0 0': { ...usual['timekeeper.ask'], local: { aheadMs: 0, zoneMs: 0 } },
   'wire.lost, peer c': { ...usual['wire.lost'], peer: 'c' },
 };
 
@@ -124,6 +125,7 @@ given('a node; election.elected', `
   election.lost → following; no checkInterval of leading.connections.checking
   timekeeper.ask → stays
   timekeeper.ask, from c → stays
+  timekeeper.ask, local 0 0 → stays
   detector.alive → stays
   detector.beat → stays
   detector.beat, store other → stays
@@ -155,6 +157,7 @@ given('a node; election.elected; wire.lost', `
   membership.left → stays; missedChecks = []
   election.lost → following; missedChecks = []; no checkInterval of leading.connections.checking
   timekeeper.ask → stays
+  timekeeper.ask, local 0 0 → stays
   detector.alive → stays; missedChecks = []
   wire.lost → stays
   wait → stays; missedChecks = []; checkInterval of leading.connections.checking in 1000 ms

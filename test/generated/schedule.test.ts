@@ -81,8 +81,8 @@ const usual = {
     },
   },
   'timebase.changed': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    midnightMs: 0, planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, midnightMs: 0, planOffsetMs: 0,
   },
   'timekeeper.kept': { type: 'timekeeper.kept', term: 1, offsetMs: 0, related: [] },
   'timekeeper.present': { type: 'timekeeper.present', peer: 'a', term: 2, sinceMs: 0 },
@@ -176,11 +176,12 @@ const events = {
       driftPpm: 1000,
     },
   },
+  'timebase.changed, isConfirmed false': { ...usual['timebase.changed'], isConfirmed: false },
   'timebase.changed, local 0 0': { ...usual['timebase.changed'], local: { aheadMs: 0, zoneMs: 0 } },
   'timebase.changed, midnightMs 1': { ...usual['timebase.changed'], midnightMs: 1 },
   'timebase.changed, no planOffsetMs': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    midnightMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, midnightMs: 0,
   },
   'timebase.changed, offsetMs 1': { ...usual['timebase.changed'], offsetMs: 1 },
   'timebase.changed, planOffsetMs 1': { ...usual['timebase.changed'], planOffsetMs: 1 },
@@ -236,6 +237,7 @@ given('a node; timekeeper.kept', `
   in idle
   timebase.changed, source carried → stays; planOffsetMs = 0
   timebase.changed, local 0 0 → stays; planOffsetMs = 0
+  timebase.changed, isConfirmed false → stays; planOffsetMs = 0
   timebase.changed, offsetMs 1 → stays; planOffsetMs = 0
   timebase.changed, midnightMs 1 → stays; planOffsetMs = 0
   timebase.changed, planOffsetMs 1 → stays; planOffsetMs = 1

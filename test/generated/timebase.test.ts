@@ -75,7 +75,7 @@ const usual = {
   },
   'timekeeper.synced': {
     type: 'timekeeper.synced', offsetMs: 500, boundMs: 5, term: 1, isOwn: false,
-    local: { aheadMs: 28800000, zoneMs: 3600000 },
+    local: { aheadMs: 28800000, zoneMs: 3600000 }, isConfirmed: true,
   },
 };
 const events = {
@@ -93,10 +93,13 @@ const events = {
     ...usual['replica.committed'],
     command: { kind: 'district.admit', node: 'a', store: 'sa', links: [] },
   },
-  'timekeeper.synced, isOwn true, no local': {
+  'timekeeper.ask, local 28800000 3600000': {
+    ...usual['timekeeper.ask'], local: { aheadMs: 28800000, zoneMs: 3600000 },
+  },
+  'timekeeper.synced, no isConfirmed, isOwn true, no local': {
     type: 'timekeeper.synced', offsetMs: 500, boundMs: 5, term: 1, isOwn: true,
   },
-  'timekeeper.synced, no local': {
+  'timekeeper.synced, no isConfirmed, no local': {
     type: 'timekeeper.synced', offsetMs: 500, boundMs: 5, term: 1, isOwn: false,
   },
 };
@@ -109,8 +112,8 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in waiting
-    source = null; local = null; clusterOffsetMs = null; syncedAtMs = 0; hasLeader = false; host =
-      null; peers = {}; published = null
+    source = null; local = null; isConfirmed = false; clusterOffsetMs = null; syncedAtMs = 0;
+      hasLeader = false; host = null; peers = {}; published = null
     leaderWait of waiting in 10000 ms
   contract.changed → stays; timing.retryMs = 500
   membership.left → stays
@@ -118,8 +121,8 @@ given('a node', `
   election.lost → stays
   clock.due → stays; says clock.sampleRequested
   timekeeper.synced → stays
-  timekeeper.synced, no local → stays
-  timekeeper.synced, isOwn true, no local → inheriting
+  timekeeper.synced, no isConfirmed, no local → stays
+  timekeeper.synced, no isConfirmed, isOwn true, no local → inheriting
     says clock.sampleRequested
     clusterOffsetMs = 500
     no leaderWait of waiting
@@ -140,14 +143,14 @@ given('a node; election.elected', `
   election.elected → stays
   election.lost → stays; hasLeader = false
   timekeeper.synced → following
-    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     says clock.sampleRequested {utcAheadMs: 25200500}
-    source = leader; local = {aheadMs: 28800500, zoneMs: 3600000}; clusterOffsetMs = 500; published
-      = {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs: 28800500,
-      midnightMs: 57599500, planOffsetMs: 28800500}
+    source = leader; local = {aheadMs: 28800500, zoneMs: 3600000}; isConfirmed = true;
+      clusterOffsetMs = 500; published = {source: leader, local: {aheadMs: 28800500, zoneMs:
+      3600000}, isConfirmed: true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     no leaderWait of waiting
-  timekeeper.synced, no local → following
+  timekeeper.synced, no isConfirmed, no local → following
     says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
     says clock.sampleRequested
     source = leader; clusterOffsetMs = 500; published = {source: leader, offsetMs: 500,
@@ -155,16 +158,17 @@ given('a node; election.elected', `
     no leaderWait of waiting
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local', `
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local', `
   in inheriting
-  timekeeper.synced, isOwn true, no local → stays; says clock.sampleRequested
+  timekeeper.synced, no isConfirmed, isOwn true, no local → stays; says clock.sampleRequested
   clock.sampled → leading
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000}, offsetMs:
-      28800000, midnightMs: 57600000, planOffsetMs: 28800000}
-    source = leader; local = {aheadMs: 28800000, zoneMs: 3600000}; host = {aheadMs: 28800000,
-      zoneMs: 3600000}; published = {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000},
-      offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    says timebase.changed {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    source = leader; local = {aheadMs: 28800000, zoneMs: 3600000}; isConfirmed = true; host =
+      {aheadMs: 28800000, zoneMs: 3600000}; published = {source: leader, local: {aheadMs: 28800000,
+      zoneMs: 3600000}, isConfirmed: true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs:
+      28800000}
   clock.sampled, no host → leading
     says clock.wake {id: timebase:sample, atMs: 2000}
     says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
@@ -173,16 +177,16 @@ given('a node; timekeeper.synced, isOwn true, no local', `
 
 given('a node; wait', `
   in onHostClock
-  timekeeper.synced, isOwn true, no local → inheriting
+  timekeeper.synced, no isConfirmed, isOwn true, no local → inheriting
     says clock.sampleRequested
     source = null; clusterOffsetMs = 500
   clock.sampled → stays
     says clock.wake {id: timebase:sample, atMs: 12000}
-    says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, offsetMs:
-      28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
     local = {aheadMs: 28800000, zoneMs: 3600000}; host = {aheadMs: 28800000, zoneMs: 3600000};
-      published = {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, offsetMs: 28800000,
-      midnightMs: 57600000, planOffsetMs: 28800000}
+      published = {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed: false,
+      offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
   clock.sampled, no host → stays
     says clock.wake {id: timebase:sample, atMs: 12000}
     says timebase.changed {source: host}
@@ -199,25 +203,22 @@ given('a node; wait', `
 given('a node; election.elected; timekeeper.synced', `
   in following
   election.lost → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: carried, local: {aheadMs: 28800500, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     source = carried; hasLeader = false; published.source = carried
   election.lost, term 2 → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: carried, local: {aheadMs: 28800500, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     source = carried; hasLeader = false; published.source = carried
   clock.jumped → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28805500, zoneMs: 3600000}, offsetMs:
-      28805500, midnightMs: 57594500, planOffsetMs: 28805500}
+    says timebase.changed {source: carried, local: {aheadMs: 28805500, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28805500, midnightMs: 57594500, planOffsetMs: 28805500}
     source = carried; local.aheadMs = 28805500; published.source = carried; published.local.aheadMs
       = 28805500; published.offsetMs = 28805500; published.midnightMs = 57594500;
       published.planOffsetMs = 28805500
   timekeeper.synced → stays
-  timekeeper.synced, no local → stays
-    says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
-    local = null; published.local = null; published.offsetMs = 500; published.midnightMs = null;
-      published.planOffsetMs = 500
-  timekeeper.synced, isOwn true, no local → inheriting
+  timekeeper.synced, no isConfirmed, no local → stays
+  timekeeper.synced, no isConfirmed, isOwn true, no local → inheriting
     says clock.sampleRequested {utcAheadMs: 25200500}
     source = null
   clock.sampled → stays
@@ -229,30 +230,46 @@ given('a node; election.elected; timekeeper.synced', `
     host = {aheadMs: 32400000, zoneMs: 3600000}
   clock.sampled, zoneChange 3600000 7200000 → stays
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: leader, local: {aheadMs: 32400500, zoneMs: 7200000}, offsetMs:
-      32400500, midnightMs: 53999500, planOffsetMs: 32400500}
+    says timebase.changed {source: leader, local: {aheadMs: 32400500, zoneMs: 7200000}, isConfirmed:
+      true, offsetMs: 32400500, midnightMs: 53999500, planOffsetMs: 32400500}
     local.aheadMs = 32400500; local.zoneMs = 7200000; host = {aheadMs: 28800000, zoneMs: 3600000};
       published.local.aheadMs = 32400500; published.local.zoneMs = 7200000; published.offsetMs =
       32400500; published.midnightMs = 53999500; published.planOffsetMs = 32400500
+  replica.committed, command district.admit a → stays
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 500, planOffsetMs: 500}
+    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = 500;
+      published.midnightMs = null; published.planOffsetMs = 500
+  replica.restored → stays
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 500, planOffsetMs: 500}
+    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = 500;
+      published.midnightMs = null; published.planOffsetMs = 500
 `);
 
-given('a node; election.elected; timekeeper.synced, no local', `
+given('a node; election.elected; timekeeper.synced, no isConfirmed, no local', `
   in following
   election.lost → onHostClock; says clock.sampleRequested; source = host; hasLeader = false
   election.lost, term 2 → onHostClock; says clock.sampleRequested; source = host; hasLeader = false
   clock.jumped → onHostClock; says clock.sampleRequested; source = host
+  timekeeper.synced → stays
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    local = {aheadMs: 28800500, zoneMs: 3600000}; isConfirmed = true; published.offsetMs = 28800500;
+      published.planOffsetMs = 28800500; published.local = {aheadMs: 28800500, zoneMs: 3600000};
+      published.isConfirmed = true; published.midnightMs = 57599500
 `);
 
-given('a node; election.elected; timekeeper.synced, isOwn true, no local', `
+given('a node; election.elected; timekeeper.synced, no isConfirmed, isOwn true, no local', `
   in inheriting
   timekeeper.synced → following
-    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     says clock.sampleRequested {utcAheadMs: 25200500}
-    source = leader; local = {aheadMs: 28800500, zoneMs: 3600000}; published = {source: leader,
-      local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs: 28800500, midnightMs: 57599500,
-      planOffsetMs: 28800500}
-  timekeeper.synced, no local → following
+    source = leader; local = {aheadMs: 28800500, zoneMs: 3600000}; isConfirmed = true; published =
+      {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed: true, offsetMs:
+      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+  timekeeper.synced, no isConfirmed, no local → following
     says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
     says clock.sampleRequested
     source = leader; published = {source: leader, offsetMs: 500, planOffsetMs: 500}
@@ -261,28 +278,29 @@ given('a node; election.elected; timekeeper.synced, isOwn true, no local', `
 given('a node; election.elected; wait', `
   in onHostClock
   timekeeper.synced → following
-    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     says clock.sampleRequested {utcAheadMs: 25200500}
-    source = leader; local = {aheadMs: 28800500, zoneMs: 3600000}; clusterOffsetMs = 500; syncedAtMs
-      = 10000; published = {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
-  timekeeper.synced, no local → following
+    source = leader; local = {aheadMs: 28800500, zoneMs: 3600000}; isConfirmed = true;
+      clusterOffsetMs = 500; syncedAtMs = 10000; published = {source: leader, local: {aheadMs:
+      28800500, zoneMs: 3600000}, isConfirmed: true, offsetMs: 28800500, midnightMs: 57599500,
+      planOffsetMs: 28800500}
+  timekeeper.synced, no isConfirmed, no local → following
     says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
     says clock.sampleRequested
     source = leader; clusterOffsetMs = 500; syncedAtMs = 10000; published = {source: leader,
       offsetMs: 500, planOffsetMs: 500}
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local; clock.sampled', `
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled', `
   in leading
   election.lost → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28800000, zoneMs: 3600000}, offsetMs:
-      28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    says timebase.changed {source: carried, local: {aheadMs: 28800000, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
     source = carried; published.source = carried
   clock.jumped → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28805000, zoneMs: 3600000}, offsetMs:
-      28805000, midnightMs: 57595000, planOffsetMs: 28805000}
+    says timebase.changed {source: carried, local: {aheadMs: 28805000, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28805000, midnightMs: 57595000, planOffsetMs: 28805000}
     source = carried; local.aheadMs = 28805000; published.source = carried; published.local.aheadMs
       = 28805000; published.offsetMs = 28805000; published.midnightMs = 57595000;
       published.planOffsetMs = 28805000
@@ -290,32 +308,48 @@ given('a node; timekeeper.synced, isOwn true, no local; clock.sampled', `
   clock.sampled, no host → stays; says clock.wake {id: timebase:sample, atMs: 2000}; host = null
   clock.sampled, district 32400000 3600000, host 32400000 3600000 → stays
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, offsetMs:
-      32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
     local.aheadMs = 32400000; host.aheadMs = 32400000; published.local.aheadMs = 32400000;
       published.offsetMs = 32400000; published.midnightMs = 54000000; published.planOffsetMs =
       32400000
   timekeeper.ask → stays
+  timekeeper.ask, local 28800000 3600000 → stays
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local; clock.sampled, no host', `
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled, no host', `
   in leading
   election.lost → onHostClock; says clock.sampleRequested; source = host
   clock.jumped → onHostClock; says clock.sampleRequested; source = host
+  clock.sampled → stays
+    says clock.wake {id: timebase:sample, atMs: 2000}
+    says timebase.changed {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    local = {aheadMs: 28800000, zoneMs: 3600000}; isConfirmed = true; host = {aheadMs: 28800000,
+      zoneMs: 3600000}; published.offsetMs = 28800000; published.planOffsetMs = 28800000;
+      published.local = {aheadMs: 28800000, zoneMs: 3600000}; published.isConfirmed = true;
+      published.midnightMs = 57600000
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local; membership.joined', `
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; membership.joined', `
   in inheriting
   membership.left → stays; peers.a = null
+  clock.sampled → leading
+    says clock.wake {id: timebase:sample, atMs: 2000}
+    says timebase.changed {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    source = leader; local = {aheadMs: 28800000, zoneMs: 3600000}; host = {aheadMs: 28800000,
+      zoneMs: 3600000}; published = {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000},
+      isConfirmed: false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
   membership.joined → stays
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local; replica.committed, command district.admit a', `
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; replica.committed, command district.admit a', `
   in inheriting
   replica.restored → stays
 `);
 
-given('a node; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, isOwn true, no local', `
+given('a node; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, no isConfirmed, isOwn true, no local', `
   in inheriting
   clock.sampled, no host → leading
     says clock.wake {id: timebase:sample, atMs: 2000}
@@ -323,78 +357,127 @@ given('a node; clock.sampled, district 32400000 3600000, host 32400000 3600000; 
     source = leader; host = null; published = {source: leader, offsetMs: 500, planOffsetMs: 500}
   clock.sampled, district 32400000 3600000, host 32400000 3600000 → leading
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, offsetMs:
+    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    source = leader; local = {aheadMs: 32400000, zoneMs: 3600000}; isConfirmed = true; published =
+      {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed: true, offsetMs:
       32400000, midnightMs: 54000000, planOffsetMs: 32400000}
-    source = leader; local = {aheadMs: 32400000, zoneMs: 3600000}; published = {source: leader,
-      local: {aheadMs: 32400000, zoneMs: 3600000}, offsetMs: 32400000, midnightMs: 54000000,
-      planOffsetMs: 32400000}
 `);
 
 given('a node; wait; clock.sampled', `
   in onHostClock
   clock.sampled → stays; says clock.wake {id: timebase:sample, atMs: 12000}
   clock.sampled, no host → stays; says clock.wake {id: timebase:sample, atMs: 12000}; host = null
+  replica.committed, command district.admit a → stays
+    says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      false}
+    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = null;
+      published.midnightMs = null; published.planOffsetMs = null
+  replica.restored → stays
+    says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      false}
+    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = null;
+      published.midnightMs = null; published.planOffsetMs = null
 `);
 
 given('a node; election.elected; timekeeper.synced; election.lost', `
   in carrying
   clock.jumped → stays
-    says timebase.changed {source: carried, local: {aheadMs: 28805500, zoneMs: 3600000}, offsetMs:
-      28805500, midnightMs: 57594500, planOffsetMs: 28805500}
+    says timebase.changed {source: carried, local: {aheadMs: 28805500, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28805500, midnightMs: 57594500, planOffsetMs: 28805500}
     local.aheadMs = 28805500; published.local.aheadMs = 28805500; published.offsetMs = 28805500;
       published.midnightMs = 57594500; published.planOffsetMs = 28805500
   clock.sampled, zoneChange 3600000 7200000 → stays
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: carried, local: {aheadMs: 32400500, zoneMs: 7200000}, offsetMs:
-      32400500, midnightMs: 53999500, planOffsetMs: 32400500}
+    says timebase.changed {source: carried, local: {aheadMs: 32400500, zoneMs: 7200000},
+      isConfirmed: true, offsetMs: 32400500, midnightMs: 53999500, planOffsetMs: 32400500}
     local.aheadMs = 32400500; local.zoneMs = 7200000; host = {aheadMs: 28800000, zoneMs: 3600000};
       published.local.aheadMs = 32400500; published.local.zoneMs = 7200000; published.offsetMs =
       32400500; published.midnightMs = 53999500; published.planOffsetMs = 32400500
+`);
+
+given('a node; election.elected; timekeeper.synced; clock.jumped', `
+  in carrying
+  timekeeper.synced → following
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says clock.sampleRequested {utcAheadMs: 25200500}
+    source = leader; local.aheadMs = 28800500; published.source = leader; published.local.aheadMs =
+      28800500; published.offsetMs = 28800500; published.midnightMs = 57599500;
+      published.planOffsetMs = 28800500
 `);
 
 given('a node; election.elected; timekeeper.synced; clock.sampled', `
   in following
   clock.sampled, zoneChange 3600000 7200000 → stays
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: leader, local: {aheadMs: 32400500, zoneMs: 7200000}, offsetMs:
-      32400500, midnightMs: 53999500, planOffsetMs: 32400500}
+    says timebase.changed {source: leader, local: {aheadMs: 32400500, zoneMs: 7200000}, isConfirmed:
+      true, offsetMs: 32400500, midnightMs: 53999500, planOffsetMs: 32400500}
     local.aheadMs = 32400500; local.zoneMs = 7200000; published.local.aheadMs = 32400500;
       published.local.zoneMs = 7200000; published.offsetMs = 32400500; published.midnightMs =
       53999500; published.planOffsetMs = 32400500
 `);
 
-given('a node; election.elected; timekeeper.synced, isOwn true, no local; clock.sampled', `
+given('a node; election.elected; timekeeper.synced; clock.sampled, zoneChange 3600000 7200000', `
+  in following
+  timekeeper.synced → stays
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    local.aheadMs = 28800500; local.zoneMs = 3600000; published.local.aheadMs = 28800500;
+      published.local.zoneMs = 3600000; published.offsetMs = 28800500; published.midnightMs =
+      57599500; published.planOffsetMs = 28800500
+`);
+
+given('a node; election.elected; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled', `
   in leading
   election.lost → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28800000, zoneMs: 3600000}, offsetMs:
-      28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    says timebase.changed {source: carried, local: {aheadMs: 28800000, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
     source = carried; hasLeader = false; published.source = carried
   timekeeper.synced → following
-    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     says clock.sampleRequested {utcAheadMs: 25200500}
     local.aheadMs = 28800500; published.local.aheadMs = 28800500; published.offsetMs = 28800500;
       published.midnightMs = 57599500; published.planOffsetMs = 28800500
+  timekeeper.synced, no isConfirmed, no local → following
+    says clock.sampleRequested {utcAheadMs: 25200000}
 `);
 
-given('a node; election.elected; timekeeper.synced, isOwn true, no local; clock.sampled, no host', `
+given('a node; election.elected; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled, no host', `
   in leading
   election.lost → onHostClock; says clock.sampleRequested; source = host; hasLeader = false
-  timekeeper.synced, no local → following; says clock.sampleRequested
+  timekeeper.synced → following
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says clock.sampleRequested {utcAheadMs: 25200500}
+    local = {aheadMs: 28800500, zoneMs: 3600000}; isConfirmed = true; published.offsetMs = 28800500;
+      published.planOffsetMs = 28800500; published.local = {aheadMs: 28800500, zoneMs: 3600000};
+      published.isConfirmed = true; published.midnightMs = 57599500
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local; clock.sampled; election.lost', `
+given('a node; election.elected; wait; clock.sampled, district 32400000 3600000, host 32400000 3600000', `
+  in onHostClock
+  timekeeper.synced, no isConfirmed, no local → following
+    says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
+    says clock.sampleRequested
+    source = leader; local = null; clusterOffsetMs = 500; syncedAtMs = 10000; published.source =
+      leader; published.local = null; published.isConfirmed = null; published.offsetMs = 500;
+      published.midnightMs = null; published.planOffsetMs = 500
+`);
+
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled; election.lost', `
   in carrying
   clock.sampled, zoneChange 3600000 7200000 → stays
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: carried, local: {aheadMs: 32400000, zoneMs: 7200000}, offsetMs:
-      32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    says timebase.changed {source: carried, local: {aheadMs: 32400000, zoneMs: 7200000},
+      isConfirmed: true, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
     local.aheadMs = 32400000; local.zoneMs = 7200000; published.local.aheadMs = 32400000;
       published.local.zoneMs = 7200000; published.offsetMs = 32400000; published.midnightMs =
       54000000; published.planOffsetMs = 32400000
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, isOwn true, no local', `
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, no isConfirmed, isOwn true, no local', `
   in inheriting
   clock.sampled, no host → leading
     says clock.wake {id: timebase:sample, atMs: 2000}
@@ -404,54 +487,82 @@ given('a node; timekeeper.synced, isOwn true, no local; clock.sampled, district 
     source = leader
 `);
 
-given('a node; timekeeper.synced, isOwn true, no local; clock.sampled, district 32400000 3600000, host 32400000 3600000; membership.joined', `
+given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled, district 32400000 3600000, host 32400000 3600000; membership.joined', `
   in leading
   timekeeper.ask → stays; peers.a = {aheadMs: 32400500, zoneMs: 3600000}
+  timekeeper.ask, local 28800000 3600000 → stays; peers.a = {aheadMs: 32400500, zoneMs: 3600000}
+`);
+
+given('a node; wait; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, no isConfirmed, isOwn true, no local', `
+  in inheriting
+  clock.sampled, district 32400000 3600000, host 32400000 3600000 → leading
+    says clock.wake {id: timebase:sample, atMs: 12000}
+    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    source = leader; isConfirmed = true; published.source = leader; published.isConfirmed = true
 `);
 
 given('a node; election.elected; timekeeper.synced; stall 20000', `
   in following
   clock.sampled → carrying
     says clock.wake {id: timebase:sample, atMs: 22000}
-    says timebase.changed {source: carried, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: carried, local: {aheadMs: 28800500, zoneMs: 3600000},
+      isConfirmed: true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     source = carried; host = {aheadMs: 28800000, zoneMs: 3600000}; published.source = carried
 `);
 
-given('a node; membership.joined; timekeeper.synced, isOwn true, no local; clock.sampled', `
+given('a node; membership.joined; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled', `
   in leading
   timekeeper.ask → stays; peers.a = {aheadMs: 32400500, zoneMs: 3600000}
 `);
 
-given('a node; election.elected; timekeeper.synced; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, isOwn true, no local', `
+given('a node; election.elected; timekeeper.synced; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, no isConfirmed, isOwn true, no local', `
   in inheriting
   timekeeper.synced → following; says clock.sampleRequested {utcAheadMs: 25200500}; source = leader
+  clock.sampled, district 32400000 3600000, host 32400000 3600000 → leading
+    says clock.wake {id: timebase:sample, atMs: 2000}
+    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    source = leader; local.aheadMs = 32400000; published.local.aheadMs = 32400000;
+      published.offsetMs = 32400000; published.midnightMs = 54000000; published.planOffsetMs =
+      32400000
 `);
 
 given('a node; election.elected; timekeeper.synced; stall 20000; clock.sampled', `
   in carrying
   timekeeper.synced → following
-    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, offsetMs:
-      28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     says clock.sampleRequested {utcAheadMs: 25200500}
     source = leader; syncedAtMs = 20000; published.source = leader
-  timekeeper.synced, no local → following
-    says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
-    says clock.sampleRequested
-    source = leader; local = null; syncedAtMs = 20000; published.source = leader; published.local =
-      null; published.offsetMs = 500; published.midnightMs = null; published.planOffsetMs = 500
 `);
 
-given('a node; membership.joined; timekeeper.synced, isOwn true, no local; clock.sampled; timekeeper.ask', `
+given('a node; membership.joined; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled; timekeeper.ask', `
   in leading
-  timekeeper.synced, isOwn true, no local → inheriting
+  election.lost → carrying
+    says timebase.changed {source: carried, local: {aheadMs: 28800000, zoneMs: 3600000},
+      isConfirmed: false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    source = carried; published.source = carried
+  clock.jumped → carrying
+    says timebase.changed {source: carried, local: {aheadMs: 28805000, zoneMs: 3600000},
+      isConfirmed: false, offsetMs: 28805000, midnightMs: 57595000, planOffsetMs: 28805000}
+    source = carried; local.aheadMs = 28805000; published.source = carried; published.local.aheadMs
+      = 28805000; published.offsetMs = 28805000; published.midnightMs = 57595000;
+      published.planOffsetMs = 28805000
+  timekeeper.synced, no isConfirmed, isOwn true, no local → inheriting
     says clock.sampleRequested {utcAheadMs: 25200000}
     source = null; peers.a = null
   clock.sampled, zoneChange 3600000 7200000 → stays
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 7200000}, offsetMs:
-      32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 7200000}, isConfirmed:
+      false, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
     local.aheadMs = 32400000; local.zoneMs = 7200000; published.local.aheadMs = 32400000;
       published.local.zoneMs = 7200000; published.offsetMs = 32400000; published.midnightMs =
       54000000; published.planOffsetMs = 32400000
+  timekeeper.ask, local 28800000 3600000 → stays
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    local.aheadMs = 28800500; isConfirmed = true; published.local.aheadMs = 28800500;
+      published.isConfirmed = true; published.offsetMs = 28800500; published.midnightMs = 57599500;
+      published.planOffsetMs = 28800500
 `);

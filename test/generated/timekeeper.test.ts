@@ -42,16 +42,16 @@ const usual = {
   'election.elected': { type: 'election.elected', leader: 'b', term: 0 },
   'holder.settled': { type: 'holder.settled' },
   'timebase.changed': {
-    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
-    midnightMs: 0, planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
+    offsetMs: 0, midnightMs: 0, planOffsetMs: 0,
   },
   'timekeeper.ask': {
     type: 'timekeeper.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, sentMs: 0,
-    host: '127.0.0.1',
+    host: '127.0.0.1', local: { aheadMs: 0, zoneMs: 1 },
   },
   'timekeeper.tell': {
     type: 'timekeeper.tell', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 0, sentMs: 0,
-    groupMs: 1000, life: 1, local: { aheadMs: 0, zoneMs: 1 },
+    groupMs: 1000, life: 1, local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
   },
 };
 const events = {
@@ -60,11 +60,17 @@ const events = {
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, leader a, term 1': { ...usual['election.elected'], leader: 'a', term: 1 },
   'election.elected, term 1': { ...usual['election.elected'], term: 1 },
+  'timebase.changed, no isConfirmed': {
+    type: 'timebase.changed', source: 'leader', local: { aheadMs: 0, zoneMs: 1 }, offsetMs: 0,
+    midnightMs: 0, planOffsetMs: 0,
+  },
   'timebase.changed, no local': {
-    type: 'timebase.changed', source: 'leader', offsetMs: 0, midnightMs: 0, planOffsetMs: 0,
+    type: 'timebase.changed', source: 'leader', isConfirmed: true, offsetMs: 0, midnightMs: 0,
+    planOffsetMs: 0,
   },
   'timekeeper.tell, from c': { ...usual['timekeeper.tell'], from: 'c' },
   'timekeeper.tell, groupMs 9000000': { ...usual['timekeeper.tell'], groupMs: 9000000 },
+  'timekeeper.tell, isConfirmed false': { ...usual['timekeeper.tell'], isConfirmed: false },
   'timekeeper.tell, life 2': { ...usual['timekeeper.tell'], life: 2 },
   'timekeeper.tell, local 0 0': { ...usual['timekeeper.tell'], local: { aheadMs: 0, zoneMs: 0 } },
   'timekeeper.tell, sentMs 2000': { ...usual['timekeeper.tell'], sentMs: 2000 },
@@ -99,8 +105,9 @@ given('a node', `
     says clock.wake {id: timekeeper:ask, atMs: 200}
     pendingRequests = [0]; leader = a; term = 1
   clock.sampled → stays; host = 127.0.0.1
-  timebase.changed → stays; local = {aheadMs: 0, zoneMs: 1}
-  timebase.changed, no local → stays
+  timebase.changed → stays; local = {aheadMs: 0, zoneMs: 1}; isConfirmed = true
+  timebase.changed, no local → stays; isConfirmed = true
+  timebase.changed, no isConfirmed → stays; local = {aheadMs: 0, zoneMs: 1}
   holder.settled → stays; settled = true
   clock.jumped → stays
     says timekeeper.voided {reason: the local clock paused or jumped by 100 ms}
@@ -152,7 +159,7 @@ given('a node; election.elected, leader a', `
   clock.due, atMs 1 → stays
   timekeeper.tell → stays
     says timekeeper.synced {offsetMs: 1000, boundMs: 0, term: 0, isOwn: false, local: {aheadMs: 0,
-      zoneMs: 1}}
+      zoneMs: 1}, isConfirmed: true}
     pendingRequests = []; samples = [{offsetMs: 1000, boundMs: 0, takenMs: 0}]; estimates =
       [{offsetMs: 1000, boundMs: 0, takenMs: 0, term: 0, isOwn: false}]; lastLeaderTimeMs = 1000
   timekeeper.tell, from c → stays
@@ -160,14 +167,19 @@ given('a node; election.elected, leader a', `
   timekeeper.tell, sentMs 2000 → stays
   timekeeper.tell, groupMs 9000000 → stays
     says timekeeper.synced {offsetMs: 9000000, boundMs: 0, term: 0, isOwn: false, local: {aheadMs:
-      0, zoneMs: 1}}
+      0, zoneMs: 1}, isConfirmed: true}
     pendingRequests = []; samples = [{offsetMs: 9000000, boundMs: 0, takenMs: 0}]; estimates =
       [{offsetMs: 9000000, boundMs: 0, takenMs: 0, term: 0, isOwn: false}]; lastLeaderTimeMs =
       9000000
   timekeeper.tell, life 2 → stays
   timekeeper.tell, local 0 0 → stays
     says timekeeper.synced {offsetMs: 1000, boundMs: 0, term: 0, isOwn: false, local: {aheadMs: 0,
-      zoneMs: 0}}
+      zoneMs: 0}, isConfirmed: true}
+    pendingRequests = []; samples = [{offsetMs: 1000, boundMs: 0, takenMs: 0}]; estimates =
+      [{offsetMs: 1000, boundMs: 0, takenMs: 0, term: 0, isOwn: false}]; lastLeaderTimeMs = 1000
+  timekeeper.tell, isConfirmed false → stays
+    says timekeeper.synced {offsetMs: 1000, boundMs: 0, term: 0, isOwn: false, local: {aheadMs: 0,
+      zoneMs: 1}}
     pendingRequests = []; samples = [{offsetMs: 1000, boundMs: 0, takenMs: 0}]; estimates =
       [{offsetMs: 1000, boundMs: 0, takenMs: 0, term: 0, isOwn: false}]; lastLeaderTimeMs = 1000
   wait → stays
@@ -181,14 +193,9 @@ given('a node; clock.sampled', `
   clock.sampled → stays
 `);
 
-given('a node; holder.settled', `
+given('a node; timebase.changed', `
   in unsynced
-  holder.settled → stays
-`);
-
-given('a node; clock.jumped', `
-  in unsynced
-  clock.jumped → stays; says timekeeper.voided {reason: the local clock paused or jumped by 100 ms}
+  timebase.changed → stays
 `);
 
 given('a node; election.elected; election.elected, leader a', `
@@ -220,6 +227,12 @@ given('a node; election.elected; election.elected, leader a', `
     says wire.send {to: a, message: timekeeper.ask {sentMs: 0}}
     says clock.wake {id: timekeeper:ask, atMs: 200}
     estimates = []; discardedAtMs = 0
+  timekeeper.tell, isConfirmed false → stays
+    says timekeeper.voided {reason: a time sample from the leader contradicts the current clock
+      estimate}
+    says wire.send {to: a, message: timekeeper.ask {sentMs: 0}}
+    says clock.wake {id: timekeeper:ask, atMs: 200}
+    estimates = []; discardedAtMs = 0
 `);
 
 given('a node; election.elected; election.elected, leader a, term 1', `
@@ -228,6 +241,13 @@ given('a node; election.elected; election.elected, leader a, term 1', `
     says timekeeper.kept {term: 0, offsetMs: 0, related: [{term: 0, boundMs: 0}]}
     says timekeeper.synced {offsetMs: 0, boundMs: 0, term: 0, isOwn: true}
     pendingRequests = []; leader = b; term = 0
+`);
+
+given('a node; election.elected; timebase.changed', `
+  in keeping
+  timekeeper.ask → stays
+    says wire.send {to: a, message: timekeeper.tell {term: 0, sentMs: 0, groupMs: 0, life: 1, local:
+      {aheadMs: 0, zoneMs: 1}, isConfirmed: true}}
 `);
 
 given('a node; election.elected, leader a; timekeeper.tell, groupMs 9000000', `
@@ -258,4 +278,5 @@ given('a node; election.elected, leader a; timekeeper.tell, groupMs 9000000', `
     pendingRequests = [0]; samples = []; estimates = []; lastLeaderTimeMs = null; discardedAtMs = 0
   timekeeper.tell, groupMs 9000000 → stays
   timekeeper.tell, local 0 0 → stays
+  timekeeper.tell, isConfirmed false → stays
 `);

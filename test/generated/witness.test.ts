@@ -47,7 +47,7 @@ const usual = {
   'mode.changed': { type: 'mode.changed', mode: 'flash', reason: 'override' },
   'phases.ask': {
     type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
-    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true, stateFrom: 'x',
   },
   'replica.committed': {
     type: 'replica.committed', index: 4, term: 1,
@@ -60,7 +60,7 @@ const usual = {
   },
   'timekeeper.synced': {
     type: 'timekeeper.synced', offsetMs: 0, boundMs: 5, term: 1, isOwn: true,
-    local: { aheadMs: 0, zoneMs: 1 },
+    local: { aheadMs: 0, zoneMs: 1 }, isConfirmed: true,
   },
 };
 const events = {
@@ -70,6 +70,10 @@ const events = {
   'phases.ask, alarmChanges false': { ...usual['phases.ask'], alarmChanges: false },
   'phases.ask, forMs 0': { ...usual['phases.ask'], forMs: 0 },
   'phases.ask, from c': { ...usual['phases.ask'], from: 'c' },
+  'phases.ask, no stateFrom': {
+    type: 'phases.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100,
+    reply: { host: '127.0.0.1', port: 7000 }, forMs: 5000, alarmChanges: true,
+  },
   'replica.committed, command preempt.call fire, index 5': {
     ...usual['replica.committed'], index: 5,
     command: { kind: 'preempt.call', id: 'fire', intersection: 'x', group: 'p', forS: 30 },
@@ -86,6 +90,7 @@ const events = {
   'replica.committed, command term.open, index 6': {
     ...usual['replica.committed'], index: 6, command: { kind: 'term.open', leader: 'a' },
   },
+  'timekeeper.synced, isConfirmed false': { ...usual['timekeeper.synced'], isConfirmed: false },
   'timekeeper.synced, isOwn false': { ...usual['timekeeper.synced'], isOwn: false },
   'timekeeper.synced, local 0 0': {
     ...usual['timekeeper.synced'], local: { aheadMs: 0, zoneMs: 0 },
@@ -119,10 +124,12 @@ given('a node with an unshared intersection', `
   timekeeper.synced → stays
   timekeeper.synced, isOwn false → stays
   timekeeper.synced, local 0 0 → stays
+  timekeeper.synced, isConfirmed false → stays
   lamps.shown, lamps red red → stays
   phases.ask, from c → stays
   phases.ask, forMs 0 → stays
   phases.ask, alarmChanges false → stays
+  phases.ask, no stateFrom → stays
   clock.due → stays
   replica.committed → stays
   replica.committed, command right.grant → stays
