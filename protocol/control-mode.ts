@@ -17,7 +17,7 @@ export const MODE_REASONS = {
   preemption: 'preemption call',
   configured: 'set by the district file',
   noPlan: 'no plan covers the intersection',
-  noClusterTime: 'the time of day is unknown',
+  noClusterTime: 'no leader has given the time',
   noSensors: 'no working vehicle sensors',
   sensorsLost: 'vehicle detection has failed',
   noDetections: 'the sensors detect no vehicles',

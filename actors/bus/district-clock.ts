@@ -11,6 +11,8 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import type { Clock } from './clock.ts';
 
+/** A clock that shows an earlier date has never been set. Boards start in 1970, 2000 or 2010. */
+const SET_FROM_MS = Date.UTC(2025, 0, 1);
 /** Interval at which the clocks are compared for alarms. */
 export const COMPARISON_INTERVAL_MS = 5_000;
 /** How long a jump of the district's time is reported. */
@@ -30,6 +32,8 @@ export interface DistrictClockOptions {
   readonly clock: Clock;
   /** Returns the host's time of day in Unix milliseconds. */
   readonly wall: () => number;
+  /** A caller that provides the minutes since midnight also vouches for the date of `wall`. */
+  readonly minute?: () => number;
 }
 
 const agree = (aMs: number, bMs: number): boolean => Math.abs(aMs - bMs) <= CLOCK_TOLERANCE_MS;
@@ -61,6 +65,11 @@ export class DistrictClock {
     }
   }
 
+  /** False for a time that shows only that its clock has never been set. */
+  isSet(wallMs: number): boolean {
+    return wallMs >= SET_FROM_MS || this.#options.minute !== undefined;
+  }
+
   /** Records the timestamp of a message. The timestamp was rounded down to whole seconds. */
   record(peer: string, timestampS: number, at: number): void {
     if (this.#peers.has(peer)) this.#peers.set(peer, timestampS * 1000 + 500 - at);
@@ -83,7 +92,12 @@ export class DistrictClock {
   compare(): ClockFault[] {
     const { id, wall, clock } = this.#options;
     const ownMs = wall() - clock.now();
-    const referenceMs = this.#update(ownMs) ?? ownMs;
+    // Unset clocks agree with each other, but are no reason to blame one that is set.
+    const candidatesMs = [this.#update(ownMs), ownMs, ...this.#peers.values()];
+    const referenceMs =
+      candidatesMs.find((ms) => ms !== undefined && this.isSet(clock.now() + ms)) ??
+      candidatesMs[0] ??
+      ownMs;
     const differing = [[id, ownMs] as const, ...this.#peers].flatMap(([node, ms]): ClockFault[] =>
       ms === undefined || agree(ms, referenceMs)
         ? []

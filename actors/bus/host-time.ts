@@ -13,8 +13,6 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Clock, createLocalTimeConverter, getDayNames, type LocalTime } from './clock.ts';
 import type { DistrictClock } from './district-clock.ts';
 
-/** A clock that shows an earlier date has never been set. Boards start in 1970, 2000 or 2010. */
-const SET_FROM_MS = Date.UTC(2025, 0, 1);
 /** How long a change of the UTC offset is reported, so that every sample interval sees it. */
 const ZONE_CHANGE_MS = 600_000;
 /** Readings are rounded, so that a clock that has not moved gives the same one. */
@@ -25,7 +23,7 @@ export interface HostTimeOptions {
   readonly district: Pick<District, 'timeZone' | 'holidays'>;
   readonly clock: Clock;
   readonly wall: () => number;
-  /** Replaces the minutes since midnight. Its caller also vouches for the date of `wall`. */
+  /** Replaces the minutes since midnight. */
   readonly minute?: () => number;
 }
 
@@ -84,9 +82,9 @@ export class HostTime {
   }
 
   #toLocalClock(wallMs: number): LocalClock | undefined {
-    const { clock, minute } = this.#options;
+    const { clock } = this.#options;
     const steps = Math.floor((wallMs - clock.now()) / RESOLUTION_MS + 0.5);
-    if (wallMs > DATE_MS_MAX || (wallMs < SET_FROM_MS && !minute)) return undefined;
+    if (wallMs > DATE_MS_MAX || !this.#districtClock.isSet(wallMs)) return undefined;
     const zoneMs = this.#findZoneMs(wallMs);
     return { aheadMs: steps * RESOLUTION_MS + zoneMs, zoneMs };
   }

@@ -3,7 +3,7 @@ import { appendTo } from '../../protocol/collections.ts';
 import type { NodeStatus } from '../../runtime/operator/district-status.ts';
 import { formatLogTime } from './journal-text.ts';
 
-/** Nodes whose times differ by less are shown in one row. Their reports arrive at different times. */
+/** Nodes whose times differ by less are shown in one row. Their reports may have been delayed. */
 const SAME_TIME_MS = 5_000;
 
 const describeSource = ({ source, localMs, ownPlan }: NonNullable<NodeStatus['timeBase']>) => {
@@ -11,7 +11,7 @@ const describeSource = ({ source, localMs, ownPlan }: NonNullable<NodeStatus['ti
   if (source === undefined) return 'waiting for a leader';
   if (localMs === undefined)
     return source === 'leader' ? "no host's clock is set" : "the host's clock is not set";
-  if (source === 'leader') return `from the leader${plan}`;
+  if (source === 'leader') return `the leader's time${plan}`;
   return `on its own clock, ${source === 'host' ? "which is the host's" : 'set by the last leader'}${plan}`;
 };
 

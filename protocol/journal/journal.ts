@@ -260,7 +260,7 @@ export const journalTable = {
     kind: Type.Literal('startup'),
     status: Type.String({ description: 'The start-up status, such as `verified`.' }),
   }),
-  /** The node's local time has another source, has been corrected, or has passed midnight. */
+  /** The node's local time has another source or a new estimate, or has passed midnight. */
   timeBase: Type.Object({
     ...common,
     kind: Type.Literal('timeBase'),

@@ -181,7 +181,7 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
       // comes from their discovery announcements.
       const message = beat ?? announce;
       const leader = message?.leader ?? null;
-      const { control, startup, timeBase } = alarms.get(node) ?? {};
+      const { control, startup, timeBase, at = now } = alarms.get(node) ?? {};
       const isRetired = alarms.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired');
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
       return {
@@ -200,12 +200,17 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
         nextContract: announce?.next ?? null,
         ...(isRetired && { isRetired }),
         ...(startup !== undefined && { startup }),
-        ...(timeBase && { timeBase }),
+        ...(timeBase && { timeBase: advanceLocalTime(timeBase, now - at) }),
         ...(control && { mode: control.mode }),
         ...(control?.reason !== undefined && { modeReason: control.reason }),
       };
     });
 };
+
+const advanceLocalTime = (timeBase: TimeBaseStatus, ms: number): TimeBaseStatus =>
+  timeBase.localMs === undefined
+    ? timeBase
+    : { ...timeBase, localMs: Math.round(timeBase.localMs + ms) };
 
 const summariseClusters = (nodes: readonly NodeStatus[]): ClusterStatus[] =>
   [...new Set(nodes.map(({ group }) => group))].sort().map((group) => {

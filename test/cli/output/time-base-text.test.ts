@@ -20,7 +20,7 @@ test('names the cabinets that run on their own clock, and their own plan', () =>
   );
   expect(text?.split('\n').slice(1)).toEqual([
     'Local time',
-    '2027-01-14 07:30:15-07:00 (from the leader): n1, n2',
+    "2027-01-14 07:30:15-07:00 (the leader's time): n1, n2",
     '2027-01-14 07:30:15-07:00 (on its own clock, set by the last leader, with the plan rush.t0.1 of its own timetable): n3',
     "2027-01-14 07:31:15-07:00 (on its own clock, which is the host's): n4",
     "unknown (the host's clock is not set): n5",

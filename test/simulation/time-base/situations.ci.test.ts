@@ -235,6 +235,20 @@ test('a cabinet that starts alone in 1970 runs free until its clock is set', asy
   expect(await street.measureS(rush)).toEqual(onTime());
 });
 
+test('unset clocks are blamed, also if they are the majority', async () => {
+  const street = await startStreet();
+  const { simulation } = street;
+  for (const id of ['n1', 'n2']) simulation.setWall(id, -START_MS);
+  await street.runUntil(2);
+  for (const id of simulation.ids) {
+    const blamed = simulation
+      .node(id)
+      .alarms.flatMap(({ alarm, about }) => (alarm === 'clockDiffers' ? about : []));
+    expect(blamed.sort(), id).toEqual(['n1', 'n2']);
+  }
+  expect(street.moves).toEqual([]);
+});
+
 test('a suspended host returns to the time of day without a leader', async () => {
   const street = await startStreet();
   street.cutAll();
