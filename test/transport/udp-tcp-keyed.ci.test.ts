@@ -95,7 +95,7 @@ describe('a node with a key', () => {
     socket.on('error', () => {}).resume();
     await once(socket, 'close');
     expect(recorder.errors[0]).toMatch(
-      /TLS handshake with the district key failed \(ERR_TLS_HANDSHAKE_TIMEOUT\)/,
+      /the TLS handshake did not finish \(ERR_TLS_HANDSHAKE_TIMEOUT\)/,
     );
   });
 });

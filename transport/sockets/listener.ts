@@ -65,16 +65,12 @@ export class Listener {
         // After a handshake timeout the server only reports the error and leaves the socket open.
         socket.destroy();
         const code = errorCodeOf(error);
-        if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') {
-          onError(
-            'handshake',
-            `disconnected ${host}: the TLS handshake timed out; check the firewalls and the MTU between the hosts`,
-          );
-        } else
-          onError(
-            'keyless',
-            `disconnected ${host}: TLS handshake with the district key failed (${code})`,
-          );
+        // Only an error of TLS itself is about the key. A timeout or a reset is not.
+        const isKeyless = code?.startsWith('ERR_SSL_');
+        const failure = isKeyless
+          ? `TLS handshake with the district key failed (${code})`
+          : `the TLS handshake did not finish (${code}); check the firewalls and the MTU between the hosts, and their load`;
+        onError(isKeyless ? 'keyless' : 'handshake', `disconnected ${host}: ${failure}`);
       })
       .on('drop', () =>
         onError(
