@@ -17,6 +17,8 @@ const RUN_MS = 18 * MINUTE_MS;
 const TRANSITION_MS = 110_000;
 /** A plan may start a minute late, and a node waits for another if it loses its leader just then. */
 const PLAN_DELAY_MS = 150_000;
+/** A leader first notices whom it has lost, and then corrects the time and tells the others. */
+const CORRECTION_MS = 45_000;
 const DRIFT_PPM = 100;
 const TOLERANCE_S = 1 + (DRIFT_PPM * RUN_MS) / 1e9;
 const IN_STEP_S = 0.15;
@@ -104,8 +106,10 @@ const assessHosts = (simulation: Simulation, hosts: readonly Host[]) => {
     const ledBy = leader ? `${leader.id} ${group.map(({ id, errorMs }) => [id, errorMs])}` : '';
     for (const host of group) {
       if (host.ledBy !== ledBy || !leader) Object.assign(host, { ledBy, ledSinceMs: nowMs });
+      const isLedRight = isRight && (host.isRight || nowMs - host.ledSinceMs >= CORRECTION_MS);
       // Until it has had a leader, a node follows its own clock.
-      const isNowRight = leader ? isRight : host.hasHadLeader ? host.isRight : host.errorMs === 0;
+      const isAloneRight = host.hasHadLeader ? host.isRight : host.errorMs === 0;
+      const isNowRight = leader ? isLedRight : isAloneRight;
       host.hasHadLeader ||= host.leader !== undefined;
       if (isNowRight !== host.isRight) Object.assign(host, { isRight: isNowRight, movedMs: nowMs });
     }
