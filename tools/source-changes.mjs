@@ -29,5 +29,6 @@ export const findChangedSource = (root) => {
       entry.isDirectory() ? sourceFolders.includes(entry.name) : TOP_LEVEL_SOURCE.test(entry.name),
     )
     .flatMap((entry) => listFiles('.', entry))
+    .filter((file) => !file.endsWith('.tsbuildinfo'))
     .find((file) => readModifiedMs(join(root, file)) > startedMs);
 };
