@@ -2,6 +2,7 @@
  * Runs an operator command from the command line: passes Ctrl-C on, and prints the progress as it
  * happens. With `--json`, the progress goes to standard error.
  */
+
 import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
@@ -11,6 +12,7 @@ import {
   type OperatorCommand,
   runCommand,
 } from '../../runtime/operator/command-runner.ts';
+import { quoteArgument } from '../../runtime/operator/quote-argument.ts';
 
 export interface OutputOptions {
   readonly json?: true;
@@ -44,8 +46,6 @@ export const createProgressPrinter = ({ json }: OutputOptions): ((line?: string)
 /** The options with which a suggested command reaches the same district. */
 const REPEATED_OPTIONS = ['interface', 'peers', 'keyFile', 'insecure', 'nats', 'socket'];
 
-const quote = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `"${word}"`);
-
 const formatConnection = (options: object): string[] =>
   Object.entries(options).flatMap(([name, value]) => {
     if (!REPEATED_OPTIONS.includes(name) || !value || `${value}` === '') return [];
@@ -54,7 +54,7 @@ const formatConnection = (options: object): string[] =>
     // A server's URL may contain a password.
     return value === true
       ? flag
-      : [flag, name === 'nats' && /@/.test(value) ? 'URL' : quote(`${value}`)];
+      : [flag, name === 'nats' && /@/.test(value) ? 'URL' : quoteArgument(`${value}`)];
   });
 
 export const runOperatorCommand = async <L extends Link, R>(
@@ -69,7 +69,7 @@ export const runOperatorCommand = async <L extends Link, R>(
     const remedy = [obstacle.remedy, advise?.(obstacle)].filter(Boolean).join('. ');
     return { ...obstacle, remedy };
   };
-  const fileArgument = file === undefined || file === shippedDistrict ? [] : [quote(file)];
+  const fileArgument = file === undefined || file === shippedDistrict ? [] : [quoteArgument(file)];
   const formatUndo = (undo: readonly string[]) =>
     [
       'To restore the previous state, run:',

@@ -12,5 +12,5 @@ export const hasFallbackCycle = (
 ): boolean => fallbackCycle === true && !isShared(intersection);
 
 export const describeFallback = (intersection: string): string =>
-  'signals still cycle, unless the lamp driver is down too or an order or preemption was in force; ' +
+  'signals still cycle, unless the lamp driver is down or latched, or an order or preemption was in force; ' +
   `to make them flash, run "greenwave flash ${intersection} FILE" at the cabinet`;

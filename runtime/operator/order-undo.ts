@@ -1,9 +1,11 @@
 /** Says what an order displaces, whether that returns by itself, and how to restore it. */
+
 import { isLampOrder, replaces, withSuspended } from '../../machines/replicated-state/orders.ts';
 import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
 import { findEndedOrders, isForcing, type OrderCommand } from './order-commands.ts';
+import { quoteArgument } from './quote-argument.ts';
 
 /** Returns the overrides in `state` that a command would end, replace or suspend. */
 export const findDisplacedOrders = (state: State, command: OrderCommand): Order[] => {
@@ -36,13 +38,15 @@ export const mustSuspend = (state: State, command: OrderCommand, author: Audit):
   );
 };
 
+/** The repetition keeps the author, on whom it depends whether a timed order suspends it. */
 const formatRepetition = (order: Order, wallMs: number): string[] => {
   const { intersection, order: kind, of, on, untilMs } = order;
   // Only RSMP sets a sensitivity.
   if (kind === 'sensitivity' || (untilMs !== undefined && untilMs <= wallMs)) return [];
   const values = kind === 'sensor' ? ['empty', 'occupied'] : ['off', 'on'];
   const duration = untilMs !== undefined && `--for ${Math.ceil((untilMs - wallMs) / 1000)}s`;
-  const words = [intersection, kind, of, on !== undefined && values[Number(on)], duration];
+  const author = `--by ${quoteArgument(readAudit(order.by).user ?? 'unknown')}`;
+  const words = [intersection, kind, of, on !== undefined && values[Number(on)], duration, author];
   return [`order ${words.filter(Boolean).join(' ')}`];
 };
 

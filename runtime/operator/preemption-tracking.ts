@@ -132,6 +132,9 @@ export const trackCalls = (
     }
   });
   let committed: Committed[] = [];
+  // A call replaces an earlier one with its id, and clearing it would not bring that back.
+  const { preemptions = [] } = client.state();
+  const isRenewal = legs.some((leg) => preemptions.some(({ id }) => id === leg.id));
   const route = legs.map(({ intersection, group }) => `${intersection}:${group}`).join(',');
   return {
     send: async () => {
@@ -171,7 +174,7 @@ export const trackCalls = (
         return buildOutcome(leg, { index, commitMs: ms }, record, nodes);
       });
     },
-    undo: [`preempt --route ${route} --clear`],
+    undo: isRenewal ? [] : [`preempt --route ${route} --clear`],
   };
 };
 

@@ -2,9 +2,11 @@
  * Every operator command in every state of a district. A cell compares the exit code and the named
  * cause with what the lamps do, during the fault and after its repair.
  */
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { readAudit } from '../../../../protocol/cluster/audit.ts';
 import { CHART_STATES, type ChartState, type Run, VirtualDistrict } from './virtual-district.ts';
 
 /** A district, with the follower `k` whose intersection the command is about. */
@@ -347,7 +349,7 @@ export const checkUndo = async (
   const scene = await openFaultyScene([name], fault);
   const { town, k, leader } = scene;
   const summarise = () => [
-    town.state(leader).orders?.map(({ order }) => order),
+    town.state(leader).orders?.map(({ order, by }) => [order, readAudit(by).user]),
     town.state(leader).plan?.cycleS,
   ];
   const before = summarise();
