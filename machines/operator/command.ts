@@ -196,7 +196,7 @@ export const commandMachine = setup({
             actions: { type: 'recordOutcome', params: { outcome: 'unknown' } },
           },
           {
-            description: 'Refused.',
+            description: 'The command was refused.',
             target: 'ended',
             actions: { type: 'recordOutcome', params: { outcome: 'failed' } },
           },
