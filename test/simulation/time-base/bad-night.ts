@@ -35,6 +35,8 @@ interface Host {
   side: number;
   leader?: string | undefined;
   hasHadLeader?: boolean;
+  /** True if a leader may have given the node a wrong time, which it passes on until corrected. */
+  isMisled?: boolean;
   /** True if the clocks that the node has consulted must have given it the right time. */
   isRight: boolean;
   /** The start of the latest transition that the node's start or a change of `isRight` causes. */
@@ -78,6 +80,7 @@ const injectFault = (simulation: Simulation, hosts: Host[], random: Random, unse
           ledBy: '',
           leader: undefined,
           hasHadLeader: false,
+          isMisled: false,
         });
         simulation.restart(host.id);
       });
@@ -103,10 +106,13 @@ const assessHosts = (simulation: Simulation, hosts: readonly Host[]) => {
     // Of two equal halves, the right one keeps a time that was right.
     const isRight =
       wrong.length * 2 < group.length || (wereRight && wrong.length * 2 === group.length);
+    const isMisled = group.some((host) => host.isMisled);
     const ledBy = leader ? `${leader.id} ${group.map(({ id, errorMs }) => [id, errorMs])}` : '';
     for (const host of group) {
       if (host.ledBy !== ledBy || !leader) Object.assign(host, { ledBy, ledSinceMs: nowMs });
-      const isLedRight = isRight && (host.isRight || nowMs - host.ledSinceMs >= CORRECTION_MS);
+      const isCorrected = nowMs - host.ledSinceMs >= CORRECTION_MS;
+      const isLedRight = isRight && (isCorrected || (host.isRight && !isMisled));
+      if (leader) host.isMisled = !isRight || (isMisled && !isCorrected);
       // Until it has had a leader, a node follows its own clock.
       const isAloneRight = host.hasHadLeader ? host.isRight : host.errorMs === 0;
       const isNowRight = leader ? isLedRight : isAloneRight;
