@@ -11,6 +11,8 @@ const CONVERGENCE_TIMEOUT_MS = 60_000;
 const STABLE_MS = 2_000;
 /** Time for a changeover, the start-up sequence and one green. */
 export const LAMPS_TIMEOUT_MS = 60_000;
+/** Longer than any call that an incident places. */
+const PREEMPTION_TIMEOUT_MS = 120_000;
 /** Time for a green that was queued before the convergence to start. */
 const QUEUE_MS = 5_000;
 /** Time in which signals that cycle start a green. */
@@ -71,6 +73,9 @@ const verify = async (field: Field): Promise<void> => {
   const sinceMs = simulation.now() + (isDisputed ? QUEUE_MS : 0);
   if (isDisputed) await field.wait(QUEUE_MS + GREEN_INTERVAL_MS);
   const find = () => rule.findDifference(nodes, sinceMs);
+  // Signals that serve a preemption start no further green. Another invariant checks that it ends.
+  const isPreempted = () => nodes.some((node) => simulation.invariants.calls.isServing(node));
+  await field.waitUntil(() => !find() || !isPreempted(), PREEMPTION_TIMEOUT_MS, POLL_INTERVAL_MS);
   await field.waitUntil(() => !find(), LAMPS_TIMEOUT_MS, POLL_INTERVAL_MS);
   field.failIfFound(find());
   rule.waiting.clear();

@@ -71,6 +71,23 @@ test('these runs have every kind of incident', () => {
   expect(new Set(kinds)).toEqual(new Set(Object.keys(incidents)));
 });
 
+test('a green that a preemption holds beyond the incident is no violation', async () => {
+  const { simulation } = await runIncidents({
+    seed: 71030,
+    nodes: 3,
+    keys: 'holders',
+    schedule: [
+      { kind: 'reviveRetired', index: 0 },
+      { kind: 'replaceBoards', index: 1, hasCall: true },
+    ],
+    district: createDistrict(3),
+    durationMs: 0,
+    faults: 'heavy',
+    tools: operatorTools,
+  });
+  expect(simulation.violations).toEqual([]);
+});
+
 test('an order that has expired without a majority stays expired after a recovery', async () => {
   const district = createDistrict(3);
   const field = new Field({ seed: 1, district, keys: 'none', tools: operatorTools });
