@@ -23,6 +23,9 @@ const ROOT = new URL('../..', import.meta.url).pathname;
  */
 const PACKED_BYTES_MAX = 8_500_000;
 
+/** A busy host may pause any program, and a member then says so. */
+const PAUSE_WARNING = /^the process of \S+ was paused for .*\n/gm;
+
 interface Packed {
   readonly filename: string;
   readonly size: number;
@@ -171,7 +174,8 @@ const start = (program: string, home: string, ...args: string[]) => {
   const ended = once(child, 'close').then(([code]) => code as number | null);
   return {
     ended,
-    output: () => printed,
+    output: () => printed.replace(PAUSE_WARNING, ''),
+    wasPaused: () => printed.search(PAUSE_WARNING) >= 0,
     signal: (name: NodeJS.Signals) => child.kill(name),
     waitForOutput: (text: string) => vi.waitFor(() => expect(printed).toContain(text), 30_000),
     stop: () => {
@@ -255,6 +259,7 @@ test("the README's job moves when its leader is frozen, stopped and killed", asy
   await awaitWorking(without(frozen));
   frozen.signal('SIGCONT');
   await expect.poll(frozen.isWorking).toBe(false);
+  await expect.poll(frozen.wasPaused).toBe(true);
 
   const stopped = await awaitWorking(all);
   stopped.signal('SIGINT');
