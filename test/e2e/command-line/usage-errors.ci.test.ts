@@ -60,7 +60,7 @@ test('a web UI port that is already in use is reported', async () => {
 });
 
 test('a run that is too short to light a lamp fails with an explanation', async () => {
-  const process = sandbox.start('up', 'town.json', '--for', '0.1', '--no-ui', '--no-traffic');
+  const process = sandbox.start('up', 'town.json', '--for', '0.001', '--no-ui', '--no-traffic');
   expect(await process.ended()).toBe(1);
   expect(process.stdout).toMatch(
     /No lamp was lit within .* Run for longer, for example with --for 60\./,
