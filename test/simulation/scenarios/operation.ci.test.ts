@@ -22,12 +22,16 @@ const createRecordedSimulation = (
 ) => {
   const shown: { t: number; intersection: string; lamps: Lamps }[] = [];
   const facts: { t: number; node: string; event: Emitted }[] = [];
+  /** By how much the time in which each node counts its cycles is ahead of the simulation's. */
+  const planLeadsMs = new Map<string, number>();
   const journal = (line: JournalLine) => {
     if (line.kind === 'lamps') shown.push(line);
+    if (line.kind === 'timeBase' && line.planMs !== undefined)
+      planLeadsMs.set(line.node, line.planMs - line.t);
     if (line.kind === 'fact') facts.push(line);
   };
   const city = createSimulation({ seed, district: count, journal, ...(clocks && { clocks }) });
-  return { city, shown, facts };
+  return { city, shown, facts, planLeadsMs };
 };
 
 type RecordedSimulation = ReturnType<typeof createRecordedSimulation>;
@@ -53,10 +57,10 @@ const isKeeper = (city: Simulation, id: string) =>
 
 /**
  * For each cycle of a node, returns the difference in milliseconds between the actual start and the
- * start that the plan specifies on the leader's clock.
+ * start that the plan specifies in the leader's time base.
  */
 const deviationsMs = (
-  { city, facts }: RecordedSimulation,
+  { city, facts, planLeadsMs }: RecordedSimulation,
   node: string,
   fromMs: number,
 ): number[] => {
@@ -64,15 +68,13 @@ const deviationsMs = (
   const plan = phases?.plan ?? { id: '', cycleS: 1, intersections: [] };
   const planned = plan.intersections.find(({ id }) => id === `x${node.slice(1)}`);
   const first = planned?.splits[0]?.stage;
-  const keeper = city.place(city.ids.find((id) => isKeeper(city, id)) ?? '');
-  const time = keeper.stateOf('timekeeper')?.context as { offsetMs: number } | undefined;
-  const groupMs = keeper.clock.now() + (time?.offsetMs ?? 0) - city.now();
+  const leadMs = planLeadsMs.get(city.ids.find((id) => isKeeper(city, id)) ?? '') ?? Number.NaN;
   const cycleMs = plan.cycleS * SECOND;
   return facts.flatMap(({ t, node: who, event }) => {
     if (who !== node || t < fromMs || event.type !== 'phases.changed' || event.stage !== first) {
       return [];
     }
-    const phase = (t + groupMs - (planned?.offsetS ?? 0) * SECOND + cycleMs / 2) % cycleMs;
+    const phase = (t + leadMs - (planned?.offsetS ?? 0) * SECOND + cycleMs / 2) % cycleMs;
     return [Math.abs(phase - cycleMs / 2)];
   });
 };
