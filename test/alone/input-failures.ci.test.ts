@@ -53,11 +53,15 @@ describe.skipIf(isSkipped('failures of real input servers', listMissingServers()
       const delaysMs = sensors.map((about) => (lastAlarm(about)?.t ?? 0) - faultMs);
       console.log(`${fault}: alarms after ${delaysMs.join(', ')} ms`);
       expect(Math.max(...delaysMs), fault).toBeLessThan(ALARM_MS_MAX);
-      const alarmMs = Date.now();
+      const [alarmMs, lineCount] = [Date.now(), node.lines.length];
       await driver.until(`recall: ${fault}`, () =>
         GROUPS.slice(1).every((id) => isServed(id, alarmMs)),
       );
-      expect(sensors.map((about) => (lastAlarm(about)?.t ?? 0) - faultMs)).toEqual(delaysMs);
+      // An alarm may get a new reason, but it stands for as long as the fault.
+      const ended = node.lines
+        .slice(lineCount)
+        .flatMap((line) => (line.kind === 'alarm' && line.standing === 'ended' ? line.about : []));
+      expect(sensors.filter((about) => ended.includes(about))).toEqual([]);
       await repair();
     };
 
