@@ -12,7 +12,7 @@ const STABLE_MS = 2_000;
 /** Time for a changeover, the start-up sequence and one green. */
 export const LAMPS_TIMEOUT_MS = 60_000;
 /** Longer than any call that an incident places. */
-const PREEMPTION_TIMEOUT_MS = 120_000;
+const CALL_MS_MAX = 120_000;
 /** Time for a green that was queued before the convergence to start. */
 const QUEUE_MS = 5_000;
 /** Time in which signals that cycle start a green. */
@@ -73,10 +73,14 @@ const verify = async (field: Field): Promise<void> => {
   const sinceMs = simulation.now() + (isDisputed ? QUEUE_MS : 0);
   if (isDisputed) await field.wait(QUEUE_MS + GREEN_INTERVAL_MS);
   const find = () => rule.findDifference(nodes, sinceMs);
-  // Signals that serve a preemption start no further green. Another invariant checks that it ends.
-  const isPreempted = () => nodes.some((node) => simulation.invariants.calls.isServing(node));
-  await field.waitUntil(() => !find() || !isPreempted(), PREEMPTION_TIMEOUT_MS, POLL_INTERVAL_MS);
-  await field.waitUntil(() => !find(), LAMPS_TIMEOUT_MS, POLL_INTERVAL_MS);
+  // Signals that serve a preemption start no further green, so the timeout counts from its end.
+  let fromMs = simulation.now();
+  const isDecided = () => {
+    if (nodes.some((node) => simulation.invariants.calls.isServing(node)))
+      fromMs = simulation.now();
+    return !find() || simulation.now() >= fromMs + LAMPS_TIMEOUT_MS;
+  };
+  await field.waitUntil(isDecided, CALL_MS_MAX + LAMPS_TIMEOUT_MS, POLL_INTERVAL_MS);
   field.failIfFound(find());
   rule.waiting.clear();
   rule.lost.clear();

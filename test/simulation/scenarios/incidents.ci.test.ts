@@ -73,13 +73,10 @@ test('these runs have every kind of incident', () => {
 
 test('a green that a preemption holds beyond the incident is no violation', async () => {
   const { simulation } = await runIncidents({
-    seed: 71030,
+    seed: 71189,
     nodes: 3,
-    keys: 'holders',
-    schedule: [
-      { kind: 'reviveRetired', index: 0 },
-      { kind: 'replaceBoards', index: 1, hasCall: true },
-    ],
+    keys: 'shared',
+    schedule: [{ kind: 'freeDisk', index: 0, hasCall: true }],
     district: createDistrict(3),
     durationMs: 0,
     faults: 'heavy',
