@@ -181,7 +181,9 @@ export const CASES = {
   stage: {
     line: 'order xK stage ns FILE',
     exits: { ...NO_LAMPS, preempted: 1 },
-    hasEffect: (scene) => shows('NS', 'green')(scene) && shows('walk', 'green')(scene),
+    // The stage's walk signal may have ended before the order arrives.
+    hasEffect: (scene) =>
+      shows('NS', 'green')(scene) && scene.town.state(scene.k).orders?.[0]?.order === 'stage',
     lasts: true,
   },
   normal: {
