@@ -1,9 +1,12 @@
 /** Tests that a command sent over NATS counts as refused only if no attempt can have taken effect. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { sendCommand } from '../../../integrations/nats/client/command-sender.ts';
 import { BusyError } from '../../../integrations/nats/client/gateway-client.ts';
 import { NoResponseError } from '../../../integrations/nats/client/request-reply.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
+
+const NONCE = { number: 'n', gateway: 'g', reportsOutcomes: true };
+const COMMAND = { kind: 'order.give', intersection: 'x1', order: 'dark' } as const;
 
 const ERRORS = {
   'no nonce': new NoResponseError('no response'),
@@ -26,22 +29,33 @@ test.concurrent.for<[(keyof typeof ERRORS)[], string]>([
   [['no response', 'busy'], 'unknown'],
 ])('the attempts %j have the outcome %s', async ([attempts, expected]) => {
   const remaining = [...attempts];
-  let attempt = remaining[0] ?? 'commit';
   const client = {
     fetchNonce: async () => {
-      attempt = remaining.shift() ?? 'commit';
-      if (attempt === 'no nonce') throw ERRORS[attempt];
-      return { number: 'n', gateway: 'g', reportsOutcomes: true };
+      if (remaining[0] !== 'no nonce') return NONCE;
+      remaining.shift();
+      throw ERRORS['no nonce'];
     },
     sendOrder: async () => {
+      const attempt = remaining.shift() ?? 'commit';
       if (ERRORS[attempt]) throw ERRORS[attempt];
       return { index: 1, term: 1 };
     },
   };
-  const command = { kind: 'order.give', intersection: 'x1', order: 'dark' } as const;
-  const outcome = await sendCommand(client, command, () => remaining.length === 0).then(
+  const outcome = await sendCommand(client, COMMAND, () => remaining.length === 0).then(
     () => 'committed',
     (error) => (error instanceof UnknownOutcomeError ? 'unknown' : 'refused'),
   );
   expect([outcome, remaining]).toEqual([expected, []]);
+});
+
+test('a command that is abandoned while it fetches its nonce is not sent', async () => {
+  let isAbandoned = false;
+  const fetchNonce = async () => {
+    isAbandoned = true;
+    return NONCE;
+  };
+  const sendOrder = vi.fn(async () => ({ index: 1, term: 1 }));
+  const sending = sendCommand({ fetchNonce, sendOrder }, COMMAND, () => isAbandoned);
+  await expect(sending).rejects.toThrow('the command has ended');
+  expect(sendOrder).not.toHaveBeenCalled();
 });
