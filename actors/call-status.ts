@@ -8,6 +8,7 @@ import type { Context as Phases } from '../machines/signal-control/phases-contex
 import type { CallStatus } from '../protocol/cluster/calls.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import type { AlarmTracker } from './observability/alarm-tracker.ts';
+import { createTransientAlarm } from './transient-alarm.ts';
 
 /** How long the alarm `callDropped` lasts. */
 const DROPPED_ALARM_MS = 600_000;
@@ -52,17 +53,11 @@ export const watchDroppedCalls = (
   { clock }: ResolvedNodeOptions,
   alarms: AlarmTracker,
 ): void => {
-  const timers = new Map<string, unknown>();
+  const raise = createTransientAlarm('callDropped', DROPPED_ALARM_MS, { wiring, clock, alarms });
   wiring.watch((event) => {
     if (event.type !== 'calls.dropped') return;
     const { intersection, group } = event;
     const reason = `no node knew how long ago ${group} was called; call again if it is still needed`;
-    alarms.raise('callDropped', reason, intersection);
-    clock.clearTimeout(timers.get(intersection));
-    const end = () => alarms.end('callDropped', intersection);
-    timers.set(intersection, clock.setTimeout(end, DROPPED_ALARM_MS));
-  });
-  wiring.onStop(() => {
-    for (const timer of timers.values()) clock.clearTimeout(timer);
+    raise(reason, intersection);
   });
 };

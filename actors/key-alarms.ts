@@ -4,6 +4,7 @@
  */
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import type { AlarmTracker } from './observability/alarm-tracker.ts';
+import { createTransientAlarm } from './transient-alarm.ts';
 
 /** The alarm ends after this long without such a message. */
 const QUIET_MS = 60_000;
@@ -13,20 +14,11 @@ export const watchRevokedKeys = (
   { clock }: Pick<ResolvedNodeOptions, 'clock'>,
   alarms: AlarmTracker,
 ): void => {
-  const timers = new Map<string, unknown>();
+  const raise = createTransientAlarm('revokedKey', QUIET_MS, { wiring, clock, alarms });
   wiring.watch((event) => {
     if (event.type !== 'wire.revokedKeyUsed') return;
     const { name, host } = event;
     const reason = `a process at ${host} uses the revoked key of ${name}, and is refused: stop it, or give it a new key`;
-    clock.clearTimeout(timers.get(name));
-    alarms.raise('revokedKey', reason, name);
-    const end = () => {
-      timers.delete(name);
-      alarms.end('revokedKey', name);
-    };
-    timers.set(name, clock.setTimeout(end, QUIET_MS));
-  });
-  wiring.onStop(() => {
-    for (const timer of timers.values()) clock.clearTimeout(timer);
+    raise(reason, name);
   });
 };

@@ -5,6 +5,7 @@
 import { formatTimeSpan } from '../protocol/time-span.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import type { AlarmTracker } from './observability/alarm-tracker.ts';
+import { createTransientAlarm } from './transient-alarm.ts';
 
 /** The alarm ends after this long without another such loss. */
 const QUIET_MS = 20_000;
@@ -18,15 +19,13 @@ export const watchPauses = (
   /** When this node last sent a heartbeat as the leader. Undefined while it does not lead. */
   let beatAt: number | undefined;
   let pause: { readonly durationMs: number; readonly endAt: number } | undefined;
-  let timer: unknown;
+  const raise = createTransientAlarm('processPaused', QUIET_MS, { wiring, clock, alarms });
 
   const report = (durationMs: number) => {
     const reason =
       `the process of ${id} was paused for about ${formatTimeSpan(durationMs)}, and lost the ` +
       'leadership; its event loop was blocked, or its host is overloaded';
-    alarms.raise('processPaused', reason);
-    clock.clearTimeout(timer);
-    timer = clock.setTimeout(() => alarms.end('processPaused'), QUIET_MS);
+    raise(reason);
   };
 
   wiring.watch((event) => {
@@ -43,5 +42,4 @@ export const watchPauses = (
     if (pause && event.at - pause.endAt <= timing.heartbeatTimeoutMs) report(pause.durationMs);
     pause = undefined;
   });
-  wiring.onStop(() => clock.clearTimeout(timer));
 };
