@@ -32,3 +32,7 @@ export const formatTimeSpan = (ms: number): string => {
 /** Formats the offset of a clock, such as `2 h ahead of` or `40 s behind`. */
 export const formatClockOffset = (ms: number): string =>
   `${formatTimeSpan(Math.round(Math.abs(ms) / 1000) * 1000)} ${ms > 0 ? 'ahead of' : 'behind'}`;
+
+/** Formats a time in seconds without trailing zeros, such as `3 s` or `3.5 s`. */
+export const formatSeconds = (seconds: number, decimalsMax = 1): string =>
+  `${Number(seconds.toFixed(decimalsMax))} s`;

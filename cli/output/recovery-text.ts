@@ -7,7 +7,7 @@ export const formatRecoveryResult = (
   data: string,
 ): string => {
   const { group, generation, lastTerm, lastIndex, snapshotIndex, voters, members, plan } = result;
-  const formatList = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(' '));
+  const formatNodeIds = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(' '));
   const contents = [
     `Contents of ${data} (node ${node}):`,
     '  cluster  ' +
@@ -15,8 +15,8 @@ export const formatRecoveryResult = (
       `(generation ${generation})`,
     `  log      up to entry ${lastIndex} of term ${lastTerm}; ` +
       `known to be committed up to ${snapshotIndex}`,
-    `  voters   ${formatList(voters.map((voter) => voter.node))}`,
-    `  members  ${formatList(members)}`,
+    `  voters   ${formatNodeIds(voters.map((voter) => voter.node))}`,
+    `  members  ${formatNodeIds(members)}`,
     `  plan     ${plan ?? 'none'}`,
   ];
   const next = result.recovered

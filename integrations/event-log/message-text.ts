@@ -1,13 +1,11 @@
 /** Formats the counts, lists and times in messages about logs and detector tables. */
+import { formatList } from '../../protocol/list-text.ts';
 
 const ITEMS_SHOWN_MAX = 8;
 
 /** Lists the first few distinct items, followed by the number of the others. */
-export const formatList = (items: Iterable<string>): string => {
-  const all = [...new Set(items)];
-  const more = all.length > ITEMS_SHOWN_MAX ? ` and ${all.length - ITEMS_SHOWN_MAX} more` : '';
-  return `${all.slice(0, ITEMS_SHOWN_MAX).join(', ')}${more}`;
-};
+export const formatDistinct = (items: Iterable<string>): string =>
+  formatList([...new Set(items)], ITEMS_SHOWN_MAX);
 
 /** Formats a count with its noun, such as `1 row` or `1,200 rows`. */
 export const formatCount = (count: number, noun: string): string =>

@@ -22,6 +22,7 @@ import {
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
+import { formatSeconds } from '../../protocol/time-span.ts';
 import { tokenSchema } from './queries.ts';
 
 /** Maximum lifetime of a signed operator command. */
@@ -177,7 +178,7 @@ export class OrderAuthoriser {
     issued.isUsed = true;
     const ageMs = nowMs - issued.atMs;
     if (ageMs > lifetimeMs) {
-      return `the command expired: it arrived after ${formatSeconds(ageMs)}, but its lifetime was ${formatSeconds(lifetimeMs)}`;
+      return `the command expired: it arrived after ${formatSeconds(ageMs / 1000)}, but its lifetime was ${formatSeconds(lifetimeMs / 1000)}`;
     }
     if (!isAllowedRemotely(command)) return `${command.kind} is not an operator command`;
     const violation = signer.limits && checkKeyLimits(signer.limits, command, state);
@@ -205,8 +206,6 @@ export class OrderAuthoriser {
     return { ...(user !== undefined && { user }), via: 'nats', ...(signer && { signer }) };
   }
 }
-
-const formatSeconds = (ms: number): string => `${Math.round(ms / 100) / 10} s`;
 
 /**
  * True if an operator may send this command. All other kinds of log command can be proposed only by

@@ -1,4 +1,6 @@
 /** Reads what a study of a Synchro file starts from: the file, the chosen signals and newer counts. */
+
+import { formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { withImportErrors } from '../../runtime/import/import-result.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
@@ -24,7 +26,7 @@ import {
   formatNodes,
   omitNodes,
 } from './utdf/defects.ts';
-import { formatList, type SignalNodes, selectControllers } from './utdf/signal-selection.ts';
+import { type SignalNodes, selectControllers } from './utdf/signal-selection.ts';
 import { readTables, SynchroError, type Tables } from './utdf/tables.ts';
 import { findUnreadColumns, UNREAD_COLUMNS } from './utdf/unread-columns.ts';
 import { findUnusedTraffic } from './utdf/unused-traffic.ts';

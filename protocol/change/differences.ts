@@ -19,6 +19,7 @@ import {
   statedIntergreenS,
 } from '../district/signal-rules.ts';
 import { contractDifferences } from '../district/timing.ts';
+import { formatSeconds } from '../time-span.ts';
 
 /**
  * - `relaxing`: removes a conflict or a rule, or shortens a time. Needs a separate confirmation.
@@ -225,15 +226,15 @@ const findIntergreenS = (intersection: Intersection, pair: GroupPair): number | 
     : undefined;
 };
 
-const formatSeconds = (seconds: number | undefined): string =>
-  seconds === undefined ? 'none' : `${Number(seconds.toFixed(3))} s`;
+const formatOptionalSeconds = (seconds: number | undefined): string =>
+  seconds === undefined ? 'none' : formatSeconds(seconds, 3);
 
 /** Default intergreens are not listed, because their parts are listed with the signal groups. */
 const compareIntergreens = (before: Intersection, after: Intersection): Difference[] =>
   listOrderedPairs(after).flatMap((pair): Difference[] => {
     const [a, b] = pair;
     const [fromS, toS] = [findIntergreenS(before, pair), findIntergreenS(after, pair)];
-    const text = `intergreen from ${a} to ${b}: ${formatSeconds(fromS)} → ${formatSeconds(toS)}`;
+    const text = `intergreen from ${a} to ${b}: ${formatOptionalSeconds(fromS)} → ${formatOptionalSeconds(toS)}`;
     if (toS === undefined) return fromS === undefined ? [] : [{ effect: 'relaxing', text }];
     const isStated = [before, after].some((one) => statedIntergreenS(one, a, b) !== undefined);
     if (!isStated) return [];
@@ -243,7 +244,7 @@ const compareIntergreens = (before: Intersection, after: Intersection): Differen
     const fromRedS = fromS - (findGroup(before, a)?.amberS ?? 0);
     const toRedS = toS - (findGroup(after, a)?.amberS ?? 0);
     if (toRedS < fromRedS - ROUNDING_S) {
-      const times = `${formatSeconds(fromRedS)} → ${formatSeconds(toRedS)}`;
+      const times = `${formatOptionalSeconds(fromRedS)} → ${formatOptionalSeconds(toRedS)}`;
       return [{ effect: 'relaxing', text: `red clearance from ${a} to ${b}: ${times}` }];
     }
     return toS > fromS + ROUNDING_S ? [{ effect: 'tightening', text }] : [];

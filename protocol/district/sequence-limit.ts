@@ -2,10 +2,12 @@
  * The limit on the length of a lamp sequence. A node sends a long green or intergreen in parts, but
  * a green must be sent together with its minimum and its amber.
  */
+
+import { formatSeconds } from '../time-span.ts';
 import type { Group, Intersection } from './district.ts';
 import { greenGroupsOf } from './queries.ts';
 import { statedIntergreenS } from './signal-rules.ts';
-import { formatSeconds, type TimingWarning } from './timing-warning.ts';
+import type { TimingWarning } from './timing-warning.ts';
 
 /** How far ahead a node's sequence ends at most: the driver's 300 s, less a margin for the clocks. */
 export const SEQUENCE_S_MAX = 298;

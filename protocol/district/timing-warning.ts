@@ -32,6 +32,3 @@ export interface TimingWarning extends Problem {
   /** Identifies the kind of warning. The wording of the message may change between releases. */
   readonly code: TimingWarningCode;
 }
-
-/** Formats a duration to a tenth of a second. */
-export const formatSeconds = (seconds: number): string => `${+seconds.toFixed(1)} s`;

@@ -2,6 +2,8 @@
  * Finds signal timing that is valid but doubtful. Warnings never prevent a file from running,
  * because the right values depend on national rules, and files of earlier releases must still run.
  */
+
+import { formatSeconds } from '../time-span.ts';
 import { findFlashWarnings } from './check-flash.ts';
 import { findConflictWarnings, findFlashYieldWarnings } from './conflict-warnings.ts';
 import type { Group, Intersection, NumberedIntersection } from './district.ts';
@@ -10,7 +12,7 @@ import { describeShortWindow, findShortWindows, resolvePlanStages } from './plan
 import { findPlausibilityWarnings } from './plausibility-warnings.ts';
 import { findFallbackWarnings, findSequenceWarnings } from './sequence-limit.ts';
 import { intergreenS, statedIntergreenS } from './signal-rules.ts';
-import { formatSeconds, type TimingWarning } from './timing-warning.ts';
+import type { TimingWarning } from './timing-warning.ts';
 import { findTurnWarnings, type StageOrder } from './turn-warnings.ts';
 import { findPlanWaitWarnings, findWaitWarnings } from './wait-warnings.ts';
 

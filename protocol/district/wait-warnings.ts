@@ -1,12 +1,13 @@
 /** Timing warnings about a waiting limit that the stages, a program or a plan cannot keep. */
 import type { Problem } from '../assert.ts';
+import { formatSeconds } from '../time-span.ts';
 import { conflictsOf } from './check-intersection.ts';
 import type { Group, Intersection, Timetable } from './district.ts';
 import type { IntersectionPlan } from './plan.ts';
 import { greenGroupsOf } from './queries.ts';
 import { DEFAULT_MAX_WAIT_S, intergreenS } from './signal-rules.ts';
 import { computeGreenRuns } from './timetable.ts';
-import { formatSeconds, type TimingWarning } from './timing-warning.ts';
+import type { TimingWarning } from './timing-warning.ts';
 
 type Path = Problem['path'];
 type Splits = IntersectionPlan['splits'];

@@ -3,7 +3,7 @@ import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { LogEntry } from './district-view.ts';
-import { formatList } from './wording.ts';
+import { joinWithAnd } from './wording.ts';
 
 const DIFFERENCES = [
   ['store', 'another store'],
@@ -30,6 +30,6 @@ export const formatEntry = ({ index, command }: LogEntry, log: readonly LogEntry
   // A running node sends this by itself, even after it has asked to be retired.
   if (differences.join() === 'other features') return `updates the registration of ${command.node}`;
   return differences.length > 0
-    ? `admits ${command.node} again, with ${formatList(differences)}`
+    ? `admits ${command.node} again, with ${joinWithAnd(differences)}`
     : `repeats the admission of ${command.node} in entry ${earlier.index}, unchanged`;
 };

@@ -12,7 +12,7 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from './district-view.ts';
 import { type Fault, findFault, isExpectedLoss, isOutage } from './faults.ts';
-import { formatIds, formatList } from './wording.ts';
+import { formatIds, joinWithAnd } from './wording.ts';
 
 /** The owners of the requests that come from outside a node's machines. */
 const OPERATOR_OWNERS = ['operator', 'submitter'];
@@ -247,7 +247,7 @@ const FAULT_NOUNS: Readonly<Record<Incident['kind'], string>> = {
 
 /** Names faults together, such as `crash of n2 and n3`. */
 export const formatTitle = (faults: readonly Incident[]): string =>
-  formatList(
+  joinWithAnd(
     [...new Set(faults.map(({ kind }) => kind))].map((kind) => {
       const nodes = faults.flatMap((one) => (one.kind === kind && 'node' in one ? [one.node] : []));
       return nodes.length > 0 ? `${FAULT_NOUNS[kind]} of ${formatIds(nodes)}` : FAULT_NOUNS[kind];

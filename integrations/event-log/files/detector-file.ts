@@ -8,7 +8,7 @@ import {
   readDetectorTable,
   toDetectors,
 } from '../formats/detector-table.ts';
-import { formatCount, formatList } from '../message-text.ts';
+import { formatCount, formatDistinct } from '../message-text.ts';
 import { createLogOpener } from './log-file.ts';
 import type { DeviceContent } from './log-summary.ts';
 import { withReadErrors } from './read-errors.ts';
@@ -64,7 +64,7 @@ const describeContent = (detectors: readonly Detector[], logs: Logs): string[] =
   );
   return [
     `${counts.join(', ')} detectors`,
-    ...(others.length > 0 ? [`no logs for ${formatList(others)}`] : []),
+    ...(others.length > 0 ? [`no logs for ${formatDistinct(others)}`] : []),
   ];
 };
 
@@ -79,11 +79,11 @@ const listWarnings = (detectors: readonly Detector[], logs: Logs): string[] => {
   const neverGreen = used.filter(({ device, phase }) => !logs.get(device)?.phases.has(phase));
   return [
     uncovered.length > 0 &&
-      `lists no detectors for ${formatList(uncovered)}; ` +
+      `lists no detectors for ${formatDistinct(uncovered)}; ` +
         'measures that require detectors are skipped for those devices',
     unused.length > 0 &&
       `lists ${formatCount(unused.length, 'detector')} with a function that no measure uses ` +
-        `(${formatList(unused.map(({ purpose }) => quote(purpose)))}): ${formatDetectors(unused)}; ` +
+        `(${formatDistinct(unused.map(({ purpose }) => quote(purpose)))}): ${formatDetectors(unused)}; ` +
         `the measures use ${PURPOSES.join(', ')}`,
     silent.length > 0 && `lists detectors that never occur in the logs: ${formatDetectors(silent)}`,
     neverGreen.length > 0 &&
@@ -92,7 +92,7 @@ const listWarnings = (detectors: readonly Detector[], logs: Logs): string[] => {
 };
 
 const formatDetectors = (detectors: readonly Detector[]): string =>
-  formatList(
+  formatDistinct(
     detectors.map(
       ({ device, channel, phase }) => `channel ${channel} of ${device} (phase ${phase})`,
     ),

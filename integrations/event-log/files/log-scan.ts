@@ -9,7 +9,7 @@ import { detectLogFormat } from '../formats/log-format.ts';
 import type { LogReader, ReaderContext } from '../formats/log-source.ts';
 import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
-import { formatCount, formatList, formatTime } from '../message-text.ts';
+import { formatCount, formatDistinct, formatTime } from '../message-text.ts';
 import { sortByTime, UNSORTED_EVENTS_MAX } from './event-sorter.ts';
 import { createLogOpener, deviceIdFromPath, type LogOpener } from './log-file.ts';
 import { type DeviceContent, LogSummary } from './log-summary.ts';
@@ -129,7 +129,7 @@ const hasLostSeconds = ({ resolutionMs, count, from, to }: LogSummary): boolean 
 
 const describeContent = ({ count, devices, from, to, resolutionMs }: LogSummary): string[] => {
   if (count === 0) return [];
-  const owners = `${devices.size === 1 ? 'device' : 'devices'} ${formatList(devices.keys())}`;
+  const owners = `${devices.size === 1 ? 'device' : 'devices'} ${formatDistinct(devices.keys())}`;
   const isCoarse = resolutionMs > 1 && count >= COARSE_EVENTS_MIN;
   return [
     `${formatCount(count, 'event')} of ${owners} from ${formatTime(from)} to ${formatTime(to)}`,

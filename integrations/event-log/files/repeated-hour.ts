@@ -7,7 +7,7 @@
  * such an hour. A log that is sorted by local time has neither, and causes a warning.
  */
 import type { LogEvent } from '../log-event.ts';
-import { formatCount, formatList, formatTime } from '../message-text.ts';
+import { formatCount, formatDistinct, formatTime } from '../message-text.ts';
 import type { DeviceSummary, StepBack } from './log-summary.ts';
 
 const HOUR_MS = 3_600_000;
@@ -90,12 +90,12 @@ export class RepeatedHourFilter {
   listWarnings(): string[] {
     const skipped = [...this.#skippedByHour].map(
       ([hour, { count, devices }]) =>
-        `${formatList(devices)}: the hour from ${formatTime(hour)} occurs twice, because daylight ` +
+        `${formatDistinct(devices)}: the hour from ${formatTime(hour)} occurs twice, because daylight ` +
         `saving time ended; skipped ${formatCount(count, 'event')} of its second occurrence`,
     );
     const ambiguous = [...this.#ambiguousByHour].map(
       ([hour, { devices }]) =>
-        `${formatList(devices)}: if daylight saving time ended in the hour from ${formatTime(hour)}, ` +
+        `${formatDistinct(devices)}: if daylight saving time ended in the hour from ${formatTime(hour)}, ` +
         'its two occurrences are merged and its results are wrong; export the log with UTC offsets',
     );
     return [...skipped, ...ambiguous];

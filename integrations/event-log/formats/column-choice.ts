@@ -4,7 +4,7 @@
  * first rows decides. If that fits equally well, the more specific name wins, with a warning.
  */
 import { normaliseName } from '../../../protocol/csv-line.ts';
-import { formatList } from '../message-text.ts';
+import { formatDistinct } from '../message-text.ts';
 import { formatCell, quote } from './cells.ts';
 import { type Cells, findColumns, type RowBatch, type TableSpec } from './table.ts';
 
@@ -59,7 +59,7 @@ export const describeColumns = (
   const ignored = header.filter((name, index) => !used.has(index) && name.trim() !== '');
   return [
     ...(renamed.length > 0 ? [renamed.join(', ')] : []),
-    ...(ignored.length > 0 ? [`ignored ${formatList(ignored.map(quote))}`] : []),
+    ...(ignored.length > 0 ? [`ignored ${formatDistinct(ignored.map(quote))}`] : []),
   ];
 };
 

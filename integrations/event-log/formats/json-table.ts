@@ -4,7 +4,7 @@
  * events by location: `[{ "locationIdentifier": "7", "data": [ …events… ] }]`.
  */
 import { LogError } from '../log-error.ts';
-import { formatCount, formatList } from '../message-text.ts';
+import { formatCount, formatDistinct } from '../message-text.ts';
 import { quote } from './cells.ts';
 import { ROW_LENGTH_MAX } from './csv-table.ts';
 import {
@@ -160,7 +160,7 @@ class RowFinder {
     const names = this.#firstSkipped ?? [];
     const missing = findMissingColumns(names, this.#spec).join(', ');
     return new LogError(
-      `${this.#file} has no field ${missing} (found ${formatList(names.map(quote)) || 'none'}); ` +
+      `${this.#file} has no field ${missing} (found ${formatDistinct(names.map(quote)) || 'none'}); ` +
         `give each object fields such as ${this.#spec.example}`,
     );
   }

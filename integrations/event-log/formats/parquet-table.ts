@@ -1,7 +1,7 @@
 /** Reads Parquet tables one row group at a time. Only columns with a known name are decoded. */
 import type { FileMetaData } from 'hyparquet';
 import { LogError } from '../log-error.ts';
-import { formatCount, formatList } from '../message-text.ts';
+import { formatCount, formatDistinct } from '../message-text.ts';
 import { decodeLatin1 } from './latin1.ts';
 import { assertSize, BATCH_LENGTH, type LogSource } from './log-source.ts';
 import { findColumns, findMissingColumns, type TableReader } from './table.ts';
@@ -26,7 +26,7 @@ export const readParquetTable: TableReader = async function* (source, spec) {
   const missing = findMissingColumns(header, spec);
   if (missing.length > 0) {
     throw new LogError(
-      `${source.name} has no column ${missing.join(', ')} (found ${formatList(header)}); rename its columns`,
+      `${source.name} has no column ${missing.join(', ')} (found ${formatDistinct(header)}); rename its columns`,
     );
   }
   const lengths = metadata.row_groups.map(({ num_rows }) => Number(num_rows));

@@ -3,7 +3,7 @@
  * that.
  */
 import type { Detector } from '../detectors.ts';
-import { formatList } from '../message-text.ts';
+import { formatDistinct } from '../message-text.ts';
 import type { Gaps } from './count-events.ts';
 import type { Measure } from './measure.ts';
 
@@ -37,9 +37,9 @@ export const findSkipReason = (
   }
   const own = detectors.filter(({ device }) => devices.has(device));
   if (own.length === 0) {
-    const configured = formatList(detectors.map(({ device }) => device));
+    const configured = formatDistinct(detectors.map(({ device }) => device));
     return (
-      `${file} lists detectors for ${configured}, but the logs are from ${formatList(devices)}; ` +
+      `${file} lists detectors for ${configured}, but the logs are from ${formatDistinct(devices)}; ` +
       'if these are the same controller, set its id with --device'
     );
   }

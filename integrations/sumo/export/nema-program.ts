@@ -134,9 +134,9 @@ const buildRingParams = (
   { isCoordinated, cycleS }: ActuatedController,
 ): Params => {
   const ring = (ringIndex: 0 | 1) =>
-    formatList([...padRing(first[ringIndex]), ...padRing(second[ringIndex])]);
+    formatPhaseNumbers([...padRing(first[ringIndex]), ...padRing(second[ringIndex])]);
   const ending = (side: BarrierGroup) =>
-    formatList(side.flatMap((phases) => phases.at(-1)?.number ?? []));
+    formatPhaseNumbers(side.flatMap((phases) => phases.at(-1)?.number ?? []));
   return [
     ['ring1', ring(0)],
     ['ring2', ring(1)],
@@ -170,8 +170,8 @@ const buildRecallParams = (
   ]);
   const others = phases.filter(({ number }) => !referencePhases.includes(number));
   return [
-    ['minRecall', formatList([...minRecall].sort((a, b) => a - b))],
-    ['maxRecall', formatList(phasesWithRecall(RECALL.maximum))],
+    ['minRecall', formatPhaseNumbers([...minRecall].sort((a, b) => a - b))],
+    ['maxRecall', formatPhaseNumbers(phasesWithRecall(RECALL.maximum))],
     // SUMO's force-off mode (fixed or floating) applies to the whole controller and cannot be set
     // per phase.
     ['fixForceOff', `${others.every((phase) => phase.isForcedOffByClock)}`],
@@ -211,4 +211,4 @@ const computeOffset = (side: BarrierGroup, { offsetS, cycleS }: ActuatedControll
   return roundToMs((first.startS + offsetS) % cycleS);
 };
 
-const formatList = (numbers: readonly number[]): string => numbers.join(',');
+const formatPhaseNumbers = (numbers: readonly number[]): string => numbers.join(',');

@@ -9,6 +9,7 @@
  * yields.
  */
 
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { withRedAmber } from '../programs/red-amber.ts';
 import {
@@ -136,8 +137,8 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
   if (places.length === 0) return [];
   return [
     {
-      place: `${light.id} program ${program.id} ${formatList(places)}`,
-      message: `gives green to conflicting links, neither of which yields: ${formatList([...reported])}`,
+      place: `${light.id} program ${program.id} ${formatList(places, CONFLICTS_SHOWN_MAX)}`,
+      message: `gives green to conflicting links, neither of which yields: ${formatList([...reported], CONFLICTS_SHOWN_MAX)}`,
     },
   ];
 };
@@ -184,8 +185,10 @@ const separateFoes = (
     .filter((link) => !filed.turns.has(link))
     .map((link) => describeLink(light, link));
   const warnings = [
-    ...(demoted.length > 0 ? [`makes ${formatList(demoted)} permissive`] : []),
-    ...(omitted.length > 0 ? [`omits ${formatList(omitted)} from some stages`] : []),
+    ...(demoted.length > 0 ? [`makes ${formatList(demoted, CONFLICTS_SHOWN_MAX)} permissive`] : []),
+    ...(omitted.length > 0
+      ? [`omits ${formatList(omitted, CONFLICTS_SHOWN_MAX)} from some stages`]
+      : []),
   ].map((change) => ({ place: location, message: `${change} to avoid conflicting greens` }));
   return {
     light,
@@ -263,10 +266,3 @@ const describePair = (light: Light, { a, b }: Foes): string =>
   a === b
     ? `the movements of link ${a} with each other`
     : `${describeLink(light, a)} with ${describeLink(light, b)}`;
-
-const formatList = (items: readonly string[]): string => {
-  const more = items.length - CONFLICTS_SHOWN_MAX;
-  return [...items.slice(0, CONFLICTS_SHOWN_MAX), ...(more > 0 ? [`and ${more} more`] : [])].join(
-    ', ',
-  );
-};

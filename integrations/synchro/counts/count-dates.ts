@@ -2,7 +2,8 @@
  * Reads the dates of volume files, and chooses days among them. UTDF writes the month first, but a
  * spreadsheet may have saved the dates in the order or with the month names of its locale.
  */
-import { formatList } from '../utdf/signal-selection.ts';
+
+import { formatList } from '../../../protocol/list-text.ts';
 import { SynchroError } from '../utdf/tables.ts';
 
 export interface CountDay {

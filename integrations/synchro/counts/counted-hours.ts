@@ -4,8 +4,8 @@
  */
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { groupBy } from '../../../protocol/collections.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warn } from '../utdf/cells.ts';
-import { formatList } from '../utdf/signal-selection.ts';
 import type { CountDay } from './count-dates.ts';
 import type { CountRow } from './volume-file.ts';
 

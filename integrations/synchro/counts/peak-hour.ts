@@ -4,10 +4,10 @@
  * that the choice of signals or of the hour leaves unused, and every volume of the UTDF file that remains.
  */
 import { groupBy } from '../../../protocol/collections.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import type { Warn } from '../utdf/cells.ts';
 import { readLaneColumns } from '../utdf/lanes.ts';
-import { formatList } from '../utdf/signal-selection.ts';
 import { type Records, SynchroError, type Tables } from '../utdf/tables.ts';
 import {
   type BusiestHour,

@@ -1,10 +1,10 @@
 /** Parses a UTDF volume file: turning movement counts under the header `DATE,TIME,INTID,NBL,…`. */
 import { normaliseName, splitLine } from '../../../protocol/csv-line.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { createRefusal, type Defect, describeOtherDefects } from '../utdf/defects.ts';
 import { isAmbiguousCount, VOLUMES } from '../utdf/lanes.ts';
 import { MOVEMENT_COLUMN } from '../utdf/movements.ts';
-import { formatList } from '../utdf/signal-selection.ts';
 import { parseNumber, SynchroError } from '../utdf/tables.ts';
 import { describeUnreadColumns, nameColumn, UNKNOWN_MOVEMENT } from '../utdf/unread-columns.ts';
 

@@ -6,6 +6,8 @@
  * The defects are found by running the ordinary readers with `onDefect`, and discarding what they
  * return, so a damaged cell never gets a substitute value.
  */
+
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { readCalls } from './calls.ts';
 import { DefectError, integers, REMEDY } from './cells.ts';
@@ -21,7 +23,6 @@ import { readLaneColumns } from './lanes.ts';
 import { ALL_HEADINGS } from './movements.ts';
 import { readOffsetReference } from './offset-reference.ts';
 import { DURATION_S, readPhaseCells } from './phases.ts';
-import { formatList } from './signal-selection.ts';
 import { readStreets } from './streets.ts';
 import { SynchroError, type Tables } from './tables.ts';
 import { findUnreadColumns } from './unread-columns.ts';

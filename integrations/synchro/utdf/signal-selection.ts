@@ -1,4 +1,6 @@
 /** Selects the controllers of a UTDF file by street name or by node number. */
+
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Controller } from './controllers.ts';
 import { ALL_HEADINGS } from './movements.ts';
 import { SynchroError, type Tables } from './tables.ts';
@@ -12,7 +14,6 @@ export interface SignalSelection {
   readonly signals?: readonly string[] | undefined;
 }
 
-const LISTED_MAX = 12;
 const ABBREVIATIONS = new Map(
   Object.entries({
     av: 'avenue',
@@ -74,9 +75,4 @@ const selectNumbers = (controllers: readonly SignalNodes[], signal: string) => {
   if (found.length > 0) return found;
   const ids = formatList(controllers.map(({ id }) => id));
   throw new SynchroError(`no signal has the number ${signal}; the file has ${ids}`);
-};
-
-export const formatList = (items: readonly string[], count = LISTED_MAX): string => {
-  const more = items.length > count ? ` and ${items.length - count} more` : '';
-  return `${items.slice(0, count).join(', ')}${more}`;
 };

@@ -2,10 +2,11 @@
  * Names the columns of a UTDF file that have lanes, volumes or phase times, but are not read. The
  * readers look cells up by heading, so they cannot notice a column with any other heading.
  */
+
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { HEADINGS, MOVEMENT_COLUMN } from './movements.ts';
 import { listTimedPhases, PHASE_COLUMN } from './phases.ts';
-import { formatList } from './signal-selection.ts';
 import type { Tables } from './tables.ts';
 
 /** The place of the warnings about columns that are not read. */

@@ -303,16 +303,16 @@ interface Summary {
   readonly overridden: LitIntervals;
 }
 
-const formatSeconds = (ms: number) => `${ms / 1000} s`;
+const formatMsAsSeconds = (ms: number) => `${ms / 1000} s`;
 
 const describeLimits = ({ gains, maxGreenS, called, turns, ...options }: Options) => [
   `${options.termMax === 1 ? 'term 1 only' : `terms 1 to ${options.termMax}; only ${options.candidates.join(' and ')} may be elected`}`,
   `at most ${options.entriesMax} log entries after node a is elected, and ${REQUESTS_IN_FLIGHT_MAX} command in flight`,
-  `each tick advances node a's clock by ${formatSeconds(TICK_MS)} ` +
-    `and node b's clock by ${gains.map(formatSeconds).join(' or ')}`,
-  `greens last 1 to ${formatSeconds(maxGreenS * 1000)}, they are scheduled ${formatSeconds(HORIZON_MS)} ahead, ` +
-    `and the clock error bound is ${formatSeconds(CLOCK_BOUND_MS)}`,
-  `node a's lamps are always ${formatSeconds(SKEW_MS)} late, and node b's are equally early; ` +
+  `each tick advances node a's clock by ${formatMsAsSeconds(TICK_MS)} ` +
+    `and node b's clock by ${gains.map(formatMsAsSeconds).join(' or ')}`,
+  `greens last 1 to ${formatMsAsSeconds(maxGreenS * 1000)}, they are scheduled ${formatMsAsSeconds(HORIZON_MS)} ahead, ` +
+    `and the clock error bound is ${formatMsAsSeconds(CLOCK_BOUND_MS)}`,
+  `node a's lamps are always ${formatMsAsSeconds(SKEW_MS)} late, and node b's are equally early; ` +
     'lamp sequences are accepted immediately',
   'a node counts as stalled if it has a pending message, log event or due timer at a tick',
   `preemptions, if any, request signal group ${called}`,

@@ -1,6 +1,6 @@
 /** States the result of a retiming in sentences, with everything that speaks against it. */
-import { formatList } from '../../../integrations/synchro/utdf/signal-selection.ts';
 import { omitsContent } from '../../../integrations/synchro/utdf/unread-columns.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import type { Verification } from '../../corridor/verification.ts';
 import { describeDisagreement } from '../../corridor/verification-text.ts';

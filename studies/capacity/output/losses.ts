@@ -1,5 +1,6 @@
 /** States what a retiming makes clearly worse, for the finding and for the warnings. */
-import { formatList } from '../../../integrations/synchro/utdf/signal-selection.ts';
+
+import { formatList } from '../../../protocol/list-text.ts';
 import type { BeforeAndAfter } from '../retime-utdf.ts';
 import { formatBandwidth } from './street-table.ts';
 import { mapSides, type UtdfSummary } from './summary.ts';

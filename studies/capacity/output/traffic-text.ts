@@ -1,6 +1,6 @@
 /** Says which traffic a study has, how much of it was analysed, and which of it the new file has. */
 import { describePeakHour } from '../../../integrations/synchro/counts/peak-hour.ts';
-import { formatList } from '../../../integrations/synchro/utdf/signal-selection.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import { sumVolumes } from '../analysis/lane-groups.ts';
 import type { UtdfSummary } from './summary.ts';
 

@@ -59,7 +59,7 @@ const CONFIGURATIONS = [
 
 const formatPercent = (part: number, total: number, digits = 1) =>
   total === 0 ? '' : `${((100 * part) / total).toFixed(digits)} %`;
-const formatSeconds = (values: readonly number[]) => {
+const formatMedianAndP99 = (values: readonly number[]) => {
   const { n, median, p99 } = summariseSamples(values);
   return n === 0 ? '' : `${(median / 1000).toFixed(1)} (${(p99 / 1000).toFixed(1)})`;
 };
@@ -97,11 +97,13 @@ const addRow = (name: string, change: string, all: readonly ForecastOutcome[]) =
     undisturbed.length,
     formatPercent(undisturbed.filter(isWithinBounds).length, undisturbed.length, 2),
     formatPercent(bounded.length, undisturbed.length, 0),
-    formatSeconds(bounded.map(({ expected }) => (expected.latestMs ?? 0) - expected.earliestMs)),
+    formatMedianAndP99(
+      bounded.map(({ expected }) => (expected.latestMs ?? 0) - expected.earliestMs),
+    ),
     formatPercent(likely.length, undisturbed.length, 0),
     formatPercent(likely.filter(isAccurate).length, likely.length, 0),
     formatPercent(confidenceSum / 100, likely.length, 0),
-    formatSeconds(undisturbed.map(({ actualMs }) => actualMs)),
+    formatMedianAndP99(undisturbed.map(({ actualMs }) => actualMs)),
   ]);
 };
 

@@ -10,7 +10,7 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { logOf } from '../clusters.ts';
 import { type DistrictView, leaderOf } from '../district-view.ts';
 import { parseFaultNote } from '../fault-notes.ts';
-import { formatDelay, formatList } from '../wording.ts';
+import { formatDelay, joinWithAnd } from '../wording.ts';
 import type { GuidedAction } from './guided-actions.ts';
 
 /** An event that takes longer than this is reported as missing. */
@@ -126,7 +126,7 @@ const describePartition = (side: readonly string[], evidence: Evidence): string 
   );
   const sides = new Set(changed.map(({ node }) => side.includes(node)));
   const signals = sides.size === 2 ? ' The signals kept changing on both sides.' : '';
-  const subject = `${formatList(side)} ${side.length === 1 ? 'was' : 'were'}`;
+  const subject = `${joinWithAnd(side)} ${side.length === 1 ? 'was' : 'were'}`;
   return `${subject} cut off; ${describeTakeover(side, cutMs, evidence)}${signals}`;
 };
 
@@ -136,7 +136,7 @@ const describeRejoin = (nodes: readonly string[], fromMs: number, evidence: Evid
   const firsts = nodes.flatMap((id) => reports.find(({ node }) => node === id) ?? []);
   const [last] = firsts.toSorted((a, b) => b.t - a.t);
   if (!last) return undefined;
-  const subject = formatList(firsts.map(({ node }) => node));
+  const subject = joinWithAnd(firsts.map(({ node }) => node));
   return `${subject} recognised ${last.leader} as leader after ${formatDelay(last.t - fromMs)}.`;
 };
 

@@ -5,7 +5,7 @@ import type { DistrictView } from '../district-view.ts';
 import { formatEntry } from '../entry-text.ts';
 import type { Fault } from '../faults.ts';
 import { listHolders } from '../log-cells.ts';
-import { formatDelay, formatIds, formatList, formatSubject } from '../wording.ts';
+import { formatDelay, formatIds, formatSubject, joinWithAnd } from '../wording.ts';
 import { type Entry, type EventKind, isMajority, type ReplayEvent } from './event.ts';
 import { describeFault } from './fault-sentences.ts';
 import { rankOf, type Sentence, type Step, type StepText } from './step.ts';
@@ -47,7 +47,7 @@ export const formatEntries = (entries: readonly Entry[], log: DistrictView['log'
     return entry || text ? [`“${entry ? formatEntry(entry, log) : text}”`] : [];
   });
   const isAll = texts.length === entries.length && texts.length <= NAMED_ENTRIES_MAX;
-  const named = isAll ? formatList(texts) : `among them ${texts.at(-1)}`;
+  const named = isAll ? joinWithAnd(texts) : `among them ${texts.at(-1)}`;
   return `${formatRange(entries)}${texts.length > 0 ? ` (${named})` : ''}`;
 };
 

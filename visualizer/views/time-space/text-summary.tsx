@@ -4,7 +4,7 @@
  */
 import type { TimeSpaceScene, WayScene } from './scene.ts';
 
-const formatSeconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+const formatBandMs = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
 const toDataAttribute = (ms: number | undefined) =>
   ms === undefined ? undefined : (ms / 1000).toFixed(1);
@@ -27,7 +27,7 @@ export const BandSummary = ({ scene }: { scene: TimeSpaceScene }) => (
         {describePlannedBand(wayScene, scene)}
         {wayScene.measuredMs !== undefined && (
           <>
-            , <b>{formatSeconds(wayScene.measuredMs)}</b> last measured
+            , <b>{formatBandMs(wayScene.measuredMs)}</b> last measured
           </>
         )}
       </li>
@@ -49,7 +49,7 @@ const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) =
   if (planned.stops < count) {
     const partialBand =
       planned.stops > 1
-        ? `; ${formatSeconds(planned.widthMs)} through the first ${planned.stops}`
+        ? `; ${formatBandMs(planned.widthMs)} through the first ${planned.stops}`
         : '';
     return `no planned band through all ${count} intersections${partialBand}`;
   }
@@ -61,7 +61,7 @@ const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) =
   );
   return (
     <>
-      band <b>{formatSeconds(planned.widthMs)}</b> {cycleShare} planned
+      band <b>{formatBandMs(planned.widthMs)}</b> {cycleShare} planned
     </>
   );
 };
