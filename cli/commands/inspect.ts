@@ -4,20 +4,27 @@
  */
 
 import { Option } from 'commander';
-import { HOSTED_INSPECTOR } from '../../integrations/inspector/hosted-inspector.ts';
-import { inspectLocalNodes, type Selection } from '../../integrations/inspector/local-nodes.ts';
-import { type InspectorEvent, InspectorServer } from '../../integrations/inspector/server.ts';
+import type { Selection } from '../../integrations/inspector/local-nodes.ts';
+import { HOSTED_INSPECTOR } from '../../integrations/inspector/page.ts';
+import type { InspectorEvent } from '../../integrations/inspector/server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { listFeedSockets } from '../../runtime/live-feed/feed-address.ts';
+import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { assertMachines, machinesOption, nodesOption } from '../options/inspector-selection.ts';
 import { integerInRange, parseHttpUrl } from '../options/options.ts';
-import { formatInspectorAddresses, formatInspectorEvent } from '../output/inspector-text.ts';
+import {
+  formatInspectorAddresses,
+  formatInspectorEvent,
+  NO_NODE_HINT,
+} from '../output/inspector-text.ts';
 
 const MEGABYTE = 2 ** 20;
+/** A running node answers on its live feed within this time. */
+const FIRST_NODE_MS = 2_000;
 
 interface Options extends Selection {
   readonly port: number;
@@ -71,29 +78,31 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     const { port: requestedPort, keep, frame, acceptActors, json } = options;
     await assertMachines(options.machines);
     const print = createLivePrinter();
-    const log = (event: InspectorEvent) =>
+    let hasFoundNode = false;
+    const log = (event: InspectorEvent) => {
+      hasFoundNode ||= 'node' in event;
       print(json ? JSON.stringify({ t: Date.now(), ...event }) : formatInspectorEvent(event));
-    const server = new InspectorServer({
+    };
+    const { close, ...addresses } = await startLocalInspector(requestedPort, {
+      listPaths: listFeedSockets,
+      selection: options,
       bytesMax: keep === undefined ? undefined : keep * MEGABYTE,
       frame,
       acceptsApplications: acceptActors === true,
       onEvent: log,
-    });
-    const port = await server.listen(requestedPort).catch((error: NodeJS.ErrnoException) => {
+    }).catch((error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE') throw error;
       throw new OperatorError(
         `port ${requestedPort} is already in use; choose another with --port`,
       );
     });
     const stopped = waitForStopSignal();
-    const page = `http://127.0.0.1:${port}`;
-    const stream = `ws://127.0.0.1:${port}`;
-    if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', page, stream, frame }));
-    else print(formatInspectorAddresses(page, stream, frame));
-    const feeds = inspectLocalNodes(server, listFeedSockets, options, (node) =>
-      log({ kind: 'nodeSkipped', node }),
-    );
+    if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', ...addresses, frame }));
+    else print(formatInspectorAddresses(addresses, frame));
+    const hintTimer = setTimeout(() => {
+      if (!json && !hasFoundNode) print(NO_NODE_HINT);
+    }, FIRST_NODE_MS);
     await stopped;
-    feeds.close();
-    server.close();
+    clearTimeout(hintTimer);
+    close();
   });

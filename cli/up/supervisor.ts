@@ -67,8 +67,8 @@ export interface DistrictSetup {
   readonly file: string;
   readonly district: District;
   readonly traffic: (listener: TrafficListener) => TrafficSource | undefined;
-  /** Called before the nodes start, with the address of the web UI if that is served. */
-  readonly onListening?: (webUi: string | undefined, print: (line: string) => void) => void;
+  /** Called before the nodes start. */
+  readonly onListening?: (print: (line: string) => void) => void;
 }
 
 export class Supervisor {
@@ -151,7 +151,7 @@ export class Supervisor {
     const pin = (text: string) => this.#screen.pin(text);
     const pageOptions = { ...this.#options, token: this.#token, print: pin, beside };
     const server = await startWebUi(this.#stream, pageOptions);
-    this.#onListening?.(server?.url, pin);
+    this.#onListening?.(pin);
     try {
       await this.#traffic?.open();
     } catch (error) {

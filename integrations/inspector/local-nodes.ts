@@ -1,6 +1,6 @@
 /** Passes the live feeds of the nodes on this host to the inspector server. */
 import { PRINCIPAL_MACHINES } from '../../actors/observability/principal-machines.ts';
-import { followFeeds } from '../../runtime/live-feed/feed-client.ts';
+import { type FeedClientOptions, followFeeds } from '../../runtime/live-feed/feed-client.ts';
 import type { InspectorServer } from './server.ts';
 
 export interface Selection {
@@ -16,29 +16,39 @@ const isSelected = ({ machines }: Selection, machine: string, type: string): boo
     ? (machines ?? PRINCIPAL_MACHINES).includes(machine)
     : machine === 'node' || (machines?.includes(machine) ?? true);
 
+/** `onOpen` adds a listener to each selected feed, because a second connection would load the node. */
+interface Options extends FeedClientOptions {
+  readonly selection: Selection;
+  readonly onSkipped: (node: string) => void;
+}
+
 export const inspectLocalNodes = (
   server: Pick<InspectorServer, 'openFeed'>,
-  listPaths: () => readonly string[],
-  selection: Selection,
-  onSkipped: (node: string) => void = () => {},
+  { listPaths, selection, onOpen, onSkipped }: Options,
 ): { close(): void } =>
   followFeeds({
     listPaths,
-    onOpen: ({ district, node }) => {
+    onOpen: (greeting, path) => {
+      const { district, node } = greeting;
       const name = `${district}/${node}`;
       if (selection.nodes?.every((one) => one !== node && one !== name)) {
         onSkipped(name);
         return undefined;
       }
       const feed = server.openFeed(name);
+      const listener = onOpen(greeting, path);
       return {
         onRecord: (record) => {
+          listener?.onRecord(record);
           if (record.kind !== 'inspection') return;
           const { machine, message } = record;
           if (isSelected(selection, machine, message.type))
             feed.add(Buffer.from(JSON.stringify(message)));
         },
-        onClose: feed.close,
+        onClose: () => {
+          listener?.onClose();
+          feed.close();
+        },
       };
     },
   });

@@ -1,35 +1,77 @@
 /**
  * The HTML page of the local inspector server. It embeds the hosted Stately inspector in an iframe
  * and forwards the server's stream to it. The hosted inspector cannot send requests to this host,
- * and receives only the data that it displays.
+ * and receives only the data that it displays. If it does not load, the page goes on to the
+ * Statecharts view of the web UI.
  */
 import { createHash } from 'node:crypto';
 
-const style =
-  'html, body, iframe { margin: 0; width: 100%; height: 100%; border: 0; display: block } ' +
-  'p { position: fixed; inset: 0 0 auto; margin: 0; padding: 1em; background: #fff3cd; font: 16px system-ui }';
+export const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
+export const STATECHARTS_PATH = '/statecharts';
+
+/**
+ * How long the inspector has to report that it is ready, after its frame's `load` event and in all.
+ * A page cannot see why a frame has failed: that event also fires for the browser's error page, and
+ * not at all while a firewall drops the packets.
+ */
+const READY_TIMEOUT_MS = 4_000;
+const LOAD_TIMEOUT_MS = 15_000;
+/** The actors of running nodes arrive within this time after the stream opens. */
+const FIRST_ACTOR_MS = 1_000;
+
+const style = `
+body { margin: 0; height: 100vh; display: flex; flex-direction: column; font: 14px/24px system-ui }
+header { display: flex; flex-wrap: wrap; gap: 4px 16px; padding: 6px 12px; border-bottom: 1px solid #ccc }
+h1, p { margin: 0; font-size: inherit }
+button { font: inherit; padding-block: 0 }
+code { white-space: nowrap }
+main { flex: 1; display: flex }
+iframe { flex: 1; min-width: 0; border: 0 }
+`;
 
 /**
  * Builds the inline script. The script reopens the stream whenever the inspector reports that it is
  * ready, and relies on the server's replay instead of buffering. It accepts messages only from the
- * iframe, after checking their origin.
+ * iframe, after checking their origin. It precedes the iframe, so that it misses no event.
  */
 const buildScript = (origin: string): string => `
-const inspector = document.querySelector('iframe');
+const find = (selector) => document.querySelector(selector);
 const origin = ${JSON.stringify(origin)};
 let stream;
+let mayLeave = true;
+const fallBack = () => { if (mayLeave && find('a')) location.replace(find('a').href); };
+setTimeout(fallBack, ${LOAD_TIMEOUT_MS});
+document.addEventListener('load', ({ target }) => {
+  if (target === find('iframe')) setTimeout(fallBack, ${READY_TIMEOUT_MS});
+}, true);
+find('button')?.addEventListener('click', () => {
+  mayLeave = false;
+  find('#fallback').hidden = true;
+});
+const running = new Set();
+const updateHint = () => { find('#no-node').hidden = running.size > 0; };
 const open = () => {
   const opened = new WebSocket('ws://' + location.host);
   const former = stream;
   stream = opened;
   former?.close();
-  opened.onmessage = ({ data }) => inspector.contentWindow.postMessage(JSON.parse(data), origin);
+  running.clear();
+  opened.onopen = () => setTimeout(updateHint, ${FIRST_ACTOR_MS});
+  opened.onmessage = ({ data }) => {
+    const message = JSON.parse(data);
+    find('iframe').contentWindow.postMessage(message, origin);
+    if (!message.snapshot) return;
+    if (message.snapshot.status === 'active') running.add(message.sessionId);
+    else running.delete(message.sessionId);
+    updateHint();
+  };
   opened.onclose = () => { if (stream === opened) setTimeout(open, 1000); };
 };
 addEventListener('message', (event) => {
-  if (event.source !== inspector.contentWindow || event.origin !== origin) return;
+  if (event.source !== find('iframe')?.contentWindow || event.origin !== origin) return;
   if (event.data?.type !== '@statelyai.connected') return;
-  document.querySelector('p').hidden = true;
+  mayLeave = false;
+  find('#waiting').hidden = true;
   open();
 });
 `;
@@ -40,15 +82,18 @@ const cspHash = (text: string): string =>
 const escapeHtml = (text: string): string =>
   text.replaceAll('&', '&amp;').replaceAll('"', '&quot;').replaceAll('<', '&lt;');
 
-export interface InspectorPage {
+interface InspectorPage {
   readonly html: string;
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export const buildInspectorPage = (inspector: URL, statecharts?: URL): InspectorPage => {
-  const fallback = statecharts
-    ? `<a href="${escapeHtml(statecharts.href)}">the statecharts of the web UI</a>`
-    : 'the Statecharts view of the web UI, whose address <code>greenwave watch</code> prints';
+export const buildInspectorPage = (
+  inspector: URL,
+  { hasStatecharts }: { readonly hasStatecharts: boolean },
+): InspectorPage => {
+  const link = `<a href="${STATECHARTS_PATH}">Statecharts view</a>`;
+  const fallback =
+    '<span id="fallback">If it does not load, the Statecharts view opens. <button>Keep waiting</button></span>';
   const script = buildScript(inspector.origin);
   const policy = [
     "default-src 'none'",
@@ -64,12 +109,20 @@ export const buildInspectorPage = (inspector: URL, statecharts?: URL): Inspector
     html: `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
 <title>Greenwave in the Stately inspector</title>
 <style>${style}</style>
 <body>
-<p>Waiting for the inspector from ${escapeHtml(inspector.host)}. Without internet, open ${fallback}.</p>
-<iframe src="${escapeHtml(inspector.href)}" title="Stately inspector" referrerpolicy="no-referrer"></iframe>
+<header>
+<h1>Greenwave</h1>
+${hasStatecharts ? link : ''}
+<div role="status">
+<p id="waiting">Waiting for the inspector from ${escapeHtml(inspector.host)}. ${hasStatecharts ? fallback : ''}</p>
+<p id="no-node" hidden>No node is running. Start one with <code>npx greenwave node</code> in another terminal, and it appears here.</p>
+</div>
+</header>
 <script>${script}</script>
+<main><iframe src="${escapeHtml(inspector.href)}" title="Stately inspector" referrerpolicy="no-referrer"></iframe></main>
 </body>
 </html>
 `,

@@ -14,12 +14,18 @@ import { createServer, type IncomingMessage, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
-import { rejectUpgrade, requestTimeouts, sendRejection } from '../../runtime/http/local-http.ts';
+import {
+  type Routes,
+  rejectUpgrade,
+  requestTimeouts,
+  sendRejection,
+} from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
 import { prefixActorIds } from './application-messages.ts';
 import { History, parseMessage } from './history.ts';
-import { buildInspectorPage, type InspectorPage } from './page.ts';
+import { buildInspectorPage } from './page.ts';
 import { TimeMerger } from './time-merger.ts';
+import { encodeProtocolError, explainUnsupportedClient } from './unsupported-clients.ts';
 import { Viewer } from './viewer.ts';
 
 /** The memory limit if no history is kept, and how far a viewer may then fall behind. */
@@ -50,6 +56,8 @@ export interface ServerOptions {
   readonly bytesMax?: number | undefined;
   /** The URL of the inspector to embed in the iframe. */
   readonly frame: URL;
+  /** The view to which the page goes on if that inspector does not load. */
+  readonly statecharts?: Routes | undefined;
   /** If true, applications on this host may send their own actors. */
   readonly acceptsApplications?: boolean;
   readonly onEvent: (event: InspectorEvent) => void;
@@ -60,8 +68,7 @@ type Listener = (data: RawData, isBinary: boolean) => void;
 export class InspectorServer {
   readonly #onEvent: (event: InspectorEvent) => void;
   readonly #history: History;
-  readonly #frame: URL;
-  #page: InspectorPage;
+  readonly #statecharts: Routes | undefined;
   readonly #server: Server;
   readonly #webSockets = new WebSocketServer({
     noServer: true,
@@ -97,14 +104,16 @@ export class InspectorServer {
       bytesMax === undefined
         ? new History(CURRENT_STATE_BYTES_MAX, BACKLOG_BYTES_MAX)
         : new History(bytesMax);
-    this.#frame = options.frame;
-    this.#page = buildInspectorPage(options.frame);
+    const { frame, statecharts } = options;
+    this.#statecharts = statecharts;
+    const page = buildInspectorPage(frame, { hasStatecharts: statecharts !== undefined });
     this.#server = createServer(requestTimeouts, (request, response) => {
       const refusal = checkRequestOrigin(request);
-      const isPage = request.url === '/' && ['GET', 'HEAD'].includes(request.method ?? '');
+      const isRead = ['GET', 'HEAD'].includes(request.method ?? '');
       if (refusal !== undefined) sendRejection(response, 403, `refused: ${refusal}`);
-      else if (!isPage) sendRejection(response, 404, 'not found: the inspector is at /');
-      else response.writeHead(200, this.#page.headers).end(this.#page.html);
+      else if (isRead && request.url === '/') response.writeHead(200, page.headers).end(page.html);
+      else if (!isRead || !statecharts?.respond(request, response))
+        sendRejection(response, 404, 'not found: the inspector is at /');
     });
     this.#server.maxConnections = CONNECTIONS_MAX;
     this.#server.on('upgrade', (...upgrade) => this.#handleUpgrade(...upgrade));
@@ -119,11 +128,6 @@ export class InspectorServer {
     await once(this.#server, 'listening');
     this.#pingTimer = setInterval(() => this.#pingClients(), PING_INTERVAL_MS);
     return (this.#server.address() as AddressInfo).port;
-  }
-
-  /** Sets the address that the page offers for as long as the hosted inspector has not loaded. */
-  setFallback(statecharts: URL): void {
-    this.#page = buildInspectorPage(this.#frame, statecharts);
   }
 
   /** Registers the live feed of a node, given as `DISTRICT/NODE`. */
@@ -160,17 +164,31 @@ export class InspectorServer {
     const originRefusal = isLocalPage ? undefined : checkRequestOrigin(request);
     const refusal = originRefusal ?? (isFull ? 'too many connections' : undefined);
     if (refusal !== undefined) {
-      if (refusal !== this.#lastRefusal) this.#onEvent({ kind: 'refused', reason: refusal });
-      this.#lastRefusal = refusal;
+      this.#reportRefusal(refusal);
       rejectUpgrade(socket, `refused: ${refusal}`);
       return;
     }
+    if (isViewer && this.#statecharts?.upgrade(request, socket, head)) return;
     this.#webSockets.handleUpgrade(request, socket, head, (client) => {
       this.#monitor(client);
+      client.once('message', (data) => this.#refuseUnsupported(client, data));
       if (isViewer) this.#acceptViewer(client);
       else if (node === undefined) this.#acceptApplication(client);
       else this.#acceptSender(client, node, (bytes) => bytes);
     });
+  }
+
+  #reportRefusal(reason: string): void {
+    if (reason !== this.#lastRefusal) this.#onEvent({ kind: 'refused', reason });
+    this.#lastRefusal = reason;
+  }
+
+  #refuseUnsupported(socket: WebSocket, firstMessage: RawData): void {
+    const reason = explainUnsupportedClient(String(firstMessage));
+    if (reason === undefined) return;
+    this.#reportRefusal(reason);
+    socket.send(encodeProtocolError(reason));
+    socket.close(1008, reason);
   }
 
   /** Registers a node or an application. Returns the listener for its messages. */
@@ -252,6 +270,7 @@ export class InspectorServer {
       this.#onEvent({ kind: 'viewerWent', viewer, ...(reason !== undefined && { reason }) });
     };
     socket.once('message', (data, isBinary) => {
+      if (socket.readyState !== socket.OPEN) return;
       if (this.#acceptsApplications && this.#nodes.size < NODES_MAX) {
         reason = 'it sends actors, so it continues as an application';
         remove();

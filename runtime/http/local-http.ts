@@ -97,3 +97,12 @@ export const rejectUpgrade = (socket: Duplex, reason: string): void => {
   );
   socket.end(`HTTP/1.1 403 Forbidden\r\n${lines.join('')}\r\n${reason}\n`);
 };
+
+/**
+ * Handlers for a part of a server's paths. Each returns false for any other path. The server checks
+ * the method, the host and the origin first.
+ */
+export interface Routes {
+  respond(request: IncomingMessage, response: ServerResponse): boolean;
+  upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): boolean;
+}

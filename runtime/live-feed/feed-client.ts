@@ -19,7 +19,7 @@ export interface FeedClientOptions {
   /** Returns the sockets at which feeds may be served now. */
   readonly listPaths: () => readonly string[];
   /** Returns undefined for a node that is of no interest. */
-  readonly onOpen: (greeting: FeedGreeting) => FeedListener | undefined;
+  readonly onOpen: (greeting: FeedGreeting, path: string) => FeedListener | undefined;
 }
 
 /** Another user could serve a false feed from a directory that is not private. */
@@ -66,7 +66,7 @@ export const followFeeds = ({ listPaths, onOpen }: FeedClientOptions): { close()
     const socket = openFeed(path, (record) => {
       if (record.kind === 'journal' || record.kind === 'inspection') listener?.onRecord(record);
       if (record.kind !== 'greeting') return;
-      listener = onOpen(record);
+      listener = onOpen(record, path);
       if (listener) return;
       ignored.add(path);
       socket?.destroy();

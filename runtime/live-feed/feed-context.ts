@@ -18,9 +18,11 @@ interface SnapshotMessage {
 /**
  * Resolves with the context of each running machine, by name. Rejects if the feed cannot be read.
  */
-export const readContexts = (path: string): Promise<ReadonlyMap<string, unknown>> =>
+export const readContexts = (path: string | undefined): Promise<ReadonlyMap<string, unknown>> =>
   new Promise((resolve, reject) => {
     const contexts = new Map<string, unknown>();
+    const unavailable = new Error('the node is not running on this host as this user');
+    if (path === undefined) return reject(unavailable);
     const socket = openFeed(path, (record) => {
       // In a batch, the journal lines follow the snapshots.
       if (record.kind === 'journal') {
@@ -31,7 +33,6 @@ export const readContexts = (path: string): Promise<ReadonlyMap<string, unknown>
         if (snapshot) contexts.set(record.machine, snapshot.context);
       }
     });
-    const unavailable = new Error('the node is not running on this host as this user');
     if (!socket) return reject(unavailable);
     const timer = setTimeout(() => {
       reject(new Error('the node does not respond'));

@@ -158,7 +158,9 @@ const updateNode = (
 };
 
 const applyState = (district: DistrictView, line: LineOf<'state'>): void => {
-  const { machine, value } = line;
+  const { node, machine, value } = line;
+  if (district.isMachinesOnly && !district.nodes.has(node))
+    district.nodes.set(node, createNodeView(node, undefined));
   if (machine === 'node' && value === 'stopped') {
     updateNode(district, line, (current) => ({
       ...resetNodeView(current, 'down'),

@@ -235,6 +235,8 @@ export interface DistrictView {
   traffic: TrafficView | undefined;
   /** The time without a line after which a node is silent. Without it, no node is. */
   readonly silenceMs?: number;
+  /** True for an inspector, which has no district file and knows only the nodes' machines. */
+  readonly isMachinesOnly?: boolean;
 }
 
 const initialRate: Rate = { sinceMs: 0, bytes: 0, perSecond: undefined };

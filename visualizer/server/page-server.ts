@@ -17,6 +17,7 @@ import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
   checkRequest,
+  type Routes,
   rejectUpgrade,
   sendRejection,
   startLocalServer,
@@ -68,8 +69,8 @@ export const servePage = async (
   stream: Stream,
   { port, token, beside, index }: ServeOptions,
 ): Promise<PageServer> => {
-  const files = loadPageFiles(index);
-  if (!files) throw new OperatorError('the web UI has not been built: run npm run build:page');
+  const routes = createPageRoutes(stream, '/', index);
+  if (!routes) throw new OperatorError('the web UI has not been built: run npm run build:page');
   const first = port ?? PAGE_PORT;
   const tries = port === undefined ? PORT_ATTEMPTS : 1;
   const http = await startLocalServer({
@@ -86,22 +87,18 @@ export const servePage = async (
     );
   }
   const hosts = [`${HOST}:${http.port}`, `localhost:${http.port}`];
-  http.server.on('request', (request, response) =>
-    handleRequest({ request, response, files, hosts, beside }),
-  );
-  const sockets = new WebSocketServer({
-    noServer: true,
-    maxPayload: CLIENT_MESSAGE_BYTES_MAX,
-    perMessageDeflate: false,
+  http.server.on('request', (request, response) => {
+    const rejection = checkRequest(request, hosts);
+    if (rejection) sendRejection(response, ...rejection);
+    else if (!routes.respond(request, response) && !beside?.(pathOf(request), response))
+      sendRejection(response, 404, 'not found');
   });
   http.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
     const refusal = checkUpgrade(request, hosts);
-    if (refusal !== undefined) {
-      rejectUpgrade(socket, refusal);
-      return;
-    }
-    sockets.handleUpgrade(request, socket, head, (client) => stream.join(client));
+    if (refusal !== undefined) rejectUpgrade(socket, refusal);
+    else if (!routes.upgrade(request, socket, head))
+      rejectUpgrade(socket, `the stream is at ${STREAM_PATH}`);
   });
   const hash = token === undefined ? '' : `#token=${token}`;
   return {
@@ -155,42 +152,51 @@ export const startWebUi = async (
 
 /** Returns the reason for rejecting a WebSocket upgrade, or undefined if it is allowed. */
 const checkUpgrade = (
-  { url, headers: { host = '', origin } }: IncomingMessage,
+  { headers: { host = '', origin } }: IncomingMessage,
   hosts: readonly string[],
 ): string | undefined => {
-  if (url !== STREAM_PATH) return `the stream is at ${STREAM_PATH}`;
   if (!hosts.includes(host)) return 'unexpected Host header';
   // Allow a missing Origin header: non-browser clients send none, and could forge any value.
   if (origin !== undefined && origin !== `http://${host}`) return 'cross-origin request';
   return undefined;
 };
 
-interface RequestContext {
-  readonly request: IncomingMessage;
-  readonly response: ServerResponse;
-  readonly files: ReadonlyMap<string, PageFile>;
-  readonly hosts: readonly string[];
-  readonly beside: RouteHandler | undefined;
-}
+const pathOf = ({ url = '/' }: IncomingMessage): string => url.split('?', 1)[0] ?? '/';
 
-const handleRequest = ({ request, response, files, hosts, beside }: RequestContext): void => {
-  const { method, url = '/', headers } = request;
-  const rejection = checkRequest(request, hosts);
-  if (rejection) {
-    sendRejection(response, ...rejection);
-    return;
-  }
-  const path = url.split('?', 1)[0] ?? '/';
-  const file = files.get(path);
-  if (!file) {
-    if (!beside?.(path, response)) sendRejection(response, 404, 'not found');
-    return;
-  }
-  response.writeHead(200, {
-    ...buildHeaders(file, headers.host ?? ''),
-    'content-length': file.body.length,
+/**
+ * Returns the routes of the web UI, with the HTML file `index` at `indexPath`. Returns undefined if
+ * the web UI has not been built.
+ */
+export const createPageRoutes = (
+  stream: Stream,
+  indexPath: string,
+  index?: string,
+): Routes | undefined => {
+  const files = loadPageFiles(index);
+  if (!files) return undefined;
+  const sockets = new WebSocketServer({
+    noServer: true,
+    maxPayload: CLIENT_MESSAGE_BYTES_MAX,
+    perMessageDeflate: false,
   });
-  response.end(method === 'HEAD' ? undefined : file.body);
+  return {
+    respond: (request, response) => {
+      const path = pathOf(request);
+      const file = files.get(path === indexPath ? '/' : path);
+      if (!file) return false;
+      response.writeHead(200, {
+        ...buildHeaders(file, request.headers.host ?? ''),
+        'content-length': file.body.length,
+      });
+      response.end(request.method === 'HEAD' ? undefined : file.body);
+      return true;
+    },
+    upgrade: (request, socket, head) => {
+      if (request.url !== STREAM_PATH) return false;
+      sockets.handleUpgrade(request, socket, head, (client) => stream.join(client));
+      return true;
+    },
+  };
 };
 
 const buildHeaders = ({ type, isImmutable }: PageFile, host: string) => ({

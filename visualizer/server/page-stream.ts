@@ -14,16 +14,18 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/websocket-clients.ts';
+import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
 import { type Action, type ActionKind, actionSchema } from '../model/actions.ts';
 import { extractStreets } from '../model/district-view.ts';
 import { History } from '../model/history.ts';
+import type { JournalSnapshot } from '../model/snapshot.ts';
 import type {
   ActionRequest,
   ClientMessage,
   ContextRequest,
   ServerMessage,
 } from '../model/stream-messages.ts';
-import { ContextReader } from './context-reader.ts';
+import { ContextReader, type SocketLookup } from './context-reader.ts';
 
 /**
  * Number of lines retained for clients that connect later: about 15 MB, or a few minutes of a small
@@ -69,10 +71,28 @@ const isPageMessage = schemaCheck(
   ),
 );
 
+export interface StreamSource {
+  readonly history: History;
+  readonly contexts: ContextReader;
+}
+
+export const createStreamSource = (
+  opening: JournalSnapshot,
+  socketOf: SocketLookup,
+): StreamSource => ({
+  history: new History(opening, { linesMax: LINES_MAX }),
+  contexts: new ContextReader(socketOf),
+});
+
+const createDistrictSource = (district: District): StreamSource => {
+  const { name, timing } = district;
+  const opening = { name, streets: extractStreets(district), timing };
+  return createStreamSource(opening, (node) => feedSocket(district, node));
+};
+
 export class PageStream {
-  readonly #history: History;
+  #source: StreamSource;
   readonly #control: ActionControl | string;
-  readonly #contexts: ContextReader;
   readonly #pages = new WebSocketClients();
   #pendingLines: JournalLine[] = [];
   #timer: NodeJS.Timeout | undefined;
@@ -81,12 +101,9 @@ export class PageStream {
    * The `control` parameter specifies which actions clients may perform, or why the stream is
    * read-only.
    */
-  constructor(district: District, control: ActionControl | string) {
-    const { name, timing } = district;
-    const opening = { name, streets: extractStreets(district), timing };
-    this.#history = new History(opening, { linesMax: LINES_MAX });
+  constructor(source: District | StreamSource, control: ActionControl | string) {
+    this.#source = 'history' in source ? source : createDistrictSource(source);
     this.#control = control;
-    this.#contexts = new ContextReader(district);
   }
 
   /** Number of connected clients. */
@@ -96,11 +113,12 @@ export class PageStream {
 
   /** Returns the ids of the nodes that the web UI shows. */
   listNodes(): string[] {
-    return [...this.#history.at(this.#history.lastMs).nodes.keys()];
+    const { history } = this.#source;
+    return [...history.at(history.lastMs).nodes.keys()];
   }
 
   append(line: JournalLine): void {
-    this.#history.append([line]);
+    this.#source.history.append([line]);
     if (this.#pages.size === 0) return;
     this.#pendingLines.push(line);
     this.#timer ??= setTimeout(this.#flush, BATCH_INTERVAL_MS);
@@ -112,14 +130,7 @@ export class PageStream {
     // Flush queued lines before adding the client. The history already includes them, so the client
     // would otherwise receive them twice.
     this.#flush();
-    const { lines = [], ...opening } = this.#history.toSnapshot();
-    const control = this.#control;
-    const permissions =
-      typeof control === 'string' ? { can: [], readOnly: control } : { can: control.can };
-    this.#send(page, { kind: 'began', opening, backlogCount: lines.length, ...permissions });
-    for (let from = 0; from < lines.length; from += BATCH_LINES) {
-      this.#send(page, { kind: 'lines', lines: lines.slice(from, from + BATCH_LINES) });
-    }
+    for (const message of this.#listOpeningMessages()) this.#send(page, message);
     this.#pages.add(page);
     let actions = 0;
     let second = 0;
@@ -132,6 +143,13 @@ export class PageStream {
     });
   }
 
+  /** Makes all clients start again with the history of another source. */
+  replaceSource(source: StreamSource): void {
+    this.#flush();
+    this.#source = source;
+    for (const message of this.#listOpeningMessages()) this.#pages.sendAll(JSON.stringify(message));
+  }
+
   close(): void {
     clearTimeout(this.#timer);
     this.#pages.close();
@@ -142,14 +160,19 @@ export class PageStream {
     this.#timer = undefined;
     const lines = this.#pendingLines;
     this.#pendingLines = [];
-    for (let from = 0; from < lines.length; from += BATCH_LINES) {
-      const message: ServerMessage = {
-        kind: 'lines',
-        lines: lines.slice(from, from + BATCH_LINES),
-      };
-      this.#pages.sendAll(JSON.stringify(message));
-    }
+    for (const message of batchLines(lines)) this.#pages.sendAll(JSON.stringify(message));
   };
+
+  #listOpeningMessages(): ServerMessage[] {
+    const { lines = [], ...opening } = this.#source.history.toSnapshot();
+    const control = this.#control;
+    const permissions =
+      typeof control === 'string' ? { can: [], readOnly: control } : { can: control.can };
+    return [
+      { kind: 'began', opening, backlogCount: lines.length, ...permissions },
+      ...batchLines(lines),
+    ];
+  }
 
   #send(page: WebSocket, message: ServerMessage): void {
     this.#pages.send(page, JSON.stringify(message));
@@ -174,7 +197,7 @@ export class PageStream {
   async #readContext({ node, machine }: ContextRequest) {
     if (!this.listNodes().includes(node)) return { problem: 'the district has no such node' };
     try {
-      return { context: await this.#contexts.read(node, machine) };
+      return { context: await this.#source.contexts.read(node, machine) };
     } catch (error) {
       return { problem: (error as Error).message };
     }
@@ -198,6 +221,12 @@ export class PageStream {
     }
   }
 }
+
+const batchLines = (lines: readonly JournalLine[]): ServerMessage[] =>
+  Array.from({ length: Math.ceil(lines.length / BATCH_LINES) }, (_, k) => ({
+    kind: 'lines',
+    lines: lines.slice(k * BATCH_LINES, (k + 1) * BATCH_LINES),
+  }));
 
 const parsePageMessage = (text: string): ClientMessage | undefined => {
   try {

@@ -4,6 +4,7 @@ import type { SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import type { FileOpener } from './file-opener.ts';
 import { useKeyboardShortcuts } from './keyboard-shortcuts.ts';
+import { MachinesPane } from './machines-pane.tsx';
 import { NoticeLine } from './notice-line.tsx';
 import { Panes } from './panes.tsx';
 import { SidePanel } from './side-panel.tsx';
@@ -25,8 +26,14 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
       <DisconnectedBanner model={model} />
       <StartUpBanner model={model} />
       <main>
-        <Panes model={model} />
-        <SidePanel model={model} opener={opener} />
+        {model.isMachinesOnly.value ? (
+          <MachinesPane model={model} />
+        ) : (
+          <>
+            <Panes model={model} />
+            <SidePanel model={model} opener={opener} />
+          </>
+        )}
       </main>
       <TimeBar model={model} />
       <NoticeLine model={model} />

@@ -78,8 +78,8 @@ const Summary = ({ model }: { model: ViewModel }) => {
   const waitingText = model.source.kind === 'city' ? 'Starting …' : 'Connecting …';
   if (!frame) return <p class="summary">{connection.state === 'connecting' ? waitingText : ''}</p>;
   const { district } = frame;
-  // Controller event logs contain no information about nodes.
-  if (model.source.logged) return <p class="summary">{district.name}</p>;
+  // Controller event logs contain no nodes, and an inspector may see only some of them.
+  if (model.source.logged || district.isMachinesOnly) return <p class="summary">{district.name}</p>;
   const clusters = listClusters(district);
   const leader = leaderOf(
     clusters.length > 1 ? viewCluster(district, clusters[0]?.name) : district,

@@ -62,6 +62,8 @@ export class ViewModel implements SourceListener {
   readonly notice: Signal<Notice | undefined> = signal<Notice | undefined>(undefined);
   /** The id of a view that the panes should open. The panes clear it. */
   readonly requestedView: Signal<string | undefined> = signal<string | undefined>(undefined);
+  /** True if the source has data only for the Statecharts view. */
+  readonly isMachinesOnly: Signal<boolean> = signal(false);
   /** While a replay is open, the displayed frame is its current step. */
   readonly replay: ReplayPlayer = new ReplayPlayer((atMs) => this.#showStep(atMs));
   readonly #playbackFrame = signal<PlaybackFrame | undefined>(undefined);
@@ -106,6 +108,7 @@ export class ViewModel implements SourceListener {
     const isEndless = this.source.kind === 'live' || this.source.kind === 'city';
     this.#history = new History(snapshot, isEndless ? { retentionMs: RETENTION_MS } : {});
     this.#reachedMs = this.#history.lastMs;
+    this.isMachinesOnly.value = snapshot.picture?.isMachinesOnly === true;
     if (this.replay.position.value) this.goLive();
     this.#isStale = true;
   }

@@ -200,6 +200,28 @@ describe('an application that uses @statelyai/inspect', () => {
     expect(await rejectionStatus(url, { origin: 'http://localhost:5173' })).toBe(403);
   });
 
+  test.each([
+    ['@statelyai/sdk', '@statelyai.register', false],
+    ['@statelyai/sdk', '@statelyai.register', true],
+    ['@xstate/inspect', 'xstate.inspecting', false],
+    ['@xstate/inspect', 'service.register', true],
+  ])(
+    'is told the supported package if it uses %s (%s, accepted: %s)',
+    async (name, type, isAccepted) => {
+      if (isAccepted) await acceptApplications();
+      const client = await openSocket(url);
+      client.send(JSON.stringify({ type }));
+      const [[reply], [, closeReason]] = await Promise.all([
+        once(client, 'message'),
+        once(client, 'close'),
+      ]);
+      const reason = `${name} is not supported; use @statelyai/inspect`;
+      expect(JSON.parse(reply)).toMatchObject({ type: '@statelyai.error', message: reason });
+      expect(String(closeReason)).toBe(reason);
+      expect(notices.filter((one) => 'reason' in one)).toEqual([{ kind: 'refused', reason }]);
+    },
+  );
+
   test('appears beside the nodes if accepted, and is shown as stopped when it disconnects', async () => {
     await acceptApplications();
     await busyNode(1);

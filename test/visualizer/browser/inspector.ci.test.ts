@@ -1,10 +1,12 @@
-/** Tests `greenwave up --with-inspector` in a real browser, with a stub of the hosted inspector. */
+/** Tests the inspector's page in a real browser, with a stub of the hosted inspector. */
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { crossroads } from '../../e2e/crossroads.ts';
+import { rejectionStatus } from '../../e2e/inspector/inspector-receiver.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
+import { findSeriousViolations } from './axe.ts';
 import { BrowserFixture, open, WAIT_MS, waitForActiveState } from './chromium.ts';
 
 const fixture = new BrowserFixture();
@@ -16,8 +18,7 @@ addEventListener('message', ({ data }) => {
 parent.postMessage({ type: '@statelyai.connected' }, '*');
 </script>`;
 
-/** Starts a district with its inspector, and opens the address that the command prints. */
-const start = async (hostedInspector: RequestListener) => {
+const prepare = async (hostedInspector: RequestListener) => {
   const sandbox = new Sandbox();
   const stub = createServer(hostedInspector).listen(0, '127.0.0.1');
   onTestFinished(() => {
@@ -27,28 +28,46 @@ const start = async (hostedInspector: RequestListener) => {
   await once(stub, 'listening');
   const frame = `http://127.0.0.1:${(stub.address() as AddressInfo).port}`;
   const file = sandbox.file('district.json', crossroads(1, discoveryPort(13)));
-  const up = sandbox.start('up', file, '--no-traffic', '--with-inspector', '--frame', frame);
-  await expect.poll(() => up.stdout + up.stderr, { timeout: WAIT_MS }).toContain('Inspector: ');
-  const { page } = await open(fixture.browser, /Inspector: (\S+)/.exec(up.stdout)?.[1] ?? '');
-  return { up, page };
+  const start = (...args: string[]) => sandbox.launch(args, { env: { TMPDIR: sandbox.folder } });
+  return { start, file, frame };
 };
 
 test('one command starts a district and its inspector, and stops both', async () => {
-  const { up, page } = await start((_, response) =>
+  const { start, file, frame } = await prepare((_, response) =>
     response.writeHead(200, { 'content-type': 'text/html' }).end(STUB_PAGE),
   );
+  const up = start('up', file, '--no-traffic', '--with-inspector', '--frame', frame);
+  await expect.poll(() => up.stdout + up.stderr, { timeout: WAIT_MS }).toContain('Inspector: ');
+  const { page } = await open(fixture.browser, 'about:blank');
+  await page.clock.install();
+  await page.goto(/Inspector: (\S+)/.exec(up.stdout)?.[1] ?? '');
   await page.frameLocator('iframe').getByText('"guard":"canVoteForPeer"').waitFor();
-  expect(await page.getByText('Without internet').isVisible()).toBe(false);
-  expect(up.stdout).not.toContain('Without internet');
+  await page.clock.fastForward(60_000);
+  expect(await page.getByRole('status', { includeHidden: true }).innerText()).toBe('');
+  expect(await page.content()).not.toContain('token');
+  await page.getByRole('link', { name: 'Statecharts view' }).click();
+  await waitForActiveState(page, 'leader');
   up.signal('SIGINT');
   expect(await up.ended()).toBe(0);
 });
 
-test('without internet, the command and the page link to the statecharts of the web UI', async () => {
-  const { up, page } = await start(({ socket }) => socket.destroy());
-  const link = page.getByRole('link', { name: 'statecharts' });
-  expect(up.stdout).toContain(`statecharts of the web UI: ${await link.getAttribute('href')}`);
-  expect(await page.content()).not.toContain('token');
-  await link.click();
+test('without internet, the page goes on to the Statecharts view, where a node appears when it starts', async () => {
+  const { start, file, frame } = await prepare(({ socket }) => socket.destroy());
+  const inspect = start('inspect', '--port', '0', '--accept-actors', '--frame', frame);
+  const host = await inspect.until('the URL', () => /ws:\/\/(\S+)/.exec(inspect.stdout)?.[1]);
+  const { page } = await open(fixture.browser, `http://${host}`);
+  const hint = page.getByRole('region', { name: 'Statecharts' }).getByText('npx greenwave node');
+  await hint.waitFor();
+  await expect.poll(() => inspect.stdout, { timeout: WAIT_MS }).toContain('npx greenwave node');
+  expect(await findSeriousViolations(page)).toEqual([]);
+  expect(await rejectionStatus(`ws://${host}/stream`, { origin: 'http://other.example' })).toBe(
+    403,
+  );
+
+  const up = start('up', file, '--no-traffic', '--no-ui');
   await waitForActiveState(page, 'leader');
+  await page.getByText('Context', { exact: true }).click();
+  await page.getByText('"leader": "n1"').waitFor();
+  up.signal('SIGINT');
+  await hint.waitFor();
 });

@@ -1,7 +1,7 @@
 /** Controls for selecting a node and a machine. Lists all machines with their current states. */
 import type { Signal } from '@preact/signals';
 import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
-import type { DistrictView } from '../../model/district-view.ts';
+import { type DistrictView, listNodesById } from '../../model/district-view.ts';
 import type { Chart } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
 
@@ -25,7 +25,7 @@ export const MachinePicker = (props: Props) => {
         <label>
           Node{' '}
           <select value={node} onChange={({ currentTarget }) => onSelectNode(currentTarget.value)}>
-            {[...district.nodes.values()].map(({ node: id }) => (
+            {listNodesById(district).map(({ node: id }) => (
               <option key={id} value={id}>
                 {id}
               </option>

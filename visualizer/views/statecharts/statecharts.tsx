@@ -183,7 +183,8 @@ const listMovers = (position: ReplayPosition | undefined, machine: string): stri
 const pickNode = ({ district }: PlaybackFrame, selected: string | undefined): string => {
   const candidates = [leaderOf(district) ?? [], ...district.nodes.values()].flat();
   const known = candidates.find(({ machines }) => Object.keys(machines).length > 0);
-  return selected ?? (known ?? candidates[0])?.node ?? '';
+  if (selected !== undefined && district.nodes.has(selected)) return selected;
+  return (known ?? candidates[0])?.node ?? '';
 };
 
 interface LayoutLoaderProps {
