@@ -9,7 +9,7 @@
  * The alarm is renewed after each timeout, so that its reason follows what the node observes.
  */
 import type { BusEvent } from '../protocol/cluster/event.ts';
-import { describeMissingLeader, readVoterContacts } from './leaderless-reason.ts';
+import { describeMissingLeader } from './leaderless-reason.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import type { AlarmTracker } from './observability/alarm-tracker.ts';
 
@@ -45,7 +45,7 @@ export const watchCommits = (
         const reason = `nothing was committed for ${timeoutMs / 1000} s, so commands do not take effect; check the network, the voters and the other alarms`;
         alarms.raise('commitsStalled', reason);
       } else {
-        alarms.raise('leaderless', describeMissingLeader(readVoterContacts(wiring.stateOf, heard)));
+        alarms.raise('leaderless', describeMissingLeader(wiring.stateOf, heard));
       }
       heard.clear();
       update();

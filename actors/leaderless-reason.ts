@@ -2,39 +2,35 @@
  * Explains why a node has no leader: what it has observed of the voters, and then the likely causes.
  * An application's members pass the text on, so it names neither lamps nor commands.
  */
-import { valueAt } from '../machines/collections/immutable-map.ts';
 import type { Context as Membership } from '../machines/membership/membership.ts';
 import { formatNames } from '../protocol/alarm-rows.ts';
 import type { VoterStatus } from '../protocol/quorum-status.ts';
 import type { GreenwaveNode } from './node-types.ts';
-import { readQuorumStatus } from './roster-view.ts';
+import { readPeerAddress, readQuorumStatus } from './roster-view.ts';
 
 /** Further voters are listed without their addresses, so that the advice fits in a reason. */
 const ADDRESSES_MAX = 3;
 
-export interface VoterContact extends VoterStatus {
-  /** `HOST:PORT` of a peer in the membership view. Absent for this node itself. */
-  readonly address?: string;
+interface VoterContact extends VoterStatus {
+  /** `HOST:PORT` of a peer in the membership view. Undefined for this node itself. */
+  readonly address: string | undefined;
   /** False if none of the voter's datagrams has arrived lately. */
   readonly isHeard: boolean;
 }
 
-/** `heard` holds the senders of recent datagrams. A node without a log takes its peers for voters. */
-export const readVoterContacts = (
+/** A node without a log takes its peers for voters. */
+const readVoterContacts = (
   stateOf: GreenwaveNode['getSnapshot'],
   heard: ReadonlySet<string>,
 ): VoterContact[] => {
   const { id, view = [] } = (stateOf('membership')?.context ?? {}) as Partial<Membership>;
   const voters =
     readQuorumStatus(stateOf)?.voters ?? view.map(([node]) => ({ node, isLive: true }));
-  return voters.map((voter) => {
-    const peer = valueAt(view, voter.node);
-    return {
-      ...voter,
-      ...(peer && { address: `${peer.host}:${peer.port}` }),
-      isHeard: voter.node === id || heard.has(voter.node),
-    };
-  });
+  return voters.map((voter) => ({
+    ...voter,
+    address: readPeerAddress(stateOf, voter.node),
+    isHeard: voter.node === id || heard.has(voter.node),
+  }));
 };
 
 const formatIds = (voters: readonly VoterContact[]): string =>
@@ -58,7 +54,12 @@ const describeMissingMajority = (missing: readonly VoterContact[]): string => {
   return `a majority of the voters is missing; ${texts.join('; ')}`;
 };
 
-export const describeMissingLeader = (voters: readonly VoterContact[]): string => {
+/** @param heard The senders of recent datagrams. */
+export const describeMissingLeader = (
+  stateOf: GreenwaveNode['getSnapshot'],
+  heard: ReadonlySet<string>,
+): string => {
+  const voters = readVoterContacts(stateOf, heard);
   if (voters.length === 0)
     return 'no member of the cluster is heard; check the network, then the other hosts';
   const missing = voters.filter(({ isLive }) => !isLive);
@@ -72,8 +73,8 @@ export const describeMissingLeader = (voters: readonly VoterContact[]): string =
       'the network forwards multicast (IGMP snooping needs a querier)'
     );
   }
-  return (
-    `datagrams arrive from ${formatAddresses(peers)}, but no leader is elected; check that the ` +
-    'network and its firewalls pass TCP and UDP in both directions'
-  );
+  const advice = readQuorumStatus(stateOf)
+    ? 'check that the network and its firewalls pass TCP and UDP in both directions'
+    : 'this node does not know the voters yet: see whether the others report missing voters, then check that the network passes TCP';
+  return `datagrams arrive from ${formatAddresses(peers)}, but no leader is elected; ${advice}`;
 };

@@ -9,6 +9,7 @@
 import type { FactOf } from '../protocol/cluster/event.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 import type { AlarmTracker } from './observability/alarm-tracker.ts';
+import { readPeerAddress } from './roster-view.ts';
 
 /** An outsider is reported with its third periodic announcement. In announcement intervals. */
 const REPORT_INTERVALS = 1.5;
@@ -27,20 +28,28 @@ interface Outsider {
   readonly subject: Sighting;
 }
 
-const describeRole = ({ type, peer, group, leader }: Sighting): string => {
+const FIREWALL_ADVICE =
+  'check that the network and the firewalls of both hosts pass UDP and TCP in both directions, ' +
+  'then the log of that node';
+/** A cluster without a leader may be right not to merge, and only its own nodes can tell. */
+const LEADERLESS =
+  'belongs to another cluster, which has no leader; see whether that node reports missing ' +
+  'voters, then check that the network passes UDP and TCP in both directions';
+
+const describeFault = ({ type, peer, group, leader }: Sighting): string => {
   const isAnswering = type === 'membership.sighted';
-  if (group === '') return isAnswering ? 'has joined no cluster' : 'does not answer';
+  if (group === '')
+    return `${isAnswering ? 'has joined no cluster' : 'does not answer'}; ${FIREWALL_ADVICE}`;
+  if (isAnswering && leader === undefined) return LEADERLESS;
   const role = leader === peer ? 'leads another cluster' : 'belongs to another cluster';
-  return `${role}, and ${isAnswering ? 'no merge succeeds' : 'does not answer'}`;
+  return `${role}, and ${isAnswering ? 'no merge succeeds' : 'does not answer'}; ${FIREWALL_ADVICE}`;
 };
 
 const describe = (subject: Sighting): string =>
-  `${subject.peer} at ${subject.host}:${subject.port} is heard, but ${describeRole(subject)}; ` +
-  'check that the network and the firewalls of both hosts pass UDP and TCP in both directions, ' +
-  'then the log of that node';
+  `${subject.peer} at ${subject.host}:${subject.port} is heard, but ${describeFault(subject)}`;
 
 export const watchOutsiders = (
-  wiring: Pick<NodeWiring, 'watch' | 'onStop'>,
+  wiring: Pick<NodeWiring, 'watch' | 'onStop' | 'stateOf'>,
   { id, clock, district }: Pick<ResolvedNodeOptions, 'id' | 'clock' | 'district'>,
   alarms: AlarmTracker,
 ): void => {
@@ -105,7 +114,11 @@ export const watchOutsiders = (
         if (event.peer !== id) record(event.group === cluster ? { ...event, group: '' } : event);
         return update();
       case 'membership.sighted': {
-        const isInside = cluster !== '' && event.group === cluster;
+        // A member that waits for its log is sighted without a cluster, but it is in the view.
+        const isInside =
+          event.group === ''
+            ? readPeerAddress(wiring.stateOf, event.peer) !== undefined
+            : event.group === cluster;
         if (isInside || event.phase !== 'member' || event.isRetired) return;
         record(event);
         return update();

@@ -31,6 +31,16 @@ export const readRosterView = (stateOf: GreenwaveNode['getSnapshot']): RosterVie
   };
 };
 
+/** Returns `HOST:PORT` of a peer, or undefined if it is not in the membership view. */
+export const readPeerAddress = (
+  stateOf: GreenwaveNode['getSnapshot'],
+  id: string,
+): string | undefined => {
+  const membership = stateOf('membership')?.context as Membership | undefined;
+  const peer = membership && valueAt(membership.view, id);
+  return peer && `${peer.host}:${peer.port}`;
+};
+
 export const readQuorumStatus = (
   stateOf: GreenwaveNode['getSnapshot'],
 ): QuorumStatus | undefined => {

@@ -14,6 +14,7 @@ import { readCalls, watchDroppedCalls } from './call-status.ts';
 import { watchClocks } from './clock-alarms.ts';
 import { watchCommits } from './commit-alarm.ts';
 import { watchRevokedKeys } from './key-alarms.ts';
+import { watchLeaderContact } from './leader-contact-alarm.ts';
 import { watchMerges } from './merge-alarms.ts';
 import type { GreenwaveNode } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
@@ -142,6 +143,7 @@ export const createStatusResponder = (
     watchRoster(wiring, options, alarms);
     watchMerges(wiring, alarms);
     watchOutsiders(wiring, options, alarms);
+    watchLeaderContact(wiring, options, alarms);
     watchPauses(wiring, options, alarms);
     wiring.watch((emitted) => {
       // The bus also carries messages from other nodes, although the listener's TypeScript type

@@ -58,6 +58,7 @@ const ALARM_DESCRIPTIONS: Readonly<Record<Exclude<AlarmKind, PeerAlarmKind>, str
   leaderless: 'has no leader',
   commitsStalled: 'sees no commits',
   leaderStalled: 'could not commit as the leader',
+  leaderUnreachable: 'cannot reach its leader',
   processPaused: 'was paused, and lost the leadership',
   timeZoneRulesDiffer: 'has time zone rules that differ from its host’s',
   clockJumped: 'saw the time of day jump',

@@ -71,7 +71,9 @@ export const alarmTable = {
   commitsStalled: 'passing',
   /** The node stepped down because it could not commit, and has not reached a leader since. */
   leaderStalled: 'passing',
-  /** The leader receives another node's heartbeats, but TCP between the two fails. */
+  /** The node hears its leader, but gets no response from it. */
+  leaderUnreachable: 'passing',
+  /** Another node runs, but TCP or UDP between it and the leader fails. */
   nodeUnreachable: 'passing',
   /** This node keeps hearing a peer that is not in its cluster, such as a second leader. */
   nodeOutsideCluster: 'passing',

@@ -222,7 +222,7 @@ groups:
           summary: "{{ $labels.intersection }} has no fallback cycle, and will flash if its node fails"
           action: "Run greenwave status, which names the cause"
       - alert: GreenwaveNetworkPartlyBlocked
-        expr: max by (district, about) (greenwave_alarm{alarm=~"nodeUnreachable|nodeOutsideCluster|leaderStalled"}) == 1
+        expr: max by (district, about) (greenwave_alarm{alarm=~"nodeUnreachable|nodeOutsideCluster|leaderStalled|leaderUnreachable"}) == 1
         for: 2m
         labels: { severity: warning }
         annotations:

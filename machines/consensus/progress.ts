@@ -191,7 +191,7 @@ export const progressMachine = setup({
           enqueue.emit({ type: 'wire.send', to: peer, message: { type: 'detector.probe' } });
         }
         if (missed !== UNREACHABLE_CHECKS) continue;
-        const reason = `heartbeats arrive from ${host}, but TCP between it and ${context.host} fails; check the firewalls of both hosts, and the MTU`;
+        const reason = `a node runs at ${host}, but TCP between it and ${context.host} fails; check the firewalls of both hosts, and the MTU`;
         enqueue.emit({ type: 'progress.unreachable', peer, reason });
       }
       enqueue.assign({ missedChecks });

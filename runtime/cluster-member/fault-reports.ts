@@ -1,7 +1,9 @@
 /**
  * Decides when a fault is passed to the application: once it has lasted or recurred for 30 s, and
- * once per occurrence. Programs may exit on a warning, so a brief fault must not cause one.
+ * once per occurrence. Programs may exit on a warning, so a brief fault must not cause one. A
+ * reported fault is passed on again when a new cause has lasted as long.
  */
+import { isSameCause } from '../../protocol/alarms.ts';
 
 /** Several times as long as a bootstrap, an election or a merge takes. */
 export const DURATION_MS = 30_000;
@@ -24,10 +26,37 @@ interface Occurrence {
   readonly timing: Fault['timing'];
   readonly sinceAt: number;
   readonly lastAt: number;
-  readonly isReported: boolean;
+  /** The latest message, and since when it has named the same cause. */
+  readonly message: string;
+  readonly causeSinceAt: number;
+  /** The message that was last passed on. */
+  readonly reported?: string;
 }
 
 export type Occurrences = ReadonlyMap<string, Occurrence>;
+
+const extend = (
+  known: Occurrence | undefined,
+  { timing, message }: Fault,
+  at: number,
+): Occurrence => {
+  const beganAt = at - DETECTION_MS;
+  const causeSinceAt = known && isSameCause(known.message, message) ? known.causeSinceAt : beganAt;
+  return { sinceAt: beganAt, ...known, timing, lastAt: at, message, causeSinceAt };
+};
+
+const isDue = ({
+  timing,
+  sinceAt,
+  lastAt,
+  message,
+  causeSinceAt,
+  reported,
+}: Occurrence): boolean => {
+  if (reported === undefined) return timing === 'immediate' || lastAt - sinceAt >= DURATION_MS;
+  const hasNewCause = timing !== 'unexplained' && !isSameCause(reported, message);
+  return hasNewCause && lastAt - causeSinceAt >= DURATION_MS;
+};
 
 /** Records the faults that are observed at the time `at`, and returns the messages that are due. */
 export const recordFaults = (
@@ -38,12 +67,14 @@ export const recordFaults = (
   const occurrences = new Map([...earlier].filter(([, { lastAt }]) => at - lastAt <= DURATION_MS));
   const hasCause = [...occurrences.values(), ...faults].some((one) => one.timing !== 'unexplained');
   const messages: string[] = [];
-  for (const { key, timing, message } of faults) {
+  for (const fault of faults) {
+    const { key, timing, message } = fault;
     if (timing === 'unexplained' && hasCause) continue;
-    const { sinceAt = at - DETECTION_MS, isReported = false } = occurrences.get(key) ?? {};
-    const isDue = timing === 'immediate' || at - sinceAt >= DURATION_MS;
-    if (isDue && !isReported) messages.push(message);
-    occurrences.set(key, { timing, sinceAt, lastAt: at, isReported: isReported || isDue });
+    const occurrence = extend(occurrences.get(key), fault, at);
+    if (isDue(occurrence)) {
+      messages.push(message);
+      occurrences.set(key, { ...occurrence, reported: message });
+    } else occurrences.set(key, occurrence);
   }
   return { occurrences, messages };
 };

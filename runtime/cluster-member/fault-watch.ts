@@ -76,7 +76,7 @@ export class FaultWatch {
     const now = this.#clock.now();
     const faults = listAlarmFaults(node);
     if (!this.#leader && now - this.#leaderlessSinceAt >= DURATION_MS)
-      faults.unshift(describeLeaderless(node, this.#leaderlessSinceAt));
+      faults.unshift(describeLeaderless(node, this.#leaderlessSinceAt, now));
     const survivors = this.#losses.filter(({ id, incarnation, at }) => {
       const isRunning = incarnation !== undefined && incarnation === findIncarnation(node, id);
       return isRunning && now - at >= DETECTION_MS;

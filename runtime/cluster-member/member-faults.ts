@@ -5,7 +5,7 @@
 import type { GreenwaveNode } from '../../actors/node.ts';
 import { readQuorumStatus } from '../../actors/roster-view.ts';
 import type { AlarmKind } from '../../protocol/alarms.ts';
-import { DURATION_MS, type Fault } from './fault-reports.ts';
+import type { Fault } from './fault-reports.ts';
 
 type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
 
@@ -20,6 +20,7 @@ const TIMING_BY_ALARM: Partial<Record<string, Fault['timing']>> = {
   nodeOutsideCluster: 'lasting',
   nodeUnreachable: 'lasting',
   leaderStalled: 'lasting',
+  leaderUnreachable: 'lasting',
   commitsStalled: 'unexplained',
   processPaused: 'immediate',
 } satisfies Partial<Record<AlarmKind, Fault['timing']>>;
@@ -35,7 +36,11 @@ export const listAlarmFaults = ({ id, alarms }: Node): Fault[] =>
   });
 
 /** @param sinceAt When the member last had a leader. */
-export const describeLeaderless = ({ id, alarms, getSnapshot }: Node, sinceAt: number): Fault => {
+export const describeLeaderless = (
+  { id, alarms, getSnapshot }: Node,
+  sinceAt: number,
+  now: number,
+): Fault => {
   const reasonOf = (kind: AlarmKind) =>
     alarms.standing().find(({ alarm }) => alarm === kind)?.reason;
   const voters = readQuorumStatus(getSnapshot)?.voters ?? [];
@@ -43,7 +48,7 @@ export const describeLeaderless = ({ id, alarms, getSnapshot }: Node, sinceAt: n
   // A node raises the alarm only once it has a cluster.
   const cause = reasonOf('leaderless') ?? 'check the network, then the other members';
   const sentences = [
-    `${id} has had no leader for ${DURATION_MS / 1000} s: ${cause}`,
+    `${id} has had no leader for ${Math.floor((now - sinceAt) / 1000)} s: ${cause}`,
     reasonOf('mergeBlocked'),
     missing.length > 0 && 2 * missing.length >= voters.length && VOTER_ADVICE,
   ];

@@ -18,7 +18,11 @@ const setUp = (cluster: string) => {
   const watch = (added: BusListener) => {
     listener = added;
   };
-  watchOutsiders({ watch, onStop() {} }, { id: 'n1', clock, district }, alarms);
+  watchOutsiders(
+    { watch, onStop() {}, stateOf: () => undefined },
+    { id: 'n1', clock, district },
+    alarms,
+  );
   const see = (event: Fact) => listener({ ...event, at: clock.now() });
   if (cluster !== '') see({ type: 'genesis.formed', group: cluster, voters: [] });
   const announce = (rounds: number, ...peers: Peer[]) => {

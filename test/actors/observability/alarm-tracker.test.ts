@@ -263,6 +263,7 @@ test('every alarm kind is either in the table of test cases or listed as covered
     'storeFailed',
     'storeSlow',
     'leaderStalled',
+    'leaderUnreachable',
     'commitsStalled',
     'nodeUnreachable',
     'nodeOutsideCluster',

@@ -12,12 +12,19 @@ type Observations = Partial<Record<Fault['timing'], readonly number[]>>;
 const during = (fromS: number, toS: number) =>
   Array.from({ length: toS - fromS + 1 }, (_, k) => fromS + k);
 
-const listReports = (observations: Observations): string[] => {
+const listReports = (
+  observations: Observations,
+  causeAt?: (second: number) => string,
+): string[] => {
   let occurrences: Occurrences = new Map();
   return during(0, 200).flatMap((second) => {
     const faults = (['immediate', 'lasting', 'unexplained'] as const)
       .filter((timing) => observations[timing]?.includes(second))
-      .map((timing) => ({ key: timing, timing, message: `${timing} ${second}` }));
+      .map((timing) => ({
+        key: timing,
+        timing,
+        message: `${causeAt?.(second) ?? timing} ${second}`,
+      }));
     const result = recordFaults(occurrences, faults, second * 1000);
     ({ occurrences } = result);
     return result.messages;
@@ -50,3 +57,12 @@ test.each<[string, Observations, string[]]>([
     ['lasting 33'],
   ],
 ])('%s', (_, observations, reports) => expect(listReports(observations)).toEqual(reports));
+
+test.each<[string, Fault['timing'], (second: number) => string, string[]]>([
+  ['a new cause is reported', 'lasting', (s) => (s < 50 ? 'a' : 'b'), ['a 23', 'b 73']],
+  ['a brief new cause is not', 'immediate', (s) => (s < 50 || s > 70 ? 'a' : 'b'), ['a 0']],
+  ['a fault whose cause keeps changing is reported once', 'lasting', (s) => `n${s}`, ['n23 23']],
+  ['a symptom has no new cause', 'unexplained', (s) => (s < 50 ? 'a' : 'b'), ['a 23']],
+])('%s', (_, timing, causeAt, reports) => {
+  expect(listReports({ [timing]: during(0, 200) }, causeAt)).toEqual(reports);
+});

@@ -1,6 +1,7 @@
 /**
  * The oracle's rule for warnings: if one member hears another, and they have no leader or two for
- * 60 s, one of them has warned during that fault, and named the network or a missing member.
+ * 60 s, one of them has warned during that fault, and named the network or a missing member. A
+ * leader that does not hear its follower is no common leader.
  */
 import { isUp, type Member, type SimulatedMembers } from './simulated-members.ts';
 
@@ -29,15 +30,18 @@ export const watchSilentFaults = (members: SimulatedMembers, violate: (text: str
       if (NETWORK.test(message) || namesMissing) warned.add(member);
     },
   });
+  const hears = (a: Member, b: Member) =>
+    clock.now() - (a.heardMs.get(b.address ?? '') ?? Number.NEGATIVE_INFINITY) <= HEARING_MS;
+  const isApart = (a: Member, b: Member) =>
+    !shareLeader(a, b) || (a !== b && a.leader === b.id && !hears(b, a));
   return () => {
     const nowMs = clock.now();
     const running = members.up.filter(({ status, isFrozen }) => status === 'running' && !isFrozen);
     const apart = new Map<string, number>();
     for (const a of running) {
-      for (const b of running.filter((one) => !shareLeader(a, one))) {
+      for (const b of running.filter((one) => isApart(a, one))) {
         faultyMs = nowMs;
-        const heardMs = a.heardMs.get(b.address ?? '') ?? Number.NEGATIVE_INFINITY;
-        if (a === b || nowMs - heardMs > HEARING_MS) continue;
+        if (a === b || !hears(a, b)) continue;
         const pair = `${a.host} hears ${b.host}`;
         const sinceMs = apartSinceMs.get(pair) ?? nowMs;
         if (nowMs - sinceMs < SILENCE_MS || warned.has(a) || warned.has(b))

@@ -69,12 +69,39 @@ test('a follower that is heard but cannot be connected is named with its address
   expect(leader.warnings).toEqual([matching(`${blocked.id}: .*${blocked.address}:6000, but TCP`)]);
 });
 
-test('without multicast, members name it, and advise nothing that destroys data', async () => {
-  const { members } = await startThree();
+test.each(['follower', 'leader'])('a %s whose packets are all dropped says so', async (role) => {
+  const { members, leader, followers } = await startThree();
+  const muted = role === 'leader' ? leader : (followers[0] as Member);
+  members.setFilter({ drops: 'all', applies: (from) => from === muted.id });
+  await members.run(30_000);
+  expect(muted.warnings).toEqual([]);
+  await members.run(10_000);
+  const heard = members.up.find(({ id }) => id === muted.leader) as Member;
+  expect(listWarnings(members)).toEqual([
+    matching(`^${muted.id}: the leader ${addressOf(heard)} is heard, but does not answer`),
+  ]);
+});
+
+test('a newcomer to a cluster without a majority causes no blame on firewalls', async () => {
+  const { members, leader, followers } = await startThree();
+  for (const follower of followers) members.crash(follower);
+  await members.run(3_000);
+  const newcomer = members.start('x');
+  await members.run(40_000);
+  expect(leader.warnings).toEqual([matching('a majority of the voters is missing')]);
+  expect(newcomer.warnings).toEqual([matching(`${addressOf(leader)}.* missing voters`)]);
+  expect(listWarnings(members).join()).not.toContain('firewall');
+});
+
+test('without multicast, members name it and advise no erasure, until the cause changes', async () => {
+  const { members, leader, followers } = await startThree();
   members.setFilter({ drops: 'udp', applies: () => true });
   await members.run(90_000);
   for (const { warnings } of members.up) expect(warnings).toEqual([matching('multicast')]);
   expect(listWarnings(members).join()).not.toMatch(/empty|erase/);
+  for (const follower of followers) members.crash(follower);
+  await members.run(70_000);
+  expect(leader.warnings.slice(1)).toEqual([matching('for 1\\d\\d s: a majority of the voters')]);
 });
 
 test('a member warns once for each time that it has had no leader for 30 s', async () => {

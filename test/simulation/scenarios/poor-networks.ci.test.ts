@@ -69,8 +69,8 @@ test('a new district forms at a round trip of 1 s', async () => {
 });
 
 test.each([
-  ['incoming', 'tcp', ['leaderStalled', 'nodeUnreachable']],
-  ['outgoing', 'tcp', ['leaderStalled', 'nodeUnreachable']],
+  ['incoming', 'tcp', ['leaderStalled', 'nodeUnreachable', 'leaderUnreachable']],
+  ['outgoing', 'tcp', ['leaderStalled', 'nodeUnreachable', 'leaderUnreachable']],
   ['incoming', 'udp', ['leaderless']],
   ['outgoing', 'udp', ['nodeUnreachable']],
 ] as const)('a leader without %s %s gives way for good', async (direction, protocol, kinds) => {
@@ -117,7 +117,10 @@ test('a follower that TCP does not reach is named with its host, and the leader 
   simulation.network.block(first, about, 'tcp');
   await run(15_000);
   const reason = expect.stringContaining(`10.0.0.${simulation.ids.indexOf(about)}`);
-  expect(alarms()).toMatchObject([{ alarm: 'nodeUnreachable', about, reason }]);
+  expect(alarms()).toMatchObject([
+    { alarm: 'nodeUnreachable', about, reason },
+    { alarm: 'leaderUnreachable', about },
+  ]);
   expect(leaders).toEqual([first]);
 });
 
