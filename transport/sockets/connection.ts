@@ -119,8 +119,9 @@ export class Connection {
     this.#isClosed = true;
     clearTimeout(this.#timeout);
     // Send a TCP reset instead of closing gracefully. Otherwise the kernel would keep trying to
-    // deliver the old data in parallel with a newer connection.
-    this.#raw.resetAndDestroy();
+    // deliver the old data in parallel with a newer connection. After `end`, libuv may refuse a reset
+    // with EINVAL. Node.js then never closes the socket, and the process hangs when it exits.
+    if (!this.#socket.writableEnded) this.#raw.resetAndDestroy();
     this.#socket.destroy();
   }
 
