@@ -37,7 +37,8 @@ interface Panel {
 const { panels }: { panels: Panel[] } = JSON.parse(read('metrics/dashboard.json'));
 /** The tiles that are either green or red. */
 const tiles = panels.filter(
-  ({ type, fieldConfig }) => type === 'stat' && fieldConfig.defaults.thresholds.steps.length > 1,
+  ({ type, fieldConfig }) =>
+    type === 'stat' && fieldConfig.defaults.thresholds.steps.some(({ color }) => color === 'green'),
 );
 
 /** The alarms without a rule of their own, and the alert that fires for the same fault. */
@@ -63,7 +64,7 @@ test('the dashboard counts every urgent alarm as critical', () => {
 });
 
 test('a tile without current data is red, and does not show its last value', () => {
-  for (const { targets, fieldConfig } of tiles) {
+  for (const { targets, fieldConfig } of panels.filter(({ type }) => type === 'stat')) {
     expect(targets[0].instant).toBe(true);
     expect(fieldConfig.defaults.thresholds.steps[0]?.color).toBe('red');
   }
