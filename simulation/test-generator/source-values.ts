@@ -40,7 +40,9 @@ export class SourceValues {
   readonly #variables = new Map<unknown, string>();
 
   constructor(alphabets: unknown) {
-    this.#paths = indexPaths(alphabets, 'alphabets', new Map());
+    // `Object()` returns its argument untyped. The declared type may not allow a path that exists,
+    // for example with `noUncheckedIndexedAccess` or a union of events.
+    this.#paths = indexPaths(alphabets, 'Object(alphabets)', new Map());
   }
 
   convert(value: unknown): unknown {

@@ -70,6 +70,27 @@ export interface TestModel<Snapshot, Event extends EventObject, Input> {
 
 type Options = TestModelOptions<AnyMachineSnapshot, MachineEvent, unknown>;
 
+const OPTION_NAMES = Object.keys({
+  input: true,
+  events: true,
+  filterEvents: true,
+  sendIgnoredEvents: true,
+  stopWhen: true,
+  toState: true,
+  serializeState: true,
+  limit: true,
+} satisfies Record<keyof Options, true>);
+
+/** `xstate/graph` has further options, and test runners do not check types. */
+const warnOfIgnoredOptions = (options: object = {}): void => {
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined || OPTION_NAMES.includes(name)) continue;
+    console.warn(
+      `greenwave: createTestModel ignores the option ${name}; it supports ${OPTION_NAMES.join(', ')}`,
+    );
+  }
+};
+
 /** The end of a path, linked to its predecessor. */
 interface Visit extends ModelStep {
   readonly runState: RunState;
@@ -239,7 +260,11 @@ export function createTestModel<Machine extends AnyStateMachine>(
 ): TestModel<SnapshotFrom<Machine>, EventFromLogic<Machine>, InputFrom<Machine>>;
 export function createTestModel(machine: AnyStateMachine, defaults: object = {}): object {
   assertSupportedXState(machine, machine.id);
-  const traverse = (options?: Options) => new Traversal(machine, { ...defaults, ...options });
+  warnOfIgnoredOptions(defaults);
+  const traverse = (options?: Options) => {
+    warnOfIgnoredOptions(options);
+    return new Traversal(machine, { ...defaults, ...options });
+  };
   return {
     getShortestPaths: (options?: Options) => {
       const seen = new Set<string>();

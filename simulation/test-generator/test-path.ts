@@ -1,5 +1,5 @@
 /** Runs one path of a model against a system under test. */
-import type { AnyMachineSnapshot, EventObject } from 'xstate';
+import type { AnyMachineSnapshot, AnyStateNode, EventObject } from 'xstate';
 import { listStateNodes, pathOf, toStatePaths } from './chart-elements.ts';
 import { ROUTE_EVENT } from './chart-events.ts';
 import { toPlainValue } from './plain-value.ts';
@@ -35,8 +35,8 @@ export interface TestParams<Snapshot, Event extends EventObject> {
     ) => unknown;
   };
   /**
-   * Assertions by state path (`a.b`) or id (`#id`). After each step, those of all active states
-   * run, or `*` if there is none.
+   * Assertions by state path (`a.b`) or id (`#id`, `#id.child`). After each step, those of all
+   * active states run, or `*` if there is none.
    */
   readonly states?: Readonly<Record<string, (state: Snapshot) => unknown>>;
   /** Lets time pass in the system: without `timerMarginMs`, until a timer of the model fires. */
@@ -89,8 +89,14 @@ export const listActiveNodes = ({ machine, value }: AnyMachineSnapshot) => {
   );
 };
 
+/** Lists the ids of a state: its own, and its path from the id of each ancestor. */
+const listIds = ({ id, key, parent }: AnyStateNode): string[] => [
+  `#${id}`,
+  ...(parent ? listIds(parent).map((ancestor) => `${ancestor}.${key}`) : []),
+];
+
 const listKeys = (nodes: ReturnType<typeof listStateNodes>): string[] =>
-  nodes.flatMap((node) => [pathOf(node), `#${node.id}`]);
+  nodes.flatMap((node) => [pathOf(node), ...listIds(node)]);
 
 const formatEvent = ({ event, delayMs }: AnyStep): string =>
   delayMs === undefined ? formatOutcomeValue(toPlainValue(event)) : `after ${delayMs} ms`;

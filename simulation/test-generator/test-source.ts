@@ -95,7 +95,7 @@ ${body}`;
 
 /** The identifiers that a test file declares or uses. */
 const RESERVED_NAMES = `alphabets definitions default events expect given importModule moves retold
-  starts table test usual Date Error Map Set`.split(/\s+/);
+  starts table test usual Date Error Map Object Set`.split(/\s+/);
 
 /** Returns the identifier by which a test file refers to its machine. */
 export const toLocalName = (exported: string): string =>

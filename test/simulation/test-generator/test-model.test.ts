@@ -1,5 +1,5 @@
 /** Tests the paths that `createTestModel` generates, and how they drive a system. */
-import { expect, expectTypeOf, test } from 'vitest';
+import { expect, expectTypeOf, onTestFinished, test, vi } from 'vitest';
 import { assign, createMachine, fromPromise, setup } from 'xstate';
 import { createTestModel } from '../../../simulation/test-generator/generate.ts';
 
@@ -116,4 +116,34 @@ test('with sendIgnoredEvents, a door that opens while it is locked fails', async
   };
   expect(await listFailures(['closed'])).toEqual([]);
   expect(await listFailures(['closed', 'locked'])).toEqual(['reaches locked: lock → open']);
+});
+
+test('a state can be named by its path from the id of any ancestor', async () => {
+  const machine = createMachine({
+    id: 'root',
+    initial: 'a',
+    states: { a: { id: 'outer', initial: 'b', states: { b: { id: 'inner' }, c: {} } } },
+  });
+  const [path] = createTestModel(machine).getShortestPaths();
+  const active = ['#outer.b', '#root.a.b', '#inner'];
+  const calls: string[] = [];
+  await path?.test({
+    states: Object.fromEntries([...active, '#outer.c'].map((key) => [key, () => calls.push(key)])),
+  });
+  expect(calls).toEqual(active);
+  await expect(path?.test({ states: { '#outer.d': () => {} } })).rejects.toThrow(
+    'no state #outer.d',
+  );
+});
+
+test('each ignored option of xstate/graph causes one warning', () => {
+  const warn = vi.spyOn(console, 'warn').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const defaults = { events: [push], serializeEvent: String };
+  const options = { limit: 100, allowDuplicatePaths: true, fromState: undefined };
+  createTestModel(door, defaults).getShortestPaths(options);
+  expect(warn.mock.calls.flat()).toEqual([
+    expect.stringContaining('ignores the option serializeEvent'),
+    expect.stringContaining('ignores the option allowDuplicatePaths'),
+  ]);
 });
