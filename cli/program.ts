@@ -3,6 +3,7 @@
  * are listed in `options/documented-command.ts`.
  */
 import { existsSync, statSync } from 'node:fs';
+import { isatty } from 'node:tty';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
@@ -13,6 +14,7 @@ import {
 } from '../runtime/files/operator-error.ts';
 import { formatSystemError } from '../runtime/files/system-errors.ts';
 import { closeLog, printError } from '../runtime/io/live-output.ts';
+import { layOutText, setTextLayout } from '../runtime/io/text-layout.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
 import { reorderArguments } from './options/argument-order.ts';
@@ -53,7 +55,7 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
         .description('Show help for a command')
         .helpGroup('Help:'),
     )
-    .addHelpText('after', AFTER_HELP);
+    .addHelpText('after', () => layOutText(AFTER_HELP));
   for (const [group, commands] of Object.entries(commandGroups)) {
     for (const listed of commands) {
       const { name, description } = listed;
@@ -61,8 +63,11 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
         name === calledName
           ? await loadCommand(listed)
           : new Command(name).description(description);
-      // Nested subcommands do not inherit `exitOverride`.
-      for (const subcommand of [command, ...command.commands]) subcommand.exitOverride();
+      // Nested subcommands do not inherit these settings.
+      for (const subcommand of [command, ...command.commands])
+        subcommand
+          .exitOverride()
+          .configureOutput({ outputError: (text) => printError(text.trimEnd()) });
       program.addCommand(command.helpGroup(`${group}:`));
     }
   }
@@ -105,6 +110,8 @@ const reportError = (error: unknown, called: Command): number => {
 
 /** Runs the subcommand specified by `args`, and sets the exit code of this process. */
 export const runProgram = async (args: readonly string[]): Promise<void> => {
+  if (isatty(1) || isatty(2))
+    setTextLayout((await import('../runtime/io/fitted-text.ts')).fitToTerminal);
   const argsWithoutHelp = args.filter((arg) => arg !== 'help' || args[0] !== arg);
   const program = await createProgram(argsWithoutHelp.find((arg) => !arg.startsWith('-')));
 

@@ -1,3 +1,3 @@
-/** Formats a count with a regular English noun: `1 link`, `2 links`. */
-export const pluralise = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? '' : 's'}`;
+/** Formats a count with its noun: `1 link`, `2 links`. */
+export const pluralise = (count: number, noun: string, plural = `${noun}s`): string =>
+  `${count} ${count === 1 ? noun : plural}`;

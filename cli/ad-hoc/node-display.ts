@@ -4,7 +4,8 @@
  */
 import pc from 'picocolors';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
-import { formatLogTime } from '../output/journal-text.ts';
+import { layOutText } from '../../runtime/io/text-layout.ts';
+import { formatLogLine } from '../output/journal-text.ts';
 
 const REDRAW_INTERVAL_MS = 100;
 /** Maximum number of events that are kept while the terminal is paused. */
@@ -20,8 +21,7 @@ export interface NodeDisplay {
   closePanel(): void;
 }
 
-const formatLine = (node: string, text: string) =>
-  `${pc.dim(formatLogTime(Date.now()))} ${pc.bold(node)} ${text}`;
+const formatLine = (node: string, text: string) => formatLogLine({ t: Date.now(), node }, text);
 
 const createPlainDisplay = (): NodeDisplay => {
   const print = createLivePrinter();
@@ -43,8 +43,7 @@ const createPanelDisplay = async (): Promise<NodeDisplay> => {
   // A hidden cursor would stay hidden after `kill -9`.
   const draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
   // log-update would break a long line inside a word.
-  const { fitTextTo } = await import('../output/fitted-text.ts');
-  const wrap = (lines: readonly string[]) => fitTextTo(lines.join('\n'), screen.columns || 80);
+  const wrap = (lines: readonly string[]) => layOutText(lines.join('\n'));
   const plain = createPlainDisplay();
   const panel = new Map<Section, readonly string[]>();
   let pending: string[] = [];

@@ -10,6 +10,7 @@ import type { DetectionSpec } from '../../integrations/sumo/detection/detection-
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
 import { DRIVE_CONTROLS } from '../../integrations/sumo/drive/request-options.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { findScenarios, generateScenarios } from '../../studies/benchmark/scenario-files.ts';
 import { computeMeans } from '../../studies/comparison/means.ts';
@@ -201,7 +202,7 @@ const run = async (folder: string, options: Options, command: Command): Promise<
           seed: heldOut,
           kind: options.joined ? 'joined' : 'mixed',
           count: options.towns,
-          onGenerated: (name) => process.stderr.write(`generated ${name}\n`),
+          onGenerated: (name) => printError(`generated ${name}`),
         });
   assertComparable(command, files.length);
   const rows = await runReportedStudy({

@@ -7,6 +7,7 @@
 
 import pc from 'picocolors';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { processClock } from '../../runtime/process-clock.ts';
@@ -110,8 +111,7 @@ const checkModels = async (selected: readonly Model[], options: Options): Promis
   const results: ModelResult[] = [];
   const report = (line: SearchProgress | ModelResult) => {
     if (options.json) print(JSON.stringify(line));
-    else if (line.kind === 'progress')
-      process.stderr.write(`${pc.dim(formatSearchProgress(line))}\n`);
+    else if (line.kind === 'progress') printError(pc.dim(formatSearchProgress(line)));
     else print(`${formatModelTitle(line)}\n${formatModelResult(line)}\n`);
     if (line.kind === 'model') results.push(line);
   };
@@ -130,8 +130,7 @@ const checkModels = async (selected: readonly Model[], options: Options): Promis
   const capped = results.flatMap(({ name, verdict }) => (verdict === 'capped' ? name : []));
   if (options.json) print(JSON.stringify({ kind: 'summary', ...summary }));
   else print(formatCheckSummary(summary, capped));
-  for (const { name } of unfinished)
-    process.stderr.write(`${name} did not finish: its process failed\n`);
+  for (const { name } of unfinished) printError(`${name} did not finish: its process failed`);
   return failed.length === 0;
 };
 

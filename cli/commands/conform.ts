@@ -9,6 +9,8 @@ import pc from 'picocolors';
 import { realClock } from '../../actors/bus/clock.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { printError } from '../../runtime/io/live-output.ts';
+import { layOutText } from '../../runtime/io/text-layout.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { type KeyOptions, loadKeyring } from '../../runtime/keys/keyring.ts';
 import { runConformanceTest } from '../../simulation/conformance/conformance-run.ts';
@@ -112,10 +114,12 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
       randomMessages: { seed, steps },
       waitMs: wait * 1000,
       ...(leave && { leaveMs: wait * 1000 }),
-      onProgress: (message) => process.stderr.write(`${pc.dim(message)}\n`),
+      onProgress: (message) => printError(pc.dim(message)),
     });
     if (findings.node === null) throw new OperatorError(formatMissingNode(findings, target));
-    process.stdout.write(options.json ? `${JSON.stringify(findings)}\n` : formatFindings(findings));
+    process.stdout.write(
+      options.json ? `${JSON.stringify(findings)}\n` : layOutText(formatFindings(findings)),
+    );
     if (findings.verdicts.some(isFailure)) process.exitCode = 1;
   });
 

@@ -2,6 +2,7 @@
 
 import { machinesByName } from '../../integrations/inspector/machines.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
 import {
   formatDefinition,
   toDefinition,
@@ -31,5 +32,7 @@ export const definitionCommand: DocumentedCommand = new DocumentedCommand('defin
     const machine = machinesByName.get(name);
     if (!machine)
       throw new OperatorError(`unknown machine "${name}"; choose one of ${names.join(', ')}`);
-    printResult(toDefinition(machine), options, formatDefinition);
+    const definition = toDefinition(machine);
+    const print = createPrinter({ isVerbatim: true });
+    print(options.json ? JSON.stringify(definition) : formatDefinition(definition));
   });

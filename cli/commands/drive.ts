@@ -20,6 +20,7 @@ import { parseDuration } from '../../protocol/time-span.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
 import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
@@ -289,7 +290,7 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
   const diagramFiles = diagrams
     ? await drawDiagrams(outcome.recording, setup.district, diagrams)
     : [];
-  if (process.stderr.isTTY) process.stderr.write('running the existing program\n');
+  if (process.stderr.isTTY) printError('running the existing program');
   const comparison = await compareWithExisting({ file, options: toRunOptions(options) }, outcome);
   const print = createPrinter();
   const settings = { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) };
@@ -307,13 +308,13 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
     print(`${formatComparison(outcome, comparison)}\n`);
     print(formatDriveOutcome(outcome, settings, diagramFiles));
   }
-  for (const finding of outcome.findings) process.stderr.write(`safety violation: ${finding}\n`);
+  for (const finding of outcome.findings) printError(`safety violation: ${finding}`);
   if (outcome.vehicles === 0) {
-    process.stderr.write(
-      `warning: no vehicle departed; check any --warm-up, the route files and the begin and end times in ${file}\n`,
+    printError(
+      `warning: no vehicle departed; check any --warm-up, the route files and the begin and end times in ${file}`,
     );
   }
-  for (const warning of outcome.warnings) process.stderr.write(`${formatSumoWarning(warning)}\n`);
+  for (const warning of outcome.warnings) printError(formatSumoWarning(warning));
   return outcome.unsafe === 0;
 };
 
@@ -337,13 +338,13 @@ const toRunOptions = (options: Options) => ({
 
 const toOutputOptions = (options: Options): DriveOptions => ({
   eventLogDirectory: options.eventLog,
-  onControllerNotice: (message) => process.stderr.write(`warning: ${message}\n`),
+  onControllerNotice: (message) => printError(`warning: ${message}`),
   onJournalLine: options.journal && createJsonPrinter(),
   onProgress: createProgressPrinter(),
 });
 
 const printImportWarnings = (warnings: readonly ImportWarning[]): void => {
-  for (const line of formatImportWarnings(warnings)) process.stderr.write(`${line}\n`);
+  for (const line of formatImportWarnings(warnings)) printError(line);
 };
 
 const createProgressPrinter = (): DriveOptions['onProgress'] => {

@@ -12,6 +12,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import type { Warning } from '../../runtime/import/imported-district.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 
@@ -113,7 +114,7 @@ greenwave export districts/arterial.json --geojson --origin 50.11,8.68 --status 
       );
       const counts = `${pluralise(count, noun)}, ${pluralise(warnings.length, 'warning')}`;
       const destination = usesStdout ? '' : `, written to ${output}`;
-      process.stderr.write(`${warningLines.join('')}${name}: ${counts}${destination}\n`);
+      printError(`${warningLines.join('')}${name}: ${counts}${destination}`);
     }
   });
 

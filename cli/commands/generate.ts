@@ -11,6 +11,7 @@ import {
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
@@ -69,13 +70,13 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
       makeWritableFolder(output);
       if (chart !== undefined) assertWritableFile(chart);
     }
-    const report = createProgressPrinter((line) => process.stderr.write(`${line}\n`));
+    const report = createProgressPrinter(printError);
     const { suites, files, failures, notes } = await generateTests(names, {
       ...options,
       isDryRun,
       report,
     });
-    for (const note of notes) process.stderr.write(`${note}\n`);
+    for (const note of notes) printError(note);
     if (!coverage && check) assertUpToDate(files, 'run this command without --check');
     const written = isDryRun ? [] : writeFiles(files);
     const print = createPrinter();

@@ -9,6 +9,7 @@ import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { parseSocketPath } from '../options/options.ts';
 import { createLineView, createLiveView, summariseWiring } from '../output/inputs-view.ts';
+import { printOutput } from '../output/result.ts';
 
 interface Options {
   readonly check?: true;
@@ -71,7 +72,7 @@ export const inputsCommand: DocumentedCommand = new DocumentedCommand('inputs')
         undetected,
         socket,
       };
-      process.stdout.write(`${json ? JSON.stringify(result) : summariseWiring(wiring)}\n`);
+      printOutput(json ? JSON.stringify(result) : summariseWiring(wiring));
       return;
     }
     const stopped = waitForStopSignal();

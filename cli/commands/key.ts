@@ -7,7 +7,7 @@ import { createKeys } from '../../runtime/compatibility/shared-key-creation.ts';
 import { repairKeys, rotateKeys } from '../../runtime/compatibility/shared-key-rotation.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { formatCreatedKeys, formatRotationResult } from '../output/key-text.ts';
-import { printResult } from '../output/result.ts';
+import { printOutput, printResult } from '../output/result.ts';
 import { addCommand } from './key/add.ts';
 import { initCommand } from './key/init.ts';
 import { limitCommand } from './key/limit.ts';
@@ -98,8 +98,7 @@ keyCommand
   .argument('<files...>', 'outdated key files of the same district')
   .action((newest: string, files: string[]) => {
     repairKeys(newest, files);
-    for (const file of files)
-      process.stdout.write(`Updated ${file} with the keys from ${newest}.\n`);
+    for (const file of files) printOutput(`Updated ${file} with the keys from ${newest}.`);
   });
 
 keyCommand.addCommand(limitCommand.helpGroup(SHARED_KEYS_GROUP));

@@ -150,7 +150,7 @@ const createRowWriter = (
   measures: readonly MeasureInfo[],
 ): RowWriter => {
   if (output !== undefined) return createFileWriter(output, measures, json === true);
-  return createBufferedWriter(createPrinter(), (print) => {
+  return createBufferedWriter(createPrinter({ isVerbatim: csv === true }), (print) => {
     if (json) return createJsonLinesWriter(print);
     if (csv) return createCsvWriter(print, measures);
     return createTableWriter(print, measures, measure ? ROWS_SHOWN.chosen : ROWS_SHOWN.overview);

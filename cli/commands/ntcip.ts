@@ -41,6 +41,7 @@ import {
 import { snmpOptions } from '../options/snmp-options.ts';
 import { createNtcipPrinter } from '../output/ntcip-text.ts';
 import { createQuietFilter } from '../output/quiet-filter.ts';
+import { printOutput } from '../output/result.ts';
 
 const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
 
@@ -255,11 +256,11 @@ const writeTiming = (path: string, configuration: Configuration, options: Option
   const { rings, overlaps, detectors } = configuration;
   const counts = { overlaps: overlaps.length, detectors: detectors.length };
   if (options.json)
-    console.log(JSON.stringify({ file: path, rings, ...counts, warnings: problems }));
+    printOutput(JSON.stringify({ file: path, rings, ...counts, warnings: problems }));
   else {
     for (const problem of problems) printError(`warning: ${problem}`);
     const ringText = rings.map((ring) => ring.join(' ')).join(' | ');
-    console.log(
+    printOutput(
       `wrote ${path} (rings: ${ringText}; overlaps: ${counts.overlaps}; detectors: ${counts.detectors})`,
     );
   }

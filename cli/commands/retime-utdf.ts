@@ -37,6 +37,7 @@ import {
 import { describeVerification } from '../../studies/corridor/verification-text.ts';
 import type { CycleRange } from '../../studies/retime/timing.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
+import { printOutput } from '../output/result.ts';
 import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
 
 export interface UtdfRetimeOptions extends SynchroInputOptions {
@@ -124,7 +125,7 @@ export const runUtdfRetiming = async (
         formatUtdfRetiming(summary, Object.values(files), verification, fileVolumes),
         ...findings,
       ].join('\n');
-  process.stdout.write(`${text}\n`);
+  printOutput(text);
   if (verification?.verdict === 'worse') process.exitCode = 1;
 };
 

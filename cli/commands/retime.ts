@@ -25,6 +25,7 @@ import { assertWritableFile, makeWritableFolder } from '../../runtime/files/syst
 import { readFirstChunk } from '../../runtime/files/text-stream.ts';
 import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
 import { CYCLE_S_MAX } from '../../studies/capacity/search/cycle-search.ts';
 import { writeReport } from '../../studies/report/report.ts';
@@ -49,6 +50,7 @@ import {
 import { reportOption } from '../options/report-option.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
+import { printOutput } from '../output/result.ts';
 import {
   formatRetimeProgress,
   formatRetiming,
@@ -239,7 +241,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
       await asOperatorError(() => (isSynchro ? runUtdfRetiming : run)(file, options, stop.signal));
     } catch (error) {
       if (!stop.signal.aborted) throw error;
-      process.stderr.write('interrupted; nothing was written\n');
+      printError('interrupted; nothing was written');
     }
   });
 for (const option of synchroOptions()) retimeCommand.addOption(option);
@@ -334,7 +336,7 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
     elapsedS: performance.now() / 1000,
   });
   const text = options.json ? JSON.stringify(summary, roundNumber) : formatRetiming(summary);
-  process.stdout.write(`${text}\n`);
+  printOutput(text);
   if (retiming.outcome === 'out-of-time') process.exitCode = 1;
 };
 

@@ -10,11 +10,13 @@ import {
 import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { defaultDistrictName, toImportWarning } from '../../runtime/import/import-result.ts';
+import { layOutText } from '../../runtime/io/text-layout.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { describeUndetectedLanes } from '../../studies/corridor/detector-links.ts';
 import { buildScenario, writeScenario } from '../../studies/corridor/scenario.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
+import { printOutput } from '../output/result.ts';
 
 interface Options extends SynchroInputOptions {
   readonly output?: string;
@@ -69,8 +71,8 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
       process.stdout.write(`${JSON.stringify(summary)}\n`);
       return;
     }
-    process.stderr.write([...warnings.keys()].join(''));
-    const counts = `${pluralise(signals.length, 'signal')}, ${vehiclesPerHour} vehicles per hour`;
-    process.stdout.write(`${counts}, written to ${files.scenario}\n`);
-    if (peakHour) process.stdout.write(`Traffic: ${describePeakHour(peakHour)}.\n`);
+    process.stderr.write(layOutText([...warnings.keys()].join(''), 'stderr'));
+    const counts = `${pluralise(signals.length, 'signal')}, ${pluralise(vehiclesPerHour, 'vehicle')} per hour`;
+    printOutput(`${counts}, written to ${files.scenario}`);
+    if (peakHour) printOutput(`Traffic: ${describePeakHour(peakHour)}.`);
   });

@@ -8,9 +8,11 @@ import { Option } from 'commander';
 import pc from 'picocolors';
 import { simulateCity } from '../../integrations/nats/scenarios/simulate-city.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { faultLevels } from '../../simulation/scenarios/fault-schedule.ts';
 import {
   generateRunSchedule,
@@ -161,7 +163,7 @@ no violations; converged within 0.1 s of the last fault`,
 const run = (options: SimulateArguments): Promise<boolean> => {
   if (options.district !== undefined) {
     for (const warning of readDistrictWithWarnings(options.district, options).warnings)
-      log(warning);
+      printError(warning);
   }
   if (options.city !== undefined) return runCity(options.city, options);
   return options.seeds ? runMany(options.seeds, options) : runOne(options.seed, options);
@@ -185,14 +187,14 @@ const runCity = async (districts: number, options: SimulateArguments): Promise<b
   return totals.problems.length === 0;
 };
 
-const log = (text: string) => process.stderr.write(`${text}\n`);
-
 const printViolations = ({ seed, violations }: Outcome, options: SimulateArguments): void => {
   for (const { invariant, t, node, message } of violations) {
-    log(`${pc.red('violated')} ${pc.bold(invariant)} at ${(t / 1000).toFixed(3)} s by ${node}`);
-    log(`  ${message}`);
+    printError(
+      `${pc.red('violated')} ${pc.bold(invariant)} at ${(t / 1000).toFixed(3)} s by ${node}`,
+    );
+    printError(`  ${message}`);
   }
-  if (violations.length > 0) log(`  replay: ${replayCommand(seed, options)}`);
+  if (violations.length > 0) printError(`  replay: ${replayCommand(seed, options)}`);
 };
 
 const runOne = async (seed: number, options: SimulateArguments): Promise<boolean> => {
@@ -215,12 +217,12 @@ const printShrunkSchedule = async (failed: Outcome, options: SimulateArguments):
   const failedRun = toSimulateOptions(failed.seed, options);
   const report = createProgressReporter();
   const only = await shrinkSchedule(failedRun, failed, (count) =>
-    report(() => `shrinking: trying ${count} faults`),
+    report(() => `shrinking: trying ${pluralise(count, 'fault')}`),
   );
-  log(`${only.length} faults reproduce the failure:`);
+  printError(`the failure is reproduced by ${pluralise(only.length, 'fault')}:`);
   for (const fault of generateRunSchedule({ ...failedRun, only }))
-    log(`  ${JSON.stringify(fault)}`);
-  log(`  replay: ${replayCommand(failed.seed, options, only)}`);
+    printError(`  ${JSON.stringify(fault)}`);
+  printError(`  replay: ${replayCommand(failed.seed, options, only)}`);
 };
 
 /** Runs the seeds in child processes, or in this process if `--jobs` is 1. */
@@ -236,7 +238,7 @@ const runMany = async (seeds: readonly number[], options: SimulateArguments): Pr
       return;
     }
     printViolations(outcome, options);
-    report(() => `${outcomes.length} of ${seeds.length} seeds`);
+    report(() => `${outcomes.length} of ${pluralise(seeds.length, 'seed')}`);
   };
   if (options.jobs === 1) {
     for (const seed of seeds) onOutcome(await simulate(toSimulateOptions(seed, options)));
@@ -246,7 +248,9 @@ const runMany = async (seeds: readonly number[], options: SimulateArguments): Pr
   print(options.json ? JSON.stringify(summary) : formatRunTotals(total));
   const unfinished = seeds.length - outcomes.length;
   if (unfinished > 0)
-    log(pc.red(`${unfinished} seeds did not finish because a worker process failed`));
+    printError(
+      pc.red(`${pluralise(unfinished, 'seed')} did not finish because a worker process failed`),
+    );
   return unfinished === 0 && total.violations.length === 0;
 };
 

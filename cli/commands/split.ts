@@ -6,6 +6,7 @@ import { writeDistrictFiles } from '../../integrations/nats/split/district-files
 import { splitCity } from '../../integrations/nats/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { readCity } from '../../runtime/files/city-file.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
 import { RenamedOption } from '../options/renamed-option.ts';
@@ -67,7 +68,7 @@ export const runSplit = (
     cityFile: file,
     directory: output,
     onStart: (fileCount) => {
-      if (showsProgress) writer.writeMessage(`writing ${fileCount} districts …\n`);
+      if (showsProgress) writer.writeMessage(`writing ${pluralise(fileCount, 'district')} …\n`);
     },
   });
   const summary = summariseSplit(city.name, split);

@@ -26,7 +26,6 @@ import {
   parseSeconds,
   runningDistrictArgument,
 } from '../options/options.ts';
-import { fitText } from '../output/fitted-text.ts';
 import { printResult } from '../output/result.ts';
 import { formatStatusLines } from '../output/status-text.ts';
 
@@ -58,15 +57,16 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
     notes: [
       'φ is the failure detector’s suspicion level for a node; peers suspect the node when ' +
         'φ reaches 8. `contract` identifies the cluster configuration, the timing parameters ' +
-        'that all nodes of a district share. The table is followed by the control modes, the ' +
-        'intersections that the leader does not retime, the ' +
-        'times to green, active alarms, active overrides, calls, and what stands in the way of commands, if there are any.',
+        'that all nodes of a district share. The control modes, the intersections that the ' +
+        'leader does not retime, the times to green, overrides, calls and obstacles to commands ' +
+        'come first. The nodes, alarms and warnings come last, so that they stay on the screen.',
     ],
     examples: [
       {
         does: 'Show the nodes on this machine',
         run: 'greenwave status',
-        prints: `Cluster … of arterial: 6 nodes, leader n2, term 1, commit 12
+        prints: `…
+Cluster … of arterial: 6 nodes, leader n2, term 1, commit 12
 contract …
 voters …; tolerates 2 failures
 ┌──────┬──────────────┬──────────┬──────┬────────┬─────┬────────────────┐
@@ -100,9 +100,9 @@ voters …; tolerates 2 failures
     if (silenceAdvice && status.nodes.length === 0) advice.push(silenceAdvice);
     printResult({ ...status, warnings: [...warnings, ...rejections, ...advice] }, options, () =>
       [
-        ...[...warnings, ...rejections].map((warning) => pc.yellow(fitText(warning))),
         ...formatStatusLines(status, { district, isRejected }),
-        ...advice.map(fitText),
+        ...[...warnings, ...rejections].map((warning) => pc.yellow(warning)),
+        ...advice,
       ].join('\n'),
     );
     if (status.nodes.length === 0) process.exitCode = 1;

@@ -10,6 +10,7 @@ import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import { checkStoreLocation } from '../../runtime/store/store-location.ts';
@@ -219,7 +220,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     const warnings = formatTimingWarnings(district, { detail: options.timingWarnings, list });
     const storeWarning = options.data === undefined ? undefined : checkStoreLocation(options.data);
     for (const warning of [...warnings, storeWarning]) {
-      if (warning !== undefined) process.stderr.write(`${warning}\n`);
+      if (warning !== undefined) printError(warning);
     }
     const resumed = { ...setup, district: await resumeDistrict(setup.district, options.data) };
     process.exitCode = options.withInspector

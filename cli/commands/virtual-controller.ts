@@ -24,6 +24,7 @@ import { readUtdfText } from '../../integrations/synchro/utdf/utdf-text.ts';
 import { readInputFile } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { withImportErrors } from '../../runtime/import/import-result.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter, waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
@@ -151,7 +152,7 @@ export const virtualControllerCommand: DocumentedCommand = new DocumentedCommand
     const input = options.console && createInterface({ input: process.stdin });
     input?.on('line', (line) => {
       const error = executeLine(controller, line);
-      if (error !== undefined) process.stderr.write(`${error}\n`);
+      if (error !== undefined) printError(error);
     });
     await asOperatorError(() =>
       runController(controller, {
@@ -183,7 +184,7 @@ const readIntersection = async ({ utdf, intersection }: Options) => {
   }
   return withImportErrors(utdf, [SynchroError], async () =>
     readUtdfIntersection(await readUtdfText(utdf), intersection, ({ message }) => {
-      process.stderr.write(`warning: ${utdf}: ${message}\n`);
+      printError(`warning: ${utdf}: ${message}`);
     }),
   );
 };

@@ -4,6 +4,7 @@
  * diverge. A test runs the examples verbatim.
  */
 import { Command, type Help, type Option } from 'commander';
+import { layOutText } from '../../runtime/io/text-layout.ts';
 import { RenamedOption } from './renamed-option.ts';
 import { findSimilarOptions } from './similar-options.ts';
 
@@ -109,9 +110,10 @@ export class DocumentedCommand extends Command {
     help.helpWidth = process.stdout.columns ?? 80;
     const wrap = (text: string) => help.boxWrap(text, help.helpWidth ?? 80);
     const exampleTexts = examples.map(({ does, run, needs }) =>
-      [`  ${does}${needs === undefined ? '' : ` (needs ${needs})`}:`, ...run.split('\n')].join(
-        '\n    ',
-      ),
+      [
+        layOutText(`  ${does}${needs === undefined ? '' : ` (needs ${needs})`}:`),
+        ...run.split('\n'),
+      ].join('\n    '),
     );
     const codes = this.exits().map(([code, meaning]) => help.formatItem(code, 1, meaning, help));
     return [

@@ -1,6 +1,7 @@
 /** Formats the vehicle account of a SUMO run, and its delay by class, intersection and approach. */
 import { withStreet } from '../../integrations/sumo/network/approach-names.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 
 /** Maximum number of intersections in the text. The JSON output has all of them. */
 const INTERSECTIONS_SHOWN_MAX = 10;
@@ -20,7 +21,9 @@ export const formatVehicleAccount = (figures: RunFigures): string[] => {
   ]);
   return [
     ...(charged ? [`${charged}; each counts as delayed until the end of the run`] : []),
-    ...(excluded ? [`SUMO loaded ${figures.loaded} vehicles; not counted: ${excluded}`] : []),
+    ...(excluded
+      ? [`SUMO loaded ${pluralise(figures.loaded, 'vehicle')}; not counted: ${excluded}`]
+      : []),
   ];
 };
 

@@ -1,7 +1,8 @@
 /** Formats the findings of `greenwave conform`. */
 
-import Table from 'cli-table3';
 import pc from 'picocolors';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import type { ConformanceReport } from '../../simulation/conformance/conformance-run.ts';
 import type { RequirementResult } from '../../simulation/conformance/requirement-results.ts';
 import type { Address } from '../../transport/transport.ts';
@@ -20,6 +21,9 @@ export const formatMissingNode = (
   );
 };
 
+/** Requirements are whole sentences, so they are wrapped in a pipe too. */
+const TABLE_WIDTH_MAX = 123;
+
 const colours = {
   passed: pc.green,
   failed: pc.red,
@@ -28,16 +32,12 @@ const colours = {
 } as const;
 
 export const formatFindings = ({ node, verdicts, ended, pauseMs }: ConformanceReport): string => {
-  const table = new Table({
-    head: ['', 'protocol.md', 'requirement', 'count'],
-    colWidths: [13, 24, 74, 7],
-    wordWrap: true,
-    style: { head: [], border: [] },
-  });
+  const head = ['', 'protocol.md', 'requirement', 'count'];
+  const rows: TableRow[] = [];
   for (const { verdict, place: section, sentence, times, detail } of verdicts) {
     const detailText =
       detail === undefined ? '' : `\n${verdict === 'failed' ? detail : pc.dim(detail)}`;
-    table.push([colours[verdict](verdict), section, `${sentence}${detailText}`, times]);
+    rows.push([colours[verdict](verdict), section, `${sentence}${detailText}`, times]);
   }
   const count = (of: RequirementResult['verdict']) =>
     verdicts.filter(({ verdict }) => verdict === of).length;
@@ -50,5 +50,6 @@ export const formatFindings = ({ node, verdicts, ended, pauseMs }: ConformanceRe
       ? ''
       : `\nHeartbeats were up to ${pauseMs} ms apart, which ` +
         'suggests a busy host and may explain the failures.';
-  return `${table}\n${node}: ${totals}${end}${busyHostNote}\n`;
+  const widthMax = Math.min(columnsOf('stdout'), TABLE_WIDTH_MAX);
+  return `${formatTable(head, rows, { widthMax })}\n${node}: ${totals}${end}${busyHostNote}\n`;
 };

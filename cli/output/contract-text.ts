@@ -1,7 +1,7 @@
 /** Formats the progress and the result of `greenwave contract`. */
 
-import Table from 'cli-table3';
 import { formatDuration } from '../../runtime/durations.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import type { ContractResult, ContractStep } from '../../runtime/operator/contract-change.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
 
@@ -29,13 +29,11 @@ const formatOutcome = ({ outcome, changes, nodes }: ContractResult): string => {
 export const formatContractResult = (result: ContractResult): string => {
   const { nodes, absent } = result;
   if (nodes.length === 0) return formatOutcome(result);
-  const table = new Table({
-    head: ['node', 'ready after', 'in effect after'],
-    style: { head: [], border: [] },
-  });
+  const head = ['node', 'ready after', 'in effect after'];
+  const rows: TableRow[] = [];
   for (const { node, readyMs, inEffectMs } of nodes) {
     const isAbsent = absent.includes(node);
-    table.push([
+    rows.push([
       node,
       isAbsent ? 'absent' : formatOptionalDuration(readyMs),
       formatOptionalDuration(inEffectMs),
@@ -44,7 +42,7 @@ export const formatContractResult = (result: ContractResult): string => {
   return [
     `  ready         ${formatNodeTimes(nodes.map(({ readyMs }) => readyMs))}`,
     `  in effect at  ${formatNodeTimes(nodes.map(({ inEffectMs }) => inEffectMs))}`,
-    String(table),
+    formatTable(head, rows),
     formatOutcome(result),
   ].join('\n');
 };

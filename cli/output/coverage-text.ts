@@ -1,8 +1,8 @@
 /** Formats the coverage that `greenwave generate` reports, as a table or as JSON lines. */
 
-import Table from 'cli-table3';
 import pc from 'picocolors';
 import type { TestFile } from '../../integrations/generated-tests/test-files.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import type { Coverage, ElementKind } from '../../simulation/test-generator/coverage.ts';
 
 const KINDS: readonly ElementKind[] = ['state', 'transition', 'guard'];
@@ -18,18 +18,16 @@ const formatCoveredCount = ({ covered, uncovered }: Coverage, kind: ElementKind)
 };
 
 export const formatCoverageTable = (all: readonly TestFile[]): string => {
-  const table = new Table({
-    head: ['machine', 'states', 'transitions', 'guard outcomes', 'rows', 'steps explored'],
-    style: { head: [], border: [] },
-  });
+  const head = ['machine', 'states', 'transitions', 'guard outcomes', 'rows', 'steps explored'];
+  const rows: TableRow[] = [];
   for (const { coverage, suite } of all) {
     const counts = KINDS.map((kind) => formatCoveredCount(coverage, kind));
     const { steps, depth } = coverage;
     const explored = `${steps.toLocaleString('en')}, max depth ${depth}`;
-    table.push([coverage.machine, ...counts, String(suite.steps), explored]);
+    rows.push([coverage.machine, ...counts, String(suite.steps), explored]);
   }
   const notes = all.flatMap(({ coverage }) => formatNotes(coverage));
-  return [table.toString(), ...notes].join('\n');
+  return [formatTable(head, rows), ...notes].join('\n');
 };
 
 const DEFAULT_HINT =

@@ -114,20 +114,20 @@ export const formatDriveOutcome = (
     ...(settings.lights ? [`controlled lights: ${settings.lights.join(', ')}`] : []),
     `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
       `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,
-    `${vehicles} vehicles, ${arrived} arrived, ${outcome.waitingOutside} could not ` +
+    `${pluralise(vehicles, 'vehicle')}, ${arrived} arrived, ${outcome.waitingOutside} could not ` +
       `depart; ${outcome.co2Kg.toFixed(0)} kg of CO2 according to ${outcome.sumo}`,
     ...formatVehicleAccount(outcome),
     ...formatEndToEnd(outcome),
     ...(outcome.people > 0
       ? [
-          `${outcome.people} pedestrians, mean delay ` +
+          `${pluralise(outcome.people, 'pedestrian')}, mean delay ` +
             `${s(outcome.meanPeopleDelayS)} s; mean wait at signals ` +
             `${s(outcome.meanPeopleWaitingS)} s, maximum ` +
             `${s(outcome.longestPeopleWaitingS)} s`,
         ]
       : []),
     `${s(outcome.arrivalsOnGreenPercent)} % arrivals on green`,
-    `${outcome.teleports} teleports, ${outcome.collisions} collisions, ${outcome.emergencyStops} emergency stops`,
+    `${pluralise(outcome.teleports, 'teleport')}, ${pluralise(outcome.collisions, 'collision')}, ${pluralise(outcome.emergencyStops, 'emergency stop')}`,
     outcome.junctionCollisionsChecked
       ? 'collisions inside junctions were checked'
       : 'collisions inside junctions were not checked (SUMO option collision.check-junctions)',
@@ -168,7 +168,7 @@ const formatPlanning = ({ planning }: DriveOutcome): string => {
   const { steps, wallPercent, medianMs, p99Ms, maxMs } = planning;
   const ms = [medianMs, p99Ms, maxMs].map((value) => value.toFixed(2));
   return (
-    `planning: ${s(wallPercent)} % of the run time, ${steps} steps; per step ` +
+    `planning: ${s(wallPercent)} % of the run time, ${pluralise(steps, 'step')}; per step ` +
     `${ms[0]} ms (median), ${ms[1]} ms (p99), ${ms[2]} ms (max)`
   );
 };

@@ -1,12 +1,12 @@
 /** Formats the output of `greenwave history`. */
 
-import Table from 'cli-table3';
 import {
   formatAuthor,
   type HistoryEntry,
   readAudit,
   removeControlCharacters,
 } from '../../protocol/cluster/audit.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { formatTimestamp } from './orders-table.ts';
 
 export const formatHistory = (
@@ -14,14 +14,12 @@ export const formatHistory = (
   timeZone: string | undefined,
 ): string => {
   if (history.length === 0) return 'No operator commands are recorded.';
-  const table = new Table({
-    head: ['time', 'by', 'command'],
-    style: { head: [], border: [], compact: true },
-  });
+  const head = ['time', 'by', 'command'];
+  const rows: TableRow[] = [];
   for (const { text, by } of history) {
     const { atMs } = readAudit(by);
     const time = atMs === undefined ? '' : formatTimestamp(atMs, timeZone);
-    table.push([time, formatAuthor(by), removeControlCharacters(text)]);
+    rows.push([time, formatAuthor(by), removeControlCharacters(text)]);
   }
-  return String(table);
+  return formatTable(head, rows);
 };

@@ -1,8 +1,8 @@
 /** Formats the output of `greenwave key init`, `add`, `list` and `revoke`. */
-import Table from 'cli-table3';
 import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
 import type { Holder } from '../../protocol/cluster/key-records.ts';
 import { type OperatorLimits, PERMISSIONS } from '../../protocol/cluster/operator-limits.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import type {
   Addition,
   Listing,
@@ -114,10 +114,8 @@ export const formatListing = (
   { holders, acceptsSharedKeys, damagedRecords, confirmation }: Listing,
   timeZone: TimeZone,
 ): string => {
-  const table = new Table({
-    head: ['name', 'id', 'role', 'permissions', 'state', 'granted by'],
-    style: { head: [], border: [], compact: true },
-  });
+  const head = ['name', 'id', 'role', 'permissions', 'state', 'granted by'];
+  const rows: TableRow[] = [];
   const sorted = holders.toSorted(
     (a, b) =>
       ROLE_ORDER.indexOf(a.role) - ROLE_ORDER.indexOf(b.role) ||
@@ -127,7 +125,7 @@ export const formatListing = (
     const { name, key, role, issuer } = holder;
     const issuerName = holders.find((one) => one.key === issuer && one !== holder)?.name ?? '';
     const validity = formatValidity(holder, timeZone);
-    table.push([name, keyIdOf(key), role, formatPermissions(holder), validity, issuerName]);
+    rows.push([name, keyIdOf(key), role, formatPermissions(holder), validity, issuerName]);
   }
   const remedy = confirmation
     ? 'The district could not restore them: repeat any revocation that is missing, and delete the files'
@@ -137,7 +135,7 @@ export const formatListing = (
       `WARNING: these records are damaged, so a revoked key may be listed as valid, or a key may be missing. ${remedy}:`,
       damagedRecords,
     ),
-    String(table),
+    formatTable(head, rows),
     ...(confirmation
       ? formatConfirmation(confirmation)
       : [

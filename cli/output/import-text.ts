@@ -1,6 +1,7 @@
 /** Formats the result of `greenwave import`. */
-import Table from 'cli-table3';
 import type { ImportResult } from '../../runtime/import/import-result.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 
 /** Builds the summary that `--json` prints. */
@@ -49,13 +50,11 @@ const ROWS_SHOWN_MAX = 50;
 export const formatImport = (result: ImportResult, output: string): string => {
   const { name, intersections, links, plans = [], warnings } = summariseImport(result);
   const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
-  const table = new Table({
-    head: ['intersection', 'node', ...columns],
-    style: { head: [], border: [], compact: true },
-  });
+  const head = ['intersection', 'node', ...columns];
+  const rows: TableRow[] = [];
   for (const row of intersections.slice(0, ROWS_SHOWN_MAX)) {
     const shown = row.id.length > ID_SHOWN_MAX ? `${row.id.slice(0, ID_SHOWN_MAX)}…` : row.id;
-    table.push([shown, row.node ?? '', ...columns.map((column) => `${row[column]}`)]);
+    rows.push([shown, row.node ?? '', ...columns.map((column) => `${row[column]}`)]);
   }
   const hidden = Math.max(0, intersections.length - ROWS_SHOWN_MAX);
   const more = hidden > 0 ? `and ${pluralise(hidden, 'more intersection')}\n` : '';
@@ -77,5 +76,6 @@ export const formatImport = (result: ImportResult, output: string): string => {
     pluralise(warnings.length, 'warning'),
   ];
   const destination = output === '-' ? '' : `, written to ${output}`;
-  return `${table.toString()}\n${more}${notes.join('')}${name}: ${counts.join(', ')}${destination}\n`;
+  const table = formatTable(head, rows, { widthMax: columnsOf('stderr') });
+  return `${table}\n${more}${notes.join('')}${name}: ${counts.join(', ')}${destination}\n`;
 };

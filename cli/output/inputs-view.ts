@@ -7,6 +7,7 @@ import {
   type Wiring,
 } from '../../integrations/inputs/wiring/wiring.ts';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
+import { layOutText } from '../../runtime/io/text-layout.ts';
 
 const REDRAW_INTERVAL_MS = 100;
 /** A pulse that has ended stays highlighted for this long, so that a short one is visible. */
@@ -113,7 +114,8 @@ export const createLiveView = async (wiring: Wiring): Promise<InputsView> => {
   const draw = (await import('log-update')).createLogUpdate(screen, { showCursor: true });
   const table = new ChannelTable(wiring);
   const timer = setInterval(() => {
-    if (screen.isReady) draw([summariseWiring(wiring), ...table.format(Date.now())].join('\n'));
+    if (screen.isReady)
+      draw(layOutText([summariseWiring(wiring), ...table.format(Date.now())].join('\n')));
   }, REDRAW_INTERVAL_MS);
   return {
     show: (event) => table.apply(event),

@@ -3,6 +3,7 @@
  * omitted.
  */
 
+import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
@@ -16,7 +17,7 @@ const formatOrderWithEnd = (order: Order): string => {
   return `${formatOverride(order)}${end}`;
 };
 
-const formatLocalEvent = (event: Fact): string | undefined => {
+const formatLocalEvent = (event: Fact, node: string): string | undefined => {
   switch (event.type) {
     case 'wire.opened':
       return `listening on ${event.host}:${event.port}`;
@@ -41,7 +42,9 @@ const formatLocalEvent = (event: Fact): string | undefined => {
     case 'merge.yielded':
       return pc.yellow(`leaving its cluster to merge into ${event.group}`);
     case 'election.elected':
-      return pc.cyan(`${event.leader} is the leader in term ${event.term}`);
+      return pc.cyan(
+        `${event.leader === node ? 'is' : `follows ${event.leader},`} the leader in term ${event.term}`,
+      );
     case 'election.lost':
       return pc.yellow(`lost the leader of term ${event.term}: ${event.reason}`);
     case 'replica.committed':
@@ -83,7 +86,7 @@ const remedyOf = (code: string | undefined): string =>
 export const formatJournalLine = (line: JournalLine): string | undefined => {
   switch (line.kind) {
     case 'fact':
-      return formatLocalEvent(line.event);
+      return formatLocalEvent(line.event, line.node);
     case 'refused':
       return pc.red(
         `rejected${line.peer === undefined ? '' : ` ${line.peer}`}: ${line.reason}${remedyOf(line.code)}`,
@@ -102,6 +105,35 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
     default:
       return undefined;
   }
+};
+
+/** Prefixes text with its time and node. If the text begins with that node, it is named once. */
+export const formatLogLine = (
+  { t, node }: { readonly t: number; readonly node: string },
+  text: string,
+): string => {
+  const isNamed = stripVTControlCharacters(text).startsWith(`${node} `);
+  return `${pc.dim(formatLogTime(t))} ${pc.bold(node)} ${isNamed ? text.replace(`${node} `, '') : text}`;
+};
+
+/**
+ * Creates a function that returns false for an admission that would read like the node's previous
+ * one. A node repeats its request until it has received the commit, so the log may hold several.
+ */
+export const createAdmissionFilter = (): ((line: JournalLine) => boolean) => {
+  const textByNode = new Map<string, string>();
+  return (line) => {
+    if (line.kind !== 'fact' || line.event.type !== 'replica.committed') return true;
+    const { command } = line.event;
+    if (command.kind === 'district.dismiss')
+      for (const node of command.retire?.nodes ?? [command.node]) textByNode.delete(node);
+    if (command.kind !== 'district.admit' || command.change) return true;
+    // A replacement board has another store.
+    const text = `${formatLogCommand(command)} ${command.store}`;
+    const isNew = textByNode.get(command.node) !== text;
+    textByNode.set(command.node, text);
+    return isNew;
+  };
 };
 
 /**

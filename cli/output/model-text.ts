@@ -2,6 +2,7 @@
 
 import pc from 'picocolors';
 import { raftNameOf } from '../../protocol/cluster/raft-names.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import {
   isVerified,
   type ModelResult,
@@ -85,9 +86,11 @@ export const formatCheckSummary = (
   capped: readonly string[],
 ): string => {
   if (failed.length === 0)
-    return pc.green(`${models} models verified, ${count(states)} states explored`);
+    return pc.green(`${pluralise(models, 'model')} verified, ${count(states)} states explored`);
   const list = (names: readonly string[], outcome: string) =>
-    names.length > 0 ? [`${names.length} of ${models} models ${outcome}: ${names.join(', ')}`] : [];
+    names.length > 0
+      ? [`${names.length} of ${pluralise(models, 'model')} ${outcome}: ${names.join(', ')}`]
+      : [];
   const broken = failed.filter((name) => !capped.includes(name));
   return [
     ...list(capped, 'not verified (state limit reached, no violation found)').map(pc.yellow),

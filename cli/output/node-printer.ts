@@ -1,8 +1,7 @@
 /** Prints the journal of `greenwave node` as text. */
 
-import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { formatJournalLine, formatLogTime } from './journal-text.ts';
+import { createAdmissionFilter, formatJournalLine, formatLogLine } from './journal-text.ts';
 
 /**
  * Creates a function that prints journal lines as text. If this process started the lamp driver
@@ -11,13 +10,15 @@ import { formatJournalLine, formatLogTime } from './journal-text.ts';
  */
 export const createJournalPrinter = (print: (line: string) => void, isStarting: () => boolean) => {
   let isFirst = true;
+  const isNew = createAdmissionFilter();
   return (line: JournalLine) => {
+    if (!isNew(line)) return;
     if (line.kind === 'fact' && line.event.type.startsWith('lamps.')) {
       const isExpectedLoss = isFirst && isStarting() && line.event.type === 'lamps.lost';
       isFirst = false;
       if (isExpectedLoss) return;
     }
     const text = formatJournalLine(line);
-    if (text !== undefined) print(`${pc.dim(formatLogTime(line.t))} ${pc.bold(line.node)} ${text}`);
+    if (text !== undefined) print(formatLogLine(line, text));
   };
 };

@@ -1,7 +1,7 @@
 /** Prints the journal of `greenwave ntcip` as text. */
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { formatJournalLine, formatLogTime } from './journal-text.ts';
+import { formatJournalLine, formatLogLine } from './journal-text.ts';
 
 const formatNtcipLine = (line: JournalLine): string | undefined => {
   if (line.kind === 'alarm' && line.standing !== 'acknowledged') {
@@ -25,5 +25,5 @@ const formatNtcipLine = (line: JournalLine): string | undefined => {
 
 export const createNtcipPrinter = (print: (text: string) => void) => (line: JournalLine) => {
   const text = formatNtcipLine(line);
-  if (text !== undefined) print(`${pc.dim(formatLogTime(line.t))} ${pc.bold(line.node)} ${text}`);
+  if (text !== undefined) print(formatLogLine(line, text));
 };

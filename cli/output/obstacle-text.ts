@@ -1,7 +1,6 @@
 /** Formats the calls and the obstacles for `greenwave status` and the list of orders. */
 import { type CallStatus, formatCall } from '../../protocol/cluster/calls.ts';
 import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
-import { fitText } from './fitted-text.ts';
 
 /** A partition of a large district has an obstacle at every intersection beyond it. */
 const OBSTACLES_MAX = 12;
@@ -16,7 +15,7 @@ export const formatObstacles = (obstacles: readonly Obstacle[]): string[] => {
   const omitted = obstacles.length - OBSTACLES_MAX;
   return [
     '\nObstacles to commands',
-    ...obstacles.slice(0, OBSTACLES_MAX).map((obstacle) => fitText(formatObstacle(obstacle))),
+    ...obstacles.slice(0, OBSTACLES_MAX).map(formatObstacle),
     ...(omitted > 0 ? [`and ${omitted} more, which --json lists`] : []),
   ];
 };

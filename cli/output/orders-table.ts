@@ -4,15 +4,15 @@ import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
 import { withSuspended } from '../../machines/replicated-state/orders.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type { ReportedOrder } from '../../runtime/operator/district-status.ts';
 import { formatTimeOfDay } from '../../runtime/operator/timetable-rows.ts';
-import { formatFittedTable } from './fitted-text.ts';
 
 export const formatOrdersTable = (
   orders: readonly ReportedOrder[],
   timeZone: string | undefined,
 ): string =>
-  formatFittedTable(
+  formatTable(
     ['intersection', 'order', 'until', 'by'],
     orders.flatMap((order) =>
       withSuspended(order).map((one, k) => [

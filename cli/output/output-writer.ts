@@ -1,4 +1,5 @@
 /** The output streams of a command, behind an interface that tests can replace. */
+import { layOutText } from '../../runtime/io/text-layout.ts';
 
 /**
  * Two output channels: one for results such as file contents or JSON lines (`writeResult`), and one
@@ -11,5 +12,5 @@ export interface OutputWriter {
 
 export const stdioWriter: OutputWriter = {
   writeResult: (text) => process.stdout.write(text),
-  writeMessage: (text) => process.stderr.write(text),
+  writeMessage: (text) => process.stderr.write(layOutText(text, 'stderr')),
 };

@@ -1,7 +1,7 @@
 /** Formats the results of `greenwave plan`. */
 
-import Table from 'cli-table3';
 import { formatDuration } from '../../runtime/durations.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/operator/plan-adoption.ts';
 import type { PlanReleaseResult } from '../../runtime/operator/plan-change.ts';
 import { formatNodeTimes, formatOptionalDuration } from './node-times.ts';
@@ -39,19 +39,17 @@ export const formatPlanResult = (result: PlanResult): string => {
   const cause = result.replacedBy
     ? `another operator has applied a different plan, ${result.replacedBy}, before this one was confirmed. Check whether it includes your change.`
     : `${pending.join(', ')} did not confirm the plan.`;
-  const table = new Table({
-    head: ['node', 'intersection', 'received after', 'in effect after', 'first stage'],
-    style: { head: [], border: [] },
-  });
+  const head = ['node', 'intersection', 'received after', 'in effect after', 'first stage'];
+  const rows: TableRow[] = [];
   for (const { node, intersection, takenMs, litMs, stage, onCall, ignoresPlan } of nodes) {
     const reason = ignoresPlan ? 'ignored' : onCall && 'on call';
     const lit = (litMs === null && reason) || formatOptionalDuration(litMs);
-    table.push([node, intersection, formatOptionalDuration(takenMs), lit, stage ?? '–']);
+    rows.push([node, intersection, formatOptionalDuration(takenMs), lit, stage ?? '–']);
   }
   return [
     `  received by   ${formatNodeTimes(nodes.map(({ takenMs }) => takenMs))}`,
     `  in effect at  ${formatNodeTimes(nodes.map(({ litMs }) => litMs))}`,
-    String(table),
+    formatTable(head, rows),
     ...formatUncoordinated(result),
     ...(pending.length > 0 ? [`Pending: ${cause}`] : []),
   ].join('\n');

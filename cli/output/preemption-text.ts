@@ -1,11 +1,11 @@
 /** Formats the results of `greenwave preempt`. */
 
-import Table from 'cli-table3';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatDuration } from '../../runtime/durations.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import type { LocalCall } from '../../runtime/operator/cabinet-input.ts';
 import type { ClearedCall } from '../../runtime/operator/preemption.ts';
 import type { CallOutcome } from '../../runtime/operator/preemption-tracking.ts';
@@ -37,19 +37,17 @@ export const formatPreemptionCall = (call: CallOutcome): string => {
   const { intersection, group, nodes } = call;
   const line = `${intersection} ${group}: ${formatOutcome(call)}`;
   if (nodes.length < 2) return line;
-  const table = new Table({
-    head: ['node', 'received after', 'conflicting green ended after', 'green after'],
-    style: { head: [], border: [] },
-  });
+  const head = ['node', 'received after', 'conflicting green ended after', 'green after'];
+  const rows: TableRow[] = [];
   for (const { node, takenMs, gaveMs, litMs } of nodes) {
-    table.push([
+    rows.push([
       node,
       formatOptionalDuration(takenMs),
       formatOptionalDuration(gaveMs),
       formatOptionalDuration(litMs),
     ]);
   }
-  return `${line}\n${formatConflicts(call)}\n${table}`;
+  return `${line}\n${formatConflicts(call)}\n${formatTable(head, rows)}`;
 };
 
 const formatOutcome = ({ greenMs, isCleared, hasExpired, clearedBy }: CallOutcome): string => {

@@ -1,5 +1,6 @@
 /** Reports the progress of long-running work on standard error. */
 import pc from 'picocolors';
+import { printError } from '../../runtime/io/live-output.ts';
 
 /**
  * Minimum interval between progress reports. The interval grows in proportion to the elapsed time.
@@ -17,6 +18,6 @@ export const createProgressReporter = (): ((text: () => string) => void) => {
     const nowMs = performance.now();
     if (nowMs < dueMs) return;
     dueMs = nowMs + Math.max(INTERVAL_MS_MIN, INTERVAL_RATIO * (nowMs - startedMs));
-    process.stderr.write(`${pc.dim(text())}\n`);
+    printError(pc.dim(text()));
   };
 };

@@ -1,4 +1,8 @@
 /** Prints the result of a one-shot command, as text or as one line of JSON. */
+import { layOutText } from '../../runtime/io/text-layout.ts';
+
+export const printOutput = (text: string): void =>
+  void process.stdout.write(`${layOutText(text)}\n`);
 
 /**
  * Prints `result` as JSON if `--json` was given, and otherwise as the text returned by `format`.
@@ -8,5 +12,5 @@ export const printResult = <T>(
   { json }: { readonly json?: true },
   format: (result: T) => string,
 ): void => {
-  process.stdout.write(`${json ? JSON.stringify(result) : format(result)}\n`);
+  printOutput(json ? JSON.stringify(result) : format(result));
 };

@@ -1,6 +1,6 @@
 /** Formats the result rows of `greenwave measures` as CSV, JSON or human-readable tables. */
-import Table from 'cli-table3';
 import type { MeasureInfo, Row, Value } from '../../integrations/event-log/measures/measure.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 
 const SIGNIFICANT_DIGITS = 9;
 const DAY_MS = 86_400_000;
@@ -63,7 +63,6 @@ const formatCell = (value: Value): string =>
   typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : formatCsvField(value);
 
 export const formatMeasureTable = ({ columns }: MeasureInfo, rows: readonly Row[]): string => {
-  const table = new Table({ head: [...columns], style: { head: [], border: [], compact: true } });
-  for (const row of rows) table.push(columns.map((column) => formatCell(row[column] ?? null)));
-  return table.toString();
+  const cells = rows.map((row) => columns.map((column) => formatCell(row[column] ?? null)));
+  return formatTable(columns, cells);
 };

@@ -7,6 +7,7 @@ import type { MeasureRow } from '../../integrations/event-log/measures/compute-m
 import type { MeasureInfo, Row } from '../../integrations/event-log/measures/measure.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatWriteError, makeWritableFolder } from '../../runtime/files/system-errors.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { formatCsvHeader, formatCsvRow, formatJsonRow, formatMeasureTable } from './row-text.ts';
 
 export interface RowWriter {
@@ -164,7 +165,8 @@ export const createTableWriter = (
       for (const { measure, rows, count } of tables.values()) {
         isTruncated ||= count > rows.length;
         const title = `${measure.name}: ${measure.title}`;
-        const more = count > rows.length ? `\n  and ${count - rows.length} more rows` : '';
+        const more =
+          count > rows.length ? `\n  and ${pluralise(count - rows.length, 'more row')}` : '';
         print(
           count === 0
             ? `${title}: none\n`

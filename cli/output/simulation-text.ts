@@ -2,6 +2,7 @@
 
 import pc from 'picocolors';
 import type { CityTotals } from '../../integrations/nats/scenarios/simulate-city.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import type { RunTotals } from '../../simulation/scenarios/run-totals.ts';
 
 export const formatHours = (ms: number) => `${(ms / 3_600_000).toFixed(2)} h`;
@@ -9,25 +10,27 @@ export const formatHours = (ms: number) => `${(ms / 3_600_000).toFixed(2)} h`;
 export const formatRunTotals = (total: RunTotals): string => {
   const { nodes, virtualSeconds, wallSeconds, speed, violations } = total;
   const statistics = [
-    `${total.runs} ${total.runs === 1 ? 'run' : 'runs'} of ${nodes} nodes`,
+    `${pluralise(total.runs, 'run')} of ${pluralise(nodes, 'node')}`,
     `${formatHours(virtualSeconds * 1000)} of virtual time in ${wallSeconds} s (${speed} × real time)`,
-    `${total.leaderChanges} leader changes, ${total.crashes} crashes, ${total.wipes} lost disks`,
-    `${total.partitions} partitions, ${total.cuts} link cuts`,
-    `${total.stalls} stalls, ${total.suspensions} host suspensions`,
-    `${total.commits} commits, ${total.reads} lease reads`,
-    `${total.yields} nodes merged into another cluster, ` +
+    `${pluralise(total.leaderChanges, 'leader change')}, ${pluralise(total.crashes, 'crash', 'crashes')}, ${pluralise(total.wipes, 'lost disk')}`,
+    `${pluralise(total.partitions, 'partition')}, ${pluralise(total.cuts, 'link cut')}`,
+    `${pluralise(total.stalls, 'stall')}, ${pluralise(total.suspensions, 'host suspension')}`,
+    `${pluralise(total.commits, 'commit')}, ${pluralise(total.reads, 'lease read')}`,
+    `${pluralise(total.yields, 'node')} merged into another cluster, ` +
       `${total.outbids} restarted with a higher incarnation`,
     ...(total.intersectionHours > 0
       ? [
-          `${total.intersectionHours} intersection-hours of shared control: ${total.grants} grants, ` +
-            `${total.releases} releases, ${total.greens} greens shown`,
+          `${total.intersectionHours} intersection-hours of shared control: ${pluralise(total.grants, 'grant')}, ` +
+            `${pluralise(total.releases, 'release')}, ${pluralise(total.greens, 'green')} shown`,
         ]
       : []),
   ].join('\n');
   const result =
     violations.length === 0
       ? pc.green(`no violations; converged within ${total.settledSecondsMax} s of the last fault`)
-      : pc.red(`${violations.length} violations; failed seeds: ${total.failedSeeds.join(', ')}`);
+      : pc.red(
+          `${pluralise(violations.length, 'violation')}; failed seeds: ${total.failedSeeds.join(', ')}`,
+        );
   return `${statistics}\n${result}`;
 };
 
@@ -41,8 +44,8 @@ export const formatCityTotals = ({
   problems,
 }: CityTotals): string =>
   [
-    `${districts} districts, ${(virtualSeconds / 3600).toFixed(2)} h of virtual time`,
-    `${outages} server and link outages, ${gatewayStarts} gateway starts`,
-    `${events} events delivered to the control centre exactly once; ${gaps} gaps reported`,
+    `${pluralise(districts, 'district')}, ${(virtualSeconds / 3600).toFixed(2)} h of virtual time`,
+    `${pluralise(outages, 'server and link outage')}, ${pluralise(gatewayStarts, 'gateway start')}`,
+    `${pluralise(events, 'event')} delivered to the control centre exactly once; ${pluralise(gaps, 'gap')} reported`,
     ...problems.map((problem) => pc.red(problem)),
   ].join('\n');

@@ -5,10 +5,12 @@ import { formatNames, isPeerAlarm, isUrgent } from '../../protocol/alarm-rows.ts
 import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
 import { formatMode } from '../../protocol/control-mode.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { describeStartupStatus } from '../../protocol/startup-status.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type {
   ClusterStatus,
   DistrictStatus,
@@ -18,7 +20,6 @@ import type {
 } from '../../runtime/operator/district-status.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { extractStreets, formatIntersection } from '../../visualizer/model/district-view.ts';
-import { fitText, formatFittedTable } from './fitted-text.ts';
 import { formatLogTime } from './journal-text.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
@@ -26,24 +27,26 @@ import { formatTimeBases } from './time-base-text.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
 
 /**
- * Formats all sections of the status output. `isRejected` is true if any received message was
- * rejected. The caller prints the rejection warnings.
+ * Formats all sections of the status output. The nodes and alarms come last, so that they stay on a
+ * small screen. `isRejected` is true if any received message was rejected. The caller prints the
+ * rejection warnings.
  */
 export const formatStatusLines = (
   status: DistrictStatus,
   { district, isRejected }: { district: District; isRejected: boolean },
-): string[] => [
-  ...formatClusterTables(status, { isRejected, district }),
-  ...formatTimeBases(status.nodes).map(fitText),
-  ...formatStartup(status.nodes).map(fitText),
-  ...formatModes(status.nodes).map(fitText),
-  ...formatExclusions(status.groups).map(fitText),
-  ...formatForecasts(status.forecasts, district).map(fitText),
-  ...formatAlarms(status, district),
-  ...formatOrders(status.orders, district),
-  ...formatCalls(status.calls),
-  ...formatObstacles(status.obstacles.filter(({ intersection }) => intersection)),
-];
+): string[] =>
+  [
+    ...formatTimeBases(status.nodes),
+    ...formatStartup(status.nodes),
+    ...formatModes(status.nodes),
+    ...formatExclusions(status.groups),
+    ...formatForecasts(status.forecasts, district),
+    ...formatOrders(status.orders, district),
+    ...formatCalls(status.calls),
+    ...formatObstacles(status.obstacles.filter(({ intersection }) => intersection)),
+    ...formatClusterTables(status, { isRejected, district }),
+    ...formatAlarms(status, district),
+  ].map((section, k) => (k === 0 ? section.trimStart() : section));
 
 /**
  * Formats one table of nodes per cluster. If no nodes were found because their messages were
@@ -51,19 +54,28 @@ export const formatStatusLines = (
  * specific.
  */
 const formatClusterTables = (
-  { nodes, groups }: DistrictStatus,
+  status: DistrictStatus,
   { isRejected, district: localDistrict }: { isRejected: boolean; district: District },
 ): string[] => {
+  const { nodes, groups } = status;
   if (nodes.length === 0) {
     return isRejected
       ? []
       : ['No nodes found. Check that a district is running on this interface.'];
   }
   const streets = extractStreets(localDistrict);
-  const formatIntersectionCell = ({ intersection, district }: NodeStatus) =>
+  const formatIntersectionCell = ({
+    intersection,
+    district,
+  }: Pick<NodeStatus, 'intersection' | 'district'>) =>
     intersection && district === localDistrict.name
       ? formatIntersection(streets, intersection)
       : (intersection ?? '?');
+  const formatLostNode = (node: string, district: string | null) => {
+    const known = district === localDistrict.name ? localDistrict.intersections : [];
+    const intersection = known.find((one) => nodesOf(one).includes(node))?.id ?? null;
+    return [node, formatIntersectionCell({ intersection, district }), pc.red('unreachable')];
+  };
   const tables = groups
     .map((one) => {
       const { group, district, view, leader, term, commit } = one;
@@ -71,28 +83,40 @@ const formatClusterTables = (
         const isLearner = one.voters?.every((voter) => voter.node !== node) ?? false;
         return `${nameRole(role, { isLearner })}${isRetired ? ' (retired)' : ''}`;
       };
-      const table = formatFittedTable(
+      const table = formatTable(
         ['node', 'intersection', 'role', 'term', 'commit', 'φ', 'address'],
-        nodes
-          .filter((one) => one.group === group)
-          .map((node) => [
-            node.node,
-            formatIntersectionCell(node),
-            formatRole(node),
-            node.term,
-            node.commit,
-            node.phi,
-            node.address ?? '?',
-          ]),
+        [
+          ...nodes
+            .filter((one) => one.group === group)
+            .map((node) => [
+              node.node,
+              formatIntersectionCell(node),
+              formatRole(node),
+              node.term,
+              node.commit,
+              node.phi,
+              node.address ?? '?',
+            ]),
+          ...listLostNodes(status, group).map((node) => formatLostNode(node, district)),
+        ],
       );
       const title =
         group === '' ? 'Nodes without a cluster' : `Cluster ${group} of ${district ?? '?'}`;
       const voters = one.voters ? `voters ${formatVoters(one.voters)}\n` : '';
       const summary = `${title}: ${pluralise(view.length, 'node')}, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one)}${voters}`;
-      return `${fitText(summary)}${table}`;
+      return `${summary}${table}`;
     })
     .join('\n\n');
-  return [tables];
+  return [`\n${tables}`];
+};
+
+/** Lists the nodes that a cluster reports as lost, and that this command has not found either. */
+const listLostNodes = ({ nodes, alarms }: DistrictStatus, group: string): string[] => {
+  const isMember = (id: string) => nodes.some((one) => one.node === id && one.group === group);
+  const lost = alarms
+    .filter((one) => one.alarm === 'nodeLost' && one.nodes.some(isMember))
+    .flatMap(({ about }) => about ?? []);
+  return [...new Set(lost)].filter((id) => !nodes.some(({ node }) => node === id));
 };
 
 const formatContract = ({ contract, nextContract }: ClusterStatus) => {
@@ -102,7 +126,8 @@ const formatContract = ({ contract, nextContract }: ClusterStatus) => {
       ? active.map(([digest, nodes]) => `${digest} (${nodes.join(', ')})`)
       : active.map(([digest]) => digest);
   const pending = Object.entries(nextContract).map(
-    ([digest, nodes]) => `; pending change to ${digest}, accepted by ${nodes.length} nodes`,
+    ([digest, nodes]) =>
+      `; pending change to ${digest}, accepted by ${pluralise(nodes.length, 'node')}`,
   );
   return result.length > 0 ? `contract ${result.join(', ')}${pending.join('')}\n` : '';
 };
@@ -146,7 +171,7 @@ const formatForecasts = (forecasts: readonly NodeForecast[], district: District)
   return rows.length > 0 ? [`\nTime to green\n${rows.join('\n')}`] : [];
 };
 
-/** Formats the active alarms as a table, each above its reasons. Returns no lines if none is active. */
+/** Formats the active alarms, each above its reasons. Returns no lines if none is active. */
 const formatAlarms = ({ alarms, nodes }: DistrictStatus, { timing }: District): string[] => {
   if (alarms.length === 0) return [];
   const running = nodes.filter(({ phi }) => phi < timing.suspicionPhi);
@@ -154,19 +179,20 @@ const formatAlarms = ({ alarms, nodes }: DistrictStatus, { timing }: District): 
     const kinds = [...new Set(alarms.map(({ alarm }) => alarm))];
     const subjectsOf = (kind: string) =>
       formatNames(alarms.flatMap(({ alarm, about }) => (alarm === kind && about) || []));
-    const row = [
-      kinds.map((kind) => (isUrgent(kind) ? pc.red(kind) : kind)).join('\n'),
-      kinds.map(subjectsOf).join('\n'),
-      formatLogTime(first.sinceMs),
-      formatNames(first.nodes),
-      first.by ?? '',
+    const titles = kinds.map((kind) =>
+      `${isUrgent(kind) ? pc.red(kind) : kind} ${subjectsOf(kind)}`.trimEnd(),
+    );
+    const isAboutPeer = isPeerAlarm(first.alarm);
+    const details = [
+      `since ${formatLogTime(first.sinceMs)}`,
+      // The text of an alarm about a peer names its reporters.
+      ...(isAboutPeer ? [] : [`reported by ${formatNames(first.nodes)}`]),
+      ...(first.by === undefined ? [] : [`acknowledged by ${first.by}`]),
     ];
-    const lines = isPeerAlarm(first.alarm) ? [text, ...reasons] : reasons;
-    return lines.length > 0 ? [row, [lines.join('\n')]] : [row];
+    const lines = isAboutPeer ? [text, ...reasons] : reasons;
+    return [`${titles.join(', ')}: ${details.join('; ')}`, ...lines.map((line) => `  ${line}`)];
   });
-  const head = ['alarm', 'about', 'since', 'reported by', 'acknowledged by'];
-  const table = formatFittedTable(head, rows);
-  return [`\nActive alarms\n${table}`];
+  return [`\nActive alarms\n${rows.join('\n')}`];
 };
 
 const formatOrders = (orders: readonly ReportedOrder[], { timeZone }: District): string[] =>

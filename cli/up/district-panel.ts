@@ -7,10 +7,10 @@ import pc from 'picocolors';
 import widthOf from 'string-width';
 import { LAMP_NAMES, type Lamp } from '../../protocol/cabinet/lamp.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
+import { breakLine, wrapLines } from '../../runtime/io/fitted-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { describeControl, type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
-import { breakLine } from '../output/fitted-text.ts';
-import { countRows, type Size, wrapLines } from './live-panel.ts';
+import { countRows, type Size } from './live-panel.ts';
 import { isRunning, type TerminalState } from './terminal-state.ts';
 
 const ALARM_ROWS_MAX = 2;
@@ -84,7 +84,7 @@ export const formatTraffic = ({ traffic }: TerminalState): string => {
   const delayText = delayS === undefined ? '' : `, ${Math.round(delayS)} s mean delay`;
   const outsideText = outside > 0 ? `, ${outside} waiting to enter` : '';
   return pc.dim(
-    `${inside} vehicles, ${queue} queued${outsideText}${delayText} (${perHour} per hour)`,
+    `${pluralise(inside, 'vehicle')}, ${queue} queued${outsideText}${delayText} (${perHour} per hour)`,
   );
 };
 

@@ -5,8 +5,8 @@
  * when a line is removed from the middle of a frame.
  */
 import widthOf from 'string-width';
+import { wrapLines } from '../../runtime/io/fitted-text.ts';
 import { Screen } from '../../runtime/io/live-output.ts';
-import { wrapText } from '../../visualizer/views/statecharts/text-size.ts';
 
 const REDRAW_INTERVAL_MS = 200;
 /** Maximum number of log lines that wait for a paused terminal. Older ones are dropped. */
@@ -25,12 +25,6 @@ export interface Size {
   readonly columns: number;
   readonly rows: number;
 }
-
-/** Wraps text at spaces. Words are kept whole, so that addresses and paths can be copied. */
-export const wrapLines = (text: string, columns: number): string[] =>
-  text
-    .split('\n')
-    .flatMap((line) => (widthOf(line) > columns ? wrapText(line, columns, '  ', widthOf) : line));
 
 /** Returns the number of rows that lines take, if the terminal breaks those that are too long. */
 export const countRows = (lines: readonly string[], columns: number): number =>

@@ -6,7 +6,12 @@
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
-import { formatJournalLine, formatLogTime } from '../output/journal-text.ts';
+import {
+  createAdmissionFilter,
+  formatJournalLine,
+  formatLogLine,
+  formatLogTime,
+} from '../output/journal-text.ts';
 import { DistrictPanel, formatTraffic } from './district-panel.ts';
 import { WAIT_ENDED } from './first-green.ts';
 import { LivePanel } from './live-panel.ts';
@@ -115,22 +120,28 @@ const HIDDEN_EVENTS = new Set([
  */
 const createLineFormatter = () => {
   const printedAt = new Map<string, number>();
+  const isNew = createAdmissionFilter();
   return (line: JournalLine): string | undefined => {
-    if (line.kind === 'mode') return undefined;
+    if (line.kind === 'mode' || !isNew(line)) return undefined;
     if (line.kind === 'fact' && HIDDEN_EVENTS.has(line.event.type)) return undefined;
     const text = formatJournalLine(line);
     if (text === undefined) return undefined;
     for (const [old, t] of printedAt)
       if (isApart(line.t, t, DEDUPLICATION_WINDOW_MS)) printedAt.delete(old);
-    if (printedAt.has(text)) return undefined;
-    printedAt.set(text, line.t);
-    return `${pc.dim(formatLogTime(line.t))} ${pc.bold(line.node)} ${text}`;
+    // The leader and its followers report one election in different words.
+    const key =
+      line.kind === 'fact' && line.event.type === 'election.elected'
+        ? `${line.event.leader} leads ${line.event.term}`
+        : text;
+    if (printedAt.has(key)) return undefined;
+    printedAt.set(key, line.t);
+    return formatLogLine(line, text);
   };
 };
 
 const formatConvergence = ({ nodes }: TerminalState): string => {
   const up = nodes.filter(isRunning);
-  return `${up.length} nodes agree on the membership, leader ${up[0]?.leader}, term ${up[0]?.term}`;
+  return `${pluralise(up.length, 'node')} ${up.length === 1 ? 'agrees' : 'agree'} on the membership, leader ${up[0]?.leader}, term ${up[0]?.term}`;
 };
 
 const formatSummary = (summary: RunSummary): string => {
@@ -145,17 +156,17 @@ const formatSummary = (summary: RunSummary): string => {
       ? pc.green('No safety violations.')
       : pc.red(
           [
-            `${summary.unsafe.length} safety violations:`,
+            `${pluralise(summary.unsafe.length, 'safety violation')}:`,
             ...summary.unsafe.map(
               ({ t, intersection, message }) => `  ${formatLogTime(t)} ${intersection}: ${message}`,
             ),
           ].join('\n'),
         );
   return [
-    `${nodes} nodes ran for ${seconds} s: at most ${largestView} members, last leader ` +
+    `${pluralise(nodes, 'node')} ran for ${seconds} s: at most ${pluralise(largestView, 'member')}, last leader ` +
       `${leader ?? 'none'} in term ${term}, ${pluralise(leaderChanges, 'leader change')}, ` +
-      `${commit} commands committed, ${lampLines} lamp changes, ` +
-      `${summary.refused} messages rejected, ${summary.errors} errors.`,
+      `${pluralise(commit, 'command')} committed, ${pluralise(lampLines, 'lamp change')}, ` +
+      `${pluralise(summary.refused, 'message')} rejected, ${pluralise(summary.errors, 'error')}.`,
     ...(summary.traffic ? [formatTrafficSummary(summary.traffic)] : []),
     ...(isChecked && nodes > 1 && largestView < 2
       ? [pc.yellow('The nodes did not discover each other.')]
@@ -167,7 +178,7 @@ const formatSummary = (summary: RunSummary): string => {
 const formatTrafficSummary = ({ by, came, left, perHour, meanDelayS }: TrafficSummary): string => {
   const delayText = meanDelayS === null ? '' : `, mean delay ${meanDelayS} s`;
   return (
-    `Traffic: ${perHour} vehicles per hour (simulated by ` +
+    `Traffic: ${pluralise(perHour, 'vehicle')} per hour (simulated by ` +
     `${by}); ${came} entered, ${left} left${delayText}.`
   );
 };

@@ -4,6 +4,7 @@
  */
 import { DRIVING_SIDES, type DrivingSide } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import { type ArmPosition, compassBearingOf, placeArms } from './arm-positions.ts';
 import {
   type ArmKey,
@@ -195,7 +196,7 @@ const resolveDimensions = (context: Context, arm: Pick<Arm, 'id' | 'lanes' | 'ex
   });
   if (widthM < laneCount * LANE_WIDTH_M_MIN) {
     throw new OperatorError(
-      `arm ${arm.id} is ${formatMetres(widthM)} wide, which is too narrow for ${laneCount} lanes; state the width from kerb to kerb, for both directions`,
+      `arm ${arm.id} is ${formatMetres(widthM)} wide, which is too narrow for ${pluralise(laneCount, 'lane')}; state the width from kerb to kerb, for both directions`,
     );
   }
   const isApproach = arm.lanes.length > 0;

@@ -8,6 +8,7 @@ import { Writable } from 'node:stream';
 import { isatty } from 'node:tty';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type IoProcess, type OutputSink, openIo } from './io-process.ts';
+import { layOutText, type StreamName } from './text-layout.ts';
 
 /** Maximum number of bytes buffered for a slow reader. Further lines are dropped. */
 const BUFFERED_BYTES_MAX = 4 * 1024 * 1024;
@@ -36,9 +37,9 @@ let errorPrinter: ((line: string) => void) | undefined;
 
 /** Prints a line to standard error. Does not block once `openLog` has been called. */
 export const printError = (line: string): void => {
-  if (log) errorPrinter ??= createLivePrinter(textNotice, log.err);
+  if (log) errorPrinter ??= createLivePrinter(textNotice, log.err, 'stderr');
   if (errorPrinter) errorPrinter(line);
-  else process.stderr.write(`${line}\n`);
+  else process.stderr.write(`${layOutText(line, 'stderr')}\n`);
 };
 
 /** Formats the notice that reports dropped lines. */
@@ -62,6 +63,7 @@ export const journalNotice =
 export const createLivePrinter = (
   formatNotice: DropNotice = textNotice,
   sink: OutputSink = createStdoutSink(),
+  stream: StreamName = 'stdout',
 ): ((line: string) => void) => {
   let droppedCount = 0;
   let { exitCount } = sink;
@@ -80,7 +82,7 @@ export const createLivePrinter = (
       sink.write(`${formatNotice(`${droppedCount} lines`, 'the reader was too slow')}\n`);
     droppedCount = 0;
     exitCount = sink.exitCount;
-    sink.write(`${line}\n`);
+    sink.write(`${layOutText(line, stream)}\n`);
   };
 };
 

@@ -7,18 +7,19 @@ import { resolvePackagePath } from '../files/installation.ts';
 import { HAS_SIGNALS, onStopMessage } from './child-processes.ts';
 import { disableSignalDefaults, STOP_SIGNALS } from './stop-signals.ts';
 import { isSupervised, onSupervisorLost } from './supervision.ts';
+import { layOutText } from './text-layout.ts';
 
 /**
  * Creates a function that prints lines to standard output. After the reader closes the stream,
- * lines are discarded and the process keeps running.
+ * lines are discarded and the process keeps running. Lines fit the terminal unless `isVerbatim`.
  */
-export const createPrinter = (): ((line: string) => void) => {
+export const createPrinter = ({ isVerbatim = false } = {}): ((line: string) => void) => {
   let hasReader = true;
   process.stdout.on('error', () => {
     hasReader = false;
   });
   return (line) => {
-    if (hasReader) process.stdout.write(`${line}\n`);
+    if (hasReader) process.stdout.write(`${isVerbatim ? line : layOutText(line)}\n`);
   };
 };
 

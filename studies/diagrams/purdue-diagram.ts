@@ -6,6 +6,7 @@
 
 import { sumOf } from '../../protocol/arithmetic.ts';
 import { quantile } from '../../protocol/quantile.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import {
   box,
@@ -160,7 +161,7 @@ const formatStatistics = (
   const cycleS = sumOf(cycles.map(lengthS)) / Math.max(1, cycles.length);
   const greenS = sumOf(greens.map(({ fromMs, toMs }) => toMs - fromMs)) / 1000;
   return [
-    `${percent.toFixed(0)} % of ${arrivals.length} arrivals on green`,
+    `${percent.toFixed(0)} % of ${pluralise(arrivals.length, 'arrival')} on green`,
     `mean cycle ${cycleS.toFixed(0)} s`,
     `mean green ${(greenS / Math.max(1, greens.length)).toFixed(0)} s`,
   ].join(' · ');

@@ -9,6 +9,7 @@ import { assert } from '../../protocol/assert.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { findReference, type StudyRow } from '../comparison/means.ts';
 import { listPeriodWarnings } from '../comparison/short-period.ts';
@@ -56,7 +57,7 @@ export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRow[]>
   const subject = studies.length > 1 ? pluralise(studies.length, 'scenario') : studies[0]?.name;
   const title = `Signal control before and after: ${subject}`;
   await writeReport(report, { title, command: process.argv.slice(2), studies });
-  process.stderr.write(`report: ${report}\n`);
+  printError(`report: ${report}`);
   return rows;
 };
 

@@ -5,6 +5,7 @@
 import { basename } from 'node:path';
 import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
 import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import type { ConfigurationName, StudyRow } from '../comparison/means.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
@@ -48,8 +49,7 @@ export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
   for (const file of files) {
     const configurations = study.configurationsOf(basename(file, '.sumocfg'));
     const { warmUpS, warnings } = await planPeriod(file, configurations[0]?.options);
-    for (const warning of warnings)
-      process.stderr.write(`warning: ${nameScenario(file, files)}: ${warning}\n`);
+    for (const warning of warnings) printError(`warning: ${nameScenario(file, files)}: ${warning}`);
     const timedLights = await findTimedLights(file, configurations);
     for (const configuration of configurations) {
       const options = { ...configuration.options, timedLights };
@@ -77,9 +77,7 @@ export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
       const label = `${scenario} ${formatConfiguration(name)} seed ${seed}`;
       warn(result, { scenario, label });
       finished += 1;
-      process.stderr.write(
-        `[${finished}/${runs.length}] ${label}: ${row.meanDelayS.toFixed(1)} s\n`,
-      );
+      printError(`[${finished}/${runs.length}] ${label}: ${row.meanDelayS.toFixed(1)} s`);
       if (study.json)
         printInOrder(index, JSON.stringify(roundNumbers({ ...row, findings: undefined })));
       return { ...row, timeSpace: result.timeSpace };
@@ -103,7 +101,7 @@ const createWarningPrinter = () => {
       ...findings.map((finding) => `safety violation in ${label}: ${finding}`),
     ];
     warned.add(scenario);
-    for (const line of lines) process.stderr.write(`${line}\n`);
+    for (const line of lines) printError(line);
   };
 };
 

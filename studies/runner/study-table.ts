@@ -1,6 +1,6 @@
 /** Formats the means of a traffic study as tables. */
-import Table from 'cli-table3';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
+import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { type ConfigurationName, findReference, type StudyMean } from '../comparison/means.ts';
 
 interface Column {
@@ -51,13 +51,6 @@ const COLUMNS: readonly Column[] = [
   { head: 'safety violations', format: ({ unsafe }) => (unsafe > 0 ? `${unsafe}` : undefined) },
 ];
 
-const createTable = (head: readonly string[]) =>
-  new Table({
-    head: [...head],
-    colAligns: head.map((_, k) => (k === 0 ? 'left' : 'right')),
-    style: { head: [], border: [], compact: true },
-  });
-
 /** Formats one table for each scenario, and a comparison across them if there are several. */
 export const formatStudyTables = (means: readonly StudyMean[]): string => {
   const scenarios = [...new Set(means.map(({ scenario }) => scenario))];
@@ -83,9 +76,10 @@ export const formatStudyTables = (means: readonly StudyMean[]): string => {
 
 const formatScenario = (scenario: string, means: readonly StudyMean[]): string => {
   const columns = COLUMNS.filter(({ format }) => means.some((mean) => format(mean) !== undefined));
-  const table = createTable([scenario, ...columns.map(({ head }) => head)]);
+  const head = [scenario, ...columns.map(({ head }) => head)];
+  const rows: TableRow[] = [];
   for (const mean of means) {
-    table.push([formatConfiguration(mean), ...columns.map(({ format }) => format(mean) ?? '')]);
+    rows.push([formatConfiguration(mean), ...columns.map(({ format }) => format(mean) ?? '')]);
   }
   const exclusions = means.flatMap(({ notRetimed = [] }) => notRetimed.map(formatExclusion));
   const notes = [...new Set(exclusions)].map((text) => `the leader does not retime ${text}`);
@@ -94,11 +88,12 @@ const formatScenario = (scenario: string, means: readonly StudyMean[]): string =
       ? `${formatConfiguration(mean)} gets no percentage, because ${mean.notCompared}`
       : [],
   );
-  return [table.toString(), ...refusals, ...notes].join('\n');
+  return [formatTable(head, rows, { align: 'right' }), ...refusals, ...notes].join('\n');
 };
 
 const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {
-  const table = createTable(['all scenarios', `below ${reference}`, 'worst change (%)', 'in']);
+  const head = ['all scenarios', `below ${reference}`, 'worst change (%)', 'in'];
+  const rows: TableRow[] = [];
   for (const name of new Set(means.map(formatConfiguration))) {
     const own = means.filter((mean) => formatConfiguration(mean) === name);
     const changes = own
@@ -109,7 +104,7 @@ const formatComparison = (means: readonly StudyMean[], reference: string): strin
     const [worst] = changes;
     if (!worst) continue;
     const below = changes.filter(({ percent }) => percent < 0).length;
-    table.push([name, `${below} of ${own.length}`, withSign(worst.percent), worst.scenario]);
+    rows.push([name, `${below} of ${own.length}`, withSign(worst.percent), worst.scenario]);
   }
-  return table.length > 0 ? [table.toString()] : [];
+  return rows.length > 0 ? [formatTable(head, rows, { align: 'right' })] : [];
 };

@@ -64,7 +64,7 @@ test('an amber and then a signal group change in a running district', async () =
   const refusal = await run('change x1');
   expect(refusal).toMatch(/^2 .*! NS.amberS: 2 → 1.*nothing was changed/s);
   expect(await run('status --for 1', 'town.key')).toMatch(
-    /descriptionDiffers.*greenwave[\s│]+change[\s│]+x1/s,
+    /descriptionDiffers.*greenwave change x1/s,
   );
   const code = /--confirm (\w+)/.exec(refusal)?.[1];
   expect(await run(`change x1 --confirm ${code}`)).toMatch(/^0 .*done/s);

@@ -250,9 +250,7 @@ describe.concurrent('greenwave ntcip', { timeout: 240_000 * ROUNDS }, () => {
     });
     controller.setManualControl(true);
     await waitForMode(steering, 'manual');
-    expect((await run('status', file)).text).toMatch(
-      /steeringSuspended.*x1.*\n.*\n.*manual control/,
-    );
+    expect((await run('status', file)).text).toMatch(/steeringSuspended.*x1.*\n.*manual control/);
   });
 
   test.skipIf(spawnSync('snmpset', ['-V']).error)(

@@ -10,6 +10,7 @@ import {
 import { createLimitedKey } from '../../../runtime/compatibility/shared-key-creation.ts';
 import { commaSeparatedList } from '../../options/list-option.ts';
 import { MIGRATION_ADVICE } from '../../output/key-text.ts';
+import { printOutput } from '../../output/result.ts';
 
 interface Options {
   readonly commands: readonly string[];
@@ -39,8 +40,8 @@ export const limitCommand: Command = new Command('limit')
         intersections: [...new Set(intersection)],
         name,
       });
-      process.stdout.write(
-        `Created ${file}, restricted to ${formatLimits(limits)}. Include it when you rotate keys.\n${MIGRATION_ADVICE}\n`,
+      printOutput(
+        `Created ${file}, restricted to ${formatLimits(limits)}. Include it when you rotate keys.\n${MIGRATION_ADVICE}`,
       );
     },
   );

@@ -2,8 +2,10 @@
  * The output of `greenwave up --city`. In a terminal, the addresses and what each district waits
  * for stay at the bottom, while the events of the control centre scroll away above them.
  */
-import { createLivePrinter } from '../../../runtime/io/live-output.ts';
-import { countRows, LivePanel, type Size, wrapLines } from '../live-panel.ts';
+
+import { wrapLines } from '../../../runtime/io/fitted-text.ts';
+import { createLivePrinter, printError } from '../../../runtime/io/live-output.ts';
+import { countRows, LivePanel, type Size } from '../live-panel.ts';
 
 export interface CityView {
   /** Prints an event of the control centre. */
@@ -18,8 +20,6 @@ export interface CityView {
   showWait(district: string, text: string | undefined): void;
   close(): void;
 }
-
-export const printMessage = (text: string): void => void process.stderr.write(`${text}\n`);
 
 /** Returns the lines of as many items as fit, and the number of the others. */
 export const fitItems = (items: readonly (readonly string[])[], { columns, rows }: Size) => {
@@ -44,7 +44,7 @@ const createLiveView = (): CityView => {
   return {
     print: log,
     inform: log,
-    warn: process.stderr.isTTY ? log : printMessage,
+    warn: process.stderr.isTTY ? log : printError,
     pin: (text, options) => void addresses.splice(options?.isFirst ? 0 : addresses.length, 0, text),
     suggest: (text) => void commands.push([text]),
     showWait: (district, text) => {
@@ -58,11 +58,11 @@ const createLiveView = (): CityView => {
 export const createCityView = ({ json }: { readonly json?: true }): CityView => {
   if (process.stdout.isTTY && !json) return createLiveView();
   const print = createLivePrinter();
-  const inform = json ? printMessage : print;
+  const inform = json ? printError : print;
   return {
     print,
     inform,
-    warn: printMessage,
+    warn: printError,
     pin: (text) => inform(text),
     suggest: inform,
     showWait: () => {},

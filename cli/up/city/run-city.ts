@@ -9,6 +9,7 @@ import type { CentreLine } from '../../../integrations/nats/centre/run-centre.ts
 import { readCity } from '../../../runtime/files/city-file.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { printError } from '../../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../../runtime/io/process-io.ts';
 import { NO_TIMING_WARNINGS, type TimingWarningOptions } from '../../options/timing-warnings.ts';
 import { formatCentreLine } from '../../output/centre-text.ts';
@@ -19,7 +20,7 @@ import type { UpOptions } from '../supervisor.ts';
 import { chooseDistricts, survivesLeaderFailure } from './city-districts.ts';
 import { type CityDistrict, type CityFiles, LOOPBACK, writeCityFiles } from './city-files.ts';
 import { CityProcesses, requireNatsServer } from './city-processes.ts';
-import { type CityView, createCityView, printMessage } from './city-view.ts';
+import { type CityView, createCityView } from './city-view.ts';
 
 /** Time that a process has to stop. A district also gets the time to end its greens safely. */
 const STOP_TIMEOUT_MS = 25_000;
@@ -37,7 +38,7 @@ interface CityOptions extends Pick<UpOptions, 'for' | 'json' | 'pagePort'>, Timi
 export const runCity = async (file: string, options: CityOptions): Promise<number> => {
   const city = readDistrict(file);
   requireNatsServer();
-  for (const warning of readDistrictWithWarnings(file, options).warnings) printMessage(warning);
+  for (const warning of readDistrictWithWarnings(file, options).warnings) printError(warning);
   const view = createCityView(options);
   const districts = new Set<ChildProcess>();
   let centre: ChildProcess | undefined;

@@ -3,6 +3,7 @@
  * accepts quoted values, empty lines and the repeated headers of concatenated files.
  */
 import { splitLine } from '../../../protocol/csv-line.ts';
+import { pluralise } from '../../../runtime/pluralise.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount } from '../message-text.ts';
 import { parseDigits } from './cells.ts';
@@ -150,7 +151,7 @@ const parseSection = (file: string, { layout, lines }: Section): RowBatch => {
     const fields = splitLine(text, separator);
     if (fields.length > header.length && fields.slice(header.length).join('').trim() !== '') {
       throw new LogError(
-        `${file}:${number} has ${fields.length} values for ${header.length} columns; ` +
+        `${file}:${number} has ${pluralise(fields.length, 'value')} for ${pluralise(header.length, 'column')}; ` +
           `put values that contain “${separator}” in quotes`,
       );
     }

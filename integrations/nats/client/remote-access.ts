@@ -15,6 +15,7 @@ import { type Command, requestIdOf, type State } from '../../../protocol/cluster
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { printError } from '../../../runtime/io/live-output.ts';
 import { assertOperator, loadOptionalKeyring } from '../../../runtime/keys/keyring.ts';
 import { persistRegistry } from '../../../runtime/keys/registry-file.ts';
 import {
@@ -102,7 +103,7 @@ const open = async (district: District, options: RemoteOptions) => {
   }
 };
 
-const warn = (text: string): void => void process.stderr.write(`greenwave: ${text}\n`);
+const warn = (text: string): void => printError(`greenwave: ${text}`);
 
 interface AccessOptions extends ClientOptions {
   /** The permissions of the operator's key, if they are limited. */

@@ -2,8 +2,16 @@
  * Tests how journal lines are formatted for the terminal, including the time of day and the hints
  * printed for rejections.
  */
+import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { formatJournalLine, formatLogTime } from '../../../cli/output/journal-text.ts';
+import {
+  formatJournalLine,
+  formatLogLine,
+  formatLogTime,
+} from '../../../cli/output/journal-text.ts';
+import { createJournalPrinter } from '../../../cli/output/node-printer.ts';
+import type { Fact } from '../../../protocol/cluster/event.ts';
+import type { Command } from '../../../protocol/cluster/log-commands.ts';
 
 const instant = Date.parse('2026-10-25T00:30:59.007Z');
 
@@ -39,4 +47,49 @@ test('the advice for a cluster configuration mismatch depends on the code, not o
     'district file',
   );
   expect(formatJournalLine(line)).not.toContain('district file');
+});
+
+/** Returns what n1 prints for these events, without the times. */
+const printEvents = (events: readonly Fact[]): string[] => {
+  const printed: string[] = [];
+  const print = createJournalPrinter(
+    (text) => printed.push(text),
+    () => false,
+  );
+  for (const event of events) print({ t: 0, node: 'n1', kind: 'fact', event });
+  return printed.map((text) => stripVTControlCharacters(text).replace(/^\S+ /, ''));
+};
+
+test('a line does not begin with its node twice', () => {
+  const events = ['n1', 'n2'].map(
+    (leader): Fact => ({ type: 'election.elected', leader, term: 1 }),
+  );
+  expect(printEvents(events)).toEqual([
+    'n1 is the leader in term 1',
+    'n1 follows n2, the leader in term 1',
+  ]);
+  expect(stripVTControlCharacters(formatLogLine({ t: 0, node: 'n1' }, 'n1 waits'))).toMatch(
+    /^\S+ n1 waits$/,
+  );
+});
+
+test('an admission is printed again only after a removal, or for another store', () => {
+  const admit: Command = { kind: 'district.admit', node: 'n2', store: 'a', links: [] };
+  const commands: Command[] = [
+    admit,
+    admit,
+    admit,
+    { kind: 'district.dismiss', node: 'n2' },
+    admit,
+    { ...admit, store: 'b' },
+  ];
+  const events = commands.map(
+    (command, index): Fact => ({ type: 'replica.committed', index, term: 1, command }),
+  );
+  expect(printEvents(events)).toEqual([
+    'n1 #0 admits n2',
+    'n1 #3 removes n2',
+    'n1 #4 admits n2',
+    'n1 #5 admits n2',
+  ]);
 });

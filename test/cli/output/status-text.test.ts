@@ -3,10 +3,12 @@ import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
 import { formatStatusLines } from '../../../cli/output/status-text.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
+import { fitToTerminal } from '../../../runtime/io/fitted-text.ts';
 import { computeStatus } from '../../../runtime/operator/district-status.ts';
 import { findObstacles, type Report } from '../../../runtime/operator/obstacles.ts';
 import { ReceivedStatuses } from '../../../runtime/operator/received-statuses.ts';
 import { darkOrder, FaultyDistrict } from '../../actors/faulty-district.ts';
+import { useTerminal } from './terminal-size.ts';
 
 const town = new FaultyDistrict(3);
 await town.start('n1', 'n2', 'n3', 'status');
@@ -23,7 +25,10 @@ const status = computeStatus(received, town.district);
 
 const format = (shown: typeof status) =>
   stripVTControlCharacters(
-    formatStatusLines(shown, { district: town.district, isRejected: false }).join('\n'),
+    fitToTerminal(
+      formatStatusLines(shown, { district: town.district, isRejected: false }).join('\n'),
+      'stdout',
+    ),
   );
 const widthOf = (text: string) =>
   Math.max(...text.split('\n').map((line) => line.replaceAll('東', 'xx').length));
@@ -60,11 +65,12 @@ test.each([
   [2, 'w'],
   [12, 'w'],
   [64, 'w'],
-  [40, '東'],
-])('status fits 100 columns with names of %i times %s', (chars, char) => {
+  [36, '東'],
+])('status fits 80 columns with names of %i times %s', (chars, char) => {
+  useTerminal(80);
   const name = char.repeat(chars);
   const names = Array.from({ length: 10 }, (_, k) => `${k}${name}`.slice(0, 64));
-  const reasons = ['z'.repeat(chars * 4), 'zzzz '.repeat(60), 'zzz'];
+  const reasons = ['z'.repeat(chars), 'zzzz '.repeat(60), 'zzz'];
   const [node] = status.nodes;
   const text = format({
     ...status,
@@ -84,11 +90,11 @@ test.each([
     orders: status.orders.map((order) => ({ ...order, intersection: name, by: { user: name } })),
   });
   expect(text).toContain('Active overrides');
-  expect(widthOf(text)).toBeLessThanOrEqual(100);
+  expect(widthOf(text)).toBeLessThanOrEqual(80);
   expect(text.match(/z/g)).toHaveLength(reasons.join('').replaceAll(' ', '').length);
 });
 
-test('status shows one row for the nodes that one side of a partition cannot reach', () => {
+test('status ends with one alarm for the nodes that one side of a partition cannot reach', () => {
   const fields = { sinceMs: 0, nodes: ['n1', 'n2'] };
   const text = format({
     ...status,
@@ -97,6 +103,14 @@ test('status shows one row for the nodes that one side of a partition cannot rea
       { ...fields, alarm: 'fallbackActive', about: `x${k}` },
     ]),
   });
-  expect(text).toMatch(/│ nodeLost +│ n4 and n5 .*│ n1 and n2 .*\n│ fallbackActive +│ x4 and x5 /);
-  expect(text).toMatch(/│ n1 and n2 cannot reach n4 and n5 +│\n│ no heartbeat/);
+  expect(text.split('\n').slice(-9, -1)).toEqual([
+    expect.stringMatching(/^│ n4 +│ \? +│ unreachable /),
+    expect.stringMatching(/^│ n5 +│ \? +│ unreachable /),
+    expect.stringMatching(/^└/),
+    '',
+    'Active alarms',
+    expect.stringMatching(/^nodeLost n4 and n5, fallbackActive x4 and x5: since /),
+    '  n1 and n2 cannot reach n4 and n5',
+    '  no heartbeat',
+  ]);
 });

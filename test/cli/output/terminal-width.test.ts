@@ -1,0 +1,39 @@
+/** Tests how text and tables are fitted to a terminal. */
+import { expect, test } from 'vitest';
+import { formatTable } from '../../../runtime/io/fitted-table.ts';
+import { fitToTerminal, wrapLines } from '../../../runtime/io/fitted-text.ts';
+import { useTerminal } from './terminal-size.ts';
+
+test.each([
+  ['http://127.0.0.1:8642/#token=a-b', ' in a browser'],
+  ['"greenwave flash a FILE"', ' at the cabinet'],
+  ['`npm rebuild classic-level`,', ' then retry'],
+  ['greenwave key add --out ./keys --key-file root.key', ''],
+  ['greenwave key list', ' on the network'],
+  ['(greenwave key init),', ' then retry'],
+  ['\u001B[33mgreenwave clear a1\u001B[39m.', ' Then retry'],
+])('%j is not split, unlike the sentence around it', (whole, rest) => {
+  const words = ['now', 'use', whole, ...rest.split(' ').slice(1)];
+  expect(wrapLines(`now use ${whole}${rest}`, 1, '')).toEqual(words);
+});
+
+test('only text for a terminal is wrapped, below its own indent, and JSON never is', () => {
+  const json = JSON.stringify({ text: 'one two three four' });
+  const text = `  one two three four\n${json}`;
+  expect(fitToTerminal(text.repeat(9), 'stdout')).toBe(text.repeat(9));
+  useTerminal(14);
+  expect(fitToTerminal(text, 'stdout')).toBe(`  one two\n    three four\n${json}`);
+});
+
+test.each([
+  [Number.POSITIVE_INFINITY, 1],
+  [60, 1],
+  [36, 2],
+])('in %d columns, every word of a table is whole, in %i parts', (widthMax, partCount) => {
+  const head = ['node', 'address', 'green after', 'reason'];
+  const row = ['n1', '127.0.0.1:6001', 12.5, 'the host is reachable, but the process has ended'];
+  const text = formatTable(head, [row], { widthMax });
+  expect(text.split('\n').filter(({ length }) => length > widthMax)).toEqual([]);
+  expect(text.split(' ')).toEqual(expect.arrayContaining([...head, ...row].join(' ').split(' ')));
+  expect(text.match(/│ n1 /g)).toHaveLength(partCount);
+});
