@@ -6,6 +6,7 @@
  * History states, final states, invoked actors and routes are not supported.
  */
 import type { AnyActorScope, EventObject } from 'xstate';
+import { warnDeveloper } from '../console-warning.ts';
 import type { Step } from './actions.ts';
 import {
   type Chart,
@@ -72,7 +73,7 @@ export const compiled = <Machine extends MachineLike>(machine: Machine): Machine
   if (isCompiled(machine)) return machine;
   const incompatibility = findIncompatibility(machine);
   if (incompatibility !== undefined) {
-    if (!hasWarned) console.warn(`greenwave: ${incompatibility}; using XState's own interpreter`);
+    if (!hasWarned) warnDeveloper(`${incompatibility}; using XState's own interpreter`);
     hasWarned = true;
     return machine;
   }

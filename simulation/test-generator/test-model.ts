@@ -11,6 +11,7 @@ import type {
   InputFrom,
   SnapshotFrom,
 } from 'xstate';
+import { warnDeveloper } from '../console-warning.ts';
 import { createChartEvents, ROUTE_EVENT } from './chart-events.ts';
 import {
   hasEnded,
@@ -85,8 +86,8 @@ const OPTION_NAMES = Object.keys({
 const warnOfIgnoredOptions = (options: object = {}): void => {
   for (const [name, value] of Object.entries(options)) {
     if (value === undefined || OPTION_NAMES.includes(name)) continue;
-    console.warn(
-      `greenwave: createTestModel ignores the option ${name}; it supports ${OPTION_NAMES.join(', ')}`,
+    warnDeveloper(
+      `createTestModel ignores the option ${name}; it supports ${OPTION_NAMES.join(', ')}`,
     );
   }
 };
