@@ -328,7 +328,7 @@ describe('pure code', () => {
         /\bprocess\./.test(code) ||
         // The test generator replaces `Math.random` while a user's machine runs.
         (path !== 'simulation/test-generator/fake-globals.ts' && /\bMath\.random/.test(code)) ||
-        (path !== 'simulation/console-warning.ts' && /\bconsole\./.test(code)) ||
+        (path !== 'simulation/stepper/console-warning.ts' && /\bconsole\./.test(code)) ||
         (path !== 'actors/bus/clock.ts' &&
           /(?<![\w.])(performance\.|setTimeout\(|new Date\b)/.test(code)),
     );

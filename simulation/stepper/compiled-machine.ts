@@ -6,7 +6,6 @@
  * History states, final states, invoked actors and routes are not supported.
  */
 import type { AnyActorScope, EventObject } from 'xstate';
-import { warnDeveloper } from '../console-warning.ts';
 import type { Step } from './actions.ts';
 import {
   type Chart,
@@ -23,6 +22,7 @@ import {
   CompiledChart,
   type Configuration,
 } from './configuration.ts';
+import { warnDeveloper } from './console-warning.ts';
 
 type TransitionFunction = (
   snapshot: Snapshot,

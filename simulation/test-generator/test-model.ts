@@ -11,7 +11,7 @@ import type {
   InputFrom,
   SnapshotFrom,
 } from 'xstate';
-import { warnDeveloper } from '../console-warning.ts';
+import { warnDeveloper } from '../stepper/console-warning.ts';
 import { createChartEvents, ROUTE_EVENT } from './chart-events.ts';
 import {
   hasEnded,
