@@ -27,7 +27,7 @@ import {
   runningDistrictArgument,
 } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
-import { formatStatusLines } from '../output/status-text.ts';
+import { formatStatusLines, formatStatusSummary } from '../output/status-text.ts';
 
 /**
  * Default time to listen for nodes. Nodes send three heartbeats per second and an announcement
@@ -103,6 +103,7 @@ voters …; tolerates 2 failures
         ...formatStatusLines(status, { district, isRejected }),
         ...[...warnings, ...rejections].map((warning) => pc.yellow(warning)),
         ...advice,
+        ...formatStatusSummary(status),
       ].join('\n'),
     );
     if (status.nodes.length === 0) process.exitCode = 1;

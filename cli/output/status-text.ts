@@ -48,6 +48,20 @@ export const formatStatusLines = (
     ...formatAlarms(status, district),
   ].map((section, k) => (k === 0 ? section.trimStart() : section));
 
+/** Formats a last line with the essentials, because alarms can push the nodes off the screen. */
+export const formatStatusSummary = (status: DistrictStatus): string[] => {
+  const { groups, alarms } = status;
+  if (alarms.length === 0) return [];
+  const leaders = groups.flatMap(({ leader }) => (leader ? `leader ${leader}` : []));
+  const lost = new Set(groups.flatMap(({ group }) => listLostNodes(status, group)));
+  const parts = [
+    leaders.join(', ') || 'no leader',
+    ...(lost.size > 0 ? [`${formatNames([...lost])} unreachable`] : []),
+    `${pluralise(alarms.length, 'alarm')} (${[...new Set(alarms.map(({ alarm }) => alarm))].join(', ')})`,
+  ];
+  return [pc.bold(`Summary: ${parts.join('; ')}`)];
+};
+
 /**
  * Formats one table of nodes per cluster. If no nodes were found because their messages were
  * rejected, prints nothing instead of "No nodes found", since the rejection warnings are more

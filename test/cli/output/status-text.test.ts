@@ -1,7 +1,7 @@
 /** Tests the width of `greenwave status`, and its mark for a retired node. */
 import { stripVTControlCharacters } from 'node:util';
 import { expect, test } from 'vitest';
-import { formatStatusLines } from '../../../cli/output/status-text.ts';
+import { formatStatusLines, formatStatusSummary } from '../../../cli/output/status-text.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import { fitToTerminal } from '../../../runtime/io/fitted-text.ts';
 import { computeStatus } from '../../../runtime/operator/district-status.ts';
@@ -113,4 +113,17 @@ test('status ends with one alarm for the nodes that one side of a partition cann
     '  n1 and n2 cannot reach n4 and n5',
     '  no heartbeat',
   ]);
+});
+
+test('the summary names the leader, and as unreachable only nodes that status has not found', () => {
+  const alarms = ['n2', 'n4'].map((about) => ({
+    alarm: 'nodeLost',
+    about,
+    sinceMs: 0,
+    nodes: ['n1'],
+  }));
+  expect(formatStatusSummary({ ...status, alarms }).map(stripVTControlCharacters)).toEqual([
+    `Summary: leader ${status.groups[0]?.leader}; n4 unreachable; 2 alarms (nodeLost)`,
+  ]);
+  expect(formatStatusSummary({ ...status, alarms: [] })).toEqual([]);
 });
