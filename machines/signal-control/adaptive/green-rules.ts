@@ -4,9 +4,13 @@
  *
  * A rule either decides by itself, or asks the rules below it. It may narrow their limits first, and
  * may overrule their decision afterwards, because some rules depend on the stage that would follow.
- * The list does not enforce those limits. Each lower rule must honour `favoured` and `holdS` itself,
- * and `gatedService` may delay a favoured group unless `mayCutQueue` is set. The planner is the last
- * entry.
+ * The list does not enforce those limits: each lower rule must honour `favoured` and `holdS` itself.
+ * The planner is the last entry.
+ *
+ * The higher of two rules therefore does not always win. `gatedService` delays the `longWait` of a
+ * vehicle, `transitPriority` and `stageOrder` force no change, the two walk rules yield to any other
+ * demand, and a request is free of `gatedService` and, without `limitsRequests`, of the three limits.
+ * `green-precedence.test.ts` states the winner of each pair, and checks the manual's exceptions.
  *
  * NTCIP steering and the signal forecast leave out the rules that depend on a timed change, on the
  * node's walks or on an external controller. A steered controller times its own changes and serves

@@ -1,4 +1,4 @@
-/** The rule that decides an adaptive green gives its name, and the higher of two rules wins. */
+/** The rule that decides an adaptive green gives its name, and the signal forecast uses the same rules. */
 import { expect, test } from 'vitest';
 import { decideGreen } from '../../../machines/signal-control/adaptive/green-rules.ts';
 import type { TrafficView } from '../../../machines/signal-control/planner/planner-input.ts';
