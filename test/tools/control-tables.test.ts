@@ -5,11 +5,18 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { digestScenario } from '../../tools/bench/control/digests.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from '../../tools/bench/control/networks.ts';
-import { type Row, readResults } from '../../tools/bench/control/results.ts';
+import { compareWithRelease } from '../../tools/bench/control/release-comparison.ts';
+import {
+  conditionsOf,
+  type Row,
+  readResults,
+  replaceTables,
+} from '../../tools/bench/control/results.ts';
 import { STUDY_TABLES, type TableName } from '../../tools/bench/control/table-list.ts';
 import { formatHeadline, TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
 import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { openRunCache } from '../../tools/bench/run-cache.ts';
+import { PREVIOUS_RELEASE } from '../../tools/releases/releases.ts';
 import { removeFolder } from '../remove-folder.ts';
 
 type Figures = Row['figures'];
@@ -46,7 +53,10 @@ test('a table pairs runs by seed, marks only significant rises, and counts jams'
 });
 
 test('the README shows the held-out corridors, and the best and the worst of the others', () => {
-  const text = formatHeadline(createCorridorRows((k) => (k === 2 ? 120 : 90 - k)));
+  const text = formatHeadline(
+    createCorridorRows((k) => (k === 2 ? 120 : 90 - k)),
+    [],
+  );
   expect(text.match(/^\| .*? \| .*? \|/gm)?.slice(1)).toEqual([
     '| McClintock Drive, held out | 100 → 81 |',
     '| Kyrene Road, held out | 100 → 80 |',
@@ -56,6 +66,53 @@ test('the README shows the held-out corridors, and the best and the worst of the
   expect(text).toContain(
     'falls significantly on 10 of the 11 streets, and rises significantly on 1',
   );
+});
+
+test('a second baseline gets columns and a sentence, and no target applies to it', () => {
+  const insert = (control: string, delayS: number[]) => (row: Row) =>
+    row.control === 'Existing' ? [row, { ...row, control, figures: { delayS } }] : [row];
+  const corridors = createCorridorRows(() => 60).flatMap(insert('Retimed', [120, 120]));
+  const networks = createRows(
+    'networks',
+    'acosta',
+    { delayS: [50, 50] },
+    { delayS: [22, 22] },
+  ).flatMap(insert('sumo-actuated', [20, 20]));
+  expect(TABLE_FORMATS.corridors(corridors)).toContain('| −40 ± 0 % | 120.0 ± 0.0 | −50 ± 0 % |');
+  expect(TABLE_FORMATS.networks(networks)).toContain('| −56 ± 0 % | 20.0 ± 0.0 | **+10 ± 0 %** |');
+  expect(formatHeadline(corridors, networks)).toMatch(
+    /100 → 60 \| 120 → 60 .* is −40 %.*retime.* is −50 %.*actuated.* is \+10 %/s,
+  );
+  expect(listMissedTargets(corridors)).toEqual([]);
+});
+
+test('a measurement replaces only its tables, and the others keep their version', () => {
+  const measure = (version: number, ...tables: TableName[]) => ({
+    conditions: { version: `${version}`, sumo: '1.15.0' },
+    rows: tables.flatMap((table) => createRows(table, 'a', {}, { delayS: [version] })),
+  });
+  const tables = ['corridors', 'networks', 'maps'] as const;
+  const mixed = [measure(1, ...tables), measure(2, 'maps'), measure(3, 'corridors')].reduce(
+    replaceTables,
+  );
+  expect(mixed.rows.flatMap(({ figures }) => figures.delayS ?? [])).toEqual([3, 1, 2]);
+  expect(tables.map((table) => conditionsOf(mixed, table).version)).toEqual(['3', '1', '2']);
+  expect(replaceTables(mixed, measure(3, 'networks', 'maps')).earlier).toEqual({});
+});
+
+test('the comparison with a release names significant losses and new jams, and omits new networks', () => {
+  const create = (name: string, delayS: number[], teleports = [0, 0]) =>
+    createRows('networks', name, { delayS: [99, 99] }, { delayS, teleports });
+  const released = [...create('acosta', [10, 30]), ...create('pasubio', [30, 10])];
+  const rows = [
+    ...create('acosta', [12, 32]),
+    ...create('pasubio', [24, 4], [0, 3]),
+    ...create('cologne3', [500, 500]),
+  ];
+  expect(compareWithRelease(released, rows)).toEqual([
+    `2 public networks against ${PREVIOUS_RELEASE}: mean delay 20.0 → 18.0 s (−10 ± 0 %); ` +
+      'significantly worse: acosta (+10 ± 0 %); more runs jam: pasubio (0 → 1)',
+  ]);
 });
 
 test.each<[string, Row[], RegExp]>([
@@ -94,6 +151,9 @@ test('the published results meet every target', () => {
   expect(listMissedTargets(readResults().rows)).toEqual([]);
 });
 
+/** A table that was last measured for 0.7.0 lacks these controls and maps. */
+const ADDED_AFTER_0_7 = / (Retimed|sumo-actuated|borough-sausage|quad-intersection|st-georges)/;
+
 test('the published results have every network, control and seed', () => {
   const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
     one.networks.flatMap(({ name }) =>
@@ -105,7 +165,10 @@ test('the published results have every network, control and seed', () => {
     ({ table, network, control, figures }) =>
       `${table} ${network} ${control} ${figures.delayS?.length}`,
   );
-  expect(published).toEqual(expect.arrayContaining([...expected, ...retimed]));
+  const isDue = (row: string) =>
+    !ADDED_AFTER_0_7.test(row) ||
+    conditionsOf(readResults(), row.split(' ')[0] as TableName).version !== '0.7.0';
+  expect(published).toEqual(expect.arrayContaining([...expected.filter(isDue), ...retimed]));
 });
 
 test('a stored run is reused for equal inputs only, and a failed one is not stored', async () => {

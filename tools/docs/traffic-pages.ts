@@ -1,5 +1,5 @@
 /** Generates the traffic tables of the manual and the README from the file of results. */
-import { readResults } from '../bench/control/results.ts';
+import { type Conditions, readResults } from '../bench/control/results.ts';
 import type { TableName } from '../bench/control/table-list.ts';
 import { formatHeadline, TABLE_FORMATS } from '../bench/control/table-text.ts';
 
@@ -7,17 +7,27 @@ const readRows = (name: TableName) => readResults().rows.filter(({ table }) => t
 
 const generateTable = (name: TableName) => () => TABLE_FORMATS[name](readRows(name));
 
+const formatVersions = ({ version, sumo }: Conditions) => `Greenwave ${version} in SUMO ${sumo}`;
+
 const describeConditions = (): string => {
-  const { conditions, rows } = readResults();
+  const { conditions, earlier = {}, rows } = readResults();
   const problems = rows.flatMap(({ network, control, problem }) =>
     problem ? `**${network}, ${control}: ${problem}.**` : [],
   );
   const safety = problems.join(' ') || 'No run has a safety violation, or flashes without a fault.';
-  return `The tables are those of Greenwave ${conditions.version} in SUMO ${conditions.sumo}, and do not depend on the host. ${safety}`;
+  const exceptions = Object.entries(earlier).map(
+    ([table, own]) =>
+      `The table of ${table.replace('-', ' ')} is still that of ${formatVersions(own)}.`,
+  );
+  return [
+    `The tables are those of ${formatVersions(conditions)}, and do not depend on the host.`,
+    ...exceptions,
+    safety,
+  ].join(' ');
 };
 
 export const TRAFFIC_SECTIONS = {
-  trafficHeadline: () => formatHeadline(readRows('corridors')),
+  trafficHeadline: () => formatHeadline(readRows('corridors'), readRows('networks')),
   trafficConditions: describeConditions,
   trafficCorridors: generateTable('corridors'),
   trafficFailures: generateTable('failures'),

@@ -9,7 +9,7 @@ import type { Figure, Row } from './results.ts';
 
 export interface Comparison<Place extends Network = Network> {
   readonly network: Place;
-  /** The network's first row. */
+  /** The baseline, by default the network's first row. */
   readonly before: Row;
   /** The same as `before` in the comparison of the baseline itself. */
   readonly after: Row;
@@ -30,11 +30,18 @@ export const compareRows = <Place extends Network>(
 
 export const isBaseline = ({ before, after }: Comparison): boolean => before === after;
 
-/** Like `compareRows`, but without the baselines themselves. */
+/** Compares the last row of each network with its first, or with that of the control `baseline`. */
 export const listChanges = <Place extends Network>(
   rows: readonly Row[],
   networks: readonly Place[],
-): Comparison<Place>[] => compareRows(rows, networks).filter((one) => !isBaseline(one));
+  baseline?: string,
+): Comparison<Place>[] =>
+  networks.flatMap((network) => {
+    const own = rows.filter((row) => row.network === network.name);
+    const after = own.pop();
+    const before = baseline ? own.find(({ control }) => control === baseline) : own[0];
+    return before && after ? { network, before, after } : [];
+  });
 
 export const valuesOf = (row: Row, figure: Figure): readonly number[] => row.figures[figure] ?? [];
 

@@ -115,11 +115,18 @@ const MAPS_WITH_PEDESTRIANS = [
   'taipei',
   'tempe-light-rail',
 ];
-const OTHER_MAPS = ['bristol-sausage-links', 'fremantle-placement', 'i5-exit-ramp', 'tempe-split'];
+const OTHER_MAPS = [
+  'bristol-sausage-links',
+  'fremantle-placement',
+  'i5-exit-ramp',
+  'tempe-split',
+  'borough-sausage-links',
+];
+const MAPS_ONLY_WITH_PEDESTRIANS = ['quad-intersection', 'st-georges-cycletrack'];
 
 export const MAPS = [
   ...[...MAPS_WITH_PEDESTRIANS, ...OTHER_MAPS].map((place) => `${place}-cars`),
-  ...MAPS_WITH_PEDESTRIANS.map((place) => `${place}-walk`),
+  ...[...MAPS_WITH_PEDESTRIANS, ...MAPS_ONLY_WITH_PEDESTRIANS].map((place) => `${place}-walk`),
 ].map((name): Network => ({ kind: 'map', name }));
 
 /** The name of a generated map is its seed. */

@@ -1,5 +1,7 @@
 /** The file of results that `tables.ts` writes, and from which `npm run docs` generates the tables. */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { groupBy } from '../../../protocol/collections.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import type { RunFigure } from './run-figures.ts';
 import type { RetimingFigure } from './synchro-retiming.ts';
@@ -24,7 +26,10 @@ export interface Conditions {
 }
 
 export interface Results {
+  /** Those of the latest measurement. */
   readonly conditions: Conditions;
+  /** The conditions of each table that was last measured under other ones. */
+  readonly earlier?: Readonly<Partial<Record<TableName, Conditions>>>;
   readonly rows: readonly Row[];
 }
 
@@ -32,14 +37,29 @@ export const RESULTS_FILE = resolvePackagePath('tools/bench/control/results.json
 
 export const readResults = (): Results => JSON.parse(readFileSync(RESULTS_FILE, 'utf8'));
 
+export const conditionsOf = ({ conditions, earlier }: Results, table: TableName): Conditions =>
+  earlier?.[table] ?? conditions;
+
+/** Replaces the tables that `measured` has. The others keep their rows, order and conditions. */
+export const replaceTables = (stored: Results, measured: Results): Results => {
+  const { conditions } = measured;
+  const byTable = ({ rows }: Results) => groupBy(rows, ({ table }) => table);
+  const [old, fresh] = [byTable(stored), byTable(measured)];
+  const earlier = [...old.keys()]
+    .map((table) => [table, conditionsOf(stored, table)] as const)
+    .filter(([table, own]) => !fresh.has(table) && !isDeepStrictEqual(own, conditions));
+  const rows = [...new Map([...old, ...fresh]).values()].flat();
+  return { conditions, earlier: Object.fromEntries(earlier), rows };
+};
+
 const round = (_: string, value: unknown) =>
   typeof value === 'number' ? Number(value.toFixed(3)) : value;
 
 /** Writes one row on each line, so that a diff shows which ones have changed. */
-export const writeResults = ({ conditions, rows }: Results): void => {
+export const writeResults = ({ conditions, earlier = {}, rows }: Results): void => {
   const lines = rows.map((row) => JSON.stringify(row, round)).join(',\n');
   writeFileSync(
     RESULTS_FILE,
-    `{"conditions":${JSON.stringify(conditions)},"rows":[\n${lines}\n]}\n`,
+    `{"conditions":${JSON.stringify(conditions)},"earlier":${JSON.stringify(earlier)},"rows":[\n${lines}\n]}\n`,
   );
 };

@@ -2,6 +2,7 @@
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
+import { retimeUtdf } from '../../../studies/capacity/retime-utdf.ts';
 import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
 import type { Corridor, Network } from './networks.ts';
 import { generateMap } from './random-map.ts';
@@ -23,11 +24,15 @@ export const readCorridor = ({ file, signals }: Corridor, data: string) =>
   readSynchroInput(join(data, file), { signals: signals.map(String) });
 
 /** Replaces the network's own folder, and returns the path of its configuration. */
-export const prepareScenario = async (network: Network, folders: Folders): Promise<string> => {
-  const folder = join(folders.work, 'scenarios', network.name);
+export const prepareScenario = async (
+  network: Network,
+  folders: Folders,
+  { isRetimed = false } = {},
+): Promise<string> => {
+  const folder = join(folders.work, isRetimed ? 'retimed' : 'scenarios', network.name);
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  const file = await writeFiles(network, folder, folders.data);
+  const file = await writeFiles(network, folder, { data: folders.data, isRetimed });
   // Maps run as a newcomer brings them.
   if (network.kind === 'map' || network.kind === 'generated map') return file;
   const text = await readFile(file, 'utf8');
@@ -35,12 +40,17 @@ export const prepareScenario = async (network: Network, folders: Folders): Promi
   return file;
 };
 
-const writeFiles = async (network: Network, folder: string, data: string): Promise<string> => {
+const writeFiles = async (
+  network: Network,
+  folder: string,
+  { data, isRetimed }: { data: string; isRetimed: boolean },
+): Promise<string> => {
   const { name, kind } = network;
   if ('signals' in network) {
-    const { tables, ids } = await readCorridor(network, data);
+    const input = await readCorridor(network, data);
+    const { tables } = isRetimed ? retimeUtdf(input, { name }) : input;
     const nema = kind === 'corridor';
-    const scenario = await buildScenario(tables, { ids, nema });
+    const scenario = await buildScenario(tables, { ids: input.ids, nema });
     return writeScenario(folder, scenario, nema ? undefined : PRETIMED_DEMAND_S).scenario;
   }
   if (kind === 'generated map') return generateMap(folder, name);

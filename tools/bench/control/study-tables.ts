@@ -30,10 +30,13 @@ export const measureStudyTable = async (
   const { controls, figures }: Table = STUDY_TABLES[table];
   const build = digestBuild();
   const prepared = await runInParallel(networks, 1, async (network) => {
-    const file = await prepareScenario(network, measurement);
-    const end = durationS && { endS: (await readScenario(file)).beginS + durationS };
-    const scenario = digestScenario(file);
-    return Object.entries(controls).map(([control, settings]) => {
+    const existing = await prepareScenario(network, measurement);
+    const end = durationS && { endS: (await readScenario(existing)).beginS + durationS };
+    return runInParallel(Object.entries(controls), 1, async ([control, settings]) => {
+      const file = settings.isRetimed
+        ? await prepareScenario(network, measurement, settings)
+        : existing;
+      const scenario = digestScenario(file);
       const options = { ...settings.options, ...(end || {}) };
       return { network, control, file, scenario, settings: { ...settings, options } };
     });

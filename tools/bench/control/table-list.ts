@@ -18,11 +18,13 @@ export interface Control {
   readonly options: StudyOptions;
   /** Also counts stranded turns, and collisions by their place. */
   readonly countsEvents?: true;
+  /** A corridor has the timing that `greenwave retime` finds, instead of the file's own. */
+  readonly isRetimed?: true;
 }
 
 export interface Table {
   readonly networks: readonly Network[];
-  /** The other controls are compared with the first. Tables share the runs of equal controls. */
+  /** The first is the main baseline. Tables share the runs of equal controls. */
   readonly controls: Readonly<Record<string, Control>>;
   readonly seedCount: number;
   readonly figures: readonly RunFigure[];
@@ -41,6 +43,7 @@ export const STUDY_TABLES = {
     networks: CORRIDORS,
     controls: {
       Existing: { ...EXISTING, countsEvents: true },
+      Retimed: { ...EXISTING, isRetimed: true },
       Adaptive: { ...ADAPTIVE, countsEvents: true },
     },
     seedCount: 5,
@@ -67,7 +70,11 @@ export const STUDY_TABLES = {
   },
   networks: {
     networks: PUBLIC_NETWORKS,
-    controls: { Existing: EXISTING, Adaptive: ADAPTIVE },
+    controls: {
+      Existing: EXISTING,
+      'sumo-actuated': withLoops({ control: 'sumo-actuated' }),
+      Adaptive: ADAPTIVE,
+    },
     seedCount: 3,
     figures: ['delayS', 'stops', 'collisions', 'teleports'],
   },

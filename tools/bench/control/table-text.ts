@@ -73,6 +73,63 @@ const delayColumns = (before: string, after: string): Record<string, Cell> => ({
   Change: change('delayS'),
 });
 
+/** A further baseline of a table. Results that were measured without it get no column for it. */
+interface SecondBaseline {
+  readonly control: string;
+  readonly networks: readonly Network[];
+  readonly heading: string;
+  /** The start of a sentence about the comparison. */
+  readonly lead: string;
+}
+
+const RETIMED: SecondBaseline = {
+  control: 'Retimed',
+  networks: CORRIDORS,
+  heading: 'after `retime`',
+  lead: 'Against the timing that `greenwave retime` finds for the same streets',
+};
+
+const ACTUATED: SecondBaseline = {
+  control: 'sumo-actuated',
+  networks: PUBLIC_NETWORKS,
+  heading: 'under `sumo-actuated`',
+  lead: 'Against SUMO’s own actuated control on public networks',
+};
+
+/** Returns columns whose cells compare with the second baseline. */
+const against = (
+  rows: readonly Row[],
+  { control }: SecondBaseline,
+  columns: Record<string, Cell>,
+): Record<string, Cell> =>
+  Object.fromEntries(
+    Object.entries(rows.some((row) => row.control === control) ? columns : {}).map(
+      ([heading, cell]) => [
+        heading,
+        ({ network }: Comparison) => listChanges(rows, [network], control).map(cell).join(),
+      ],
+    ),
+  );
+
+const secondDelayColumns = (rows: readonly Row[], baseline: SecondBaseline) =>
+  against(rows, baseline, {
+    [`Delay ${baseline.heading} (s)`]: interval('before', 'delayS', 1),
+    'Adaptive against that': change('delayS'),
+  });
+
+const summariseSecond = (
+  rows: readonly Row[],
+  { control, networks, lead }: SecondBaseline,
+): string[] => {
+  const changes = listChanges(rows, networks, control);
+  if (changes.length === 0) return [];
+  return [
+    `${lead}, the mean change in delay is ${formatMeanChange(changes, 'delayS')}. ` +
+      `Delay falls significantly on ${count(changes, falls, 'delayS')} of the ${changes.length}, ` +
+      `and rises significantly on ${count(changes, rises, 'delayS')}.`,
+  ];
+};
+
 const computeMeanChange = (changes: readonly Comparison[], figure: Figure): number =>
   computeMean(changes.map((one) => estimateChange(one, figure).mean));
 
@@ -103,17 +160,19 @@ const formatCorridors: Format = (rows) => {
     tabulate(changes, {
       'Corridor (`INTID`)': nameWithSignals,
       ...delayColumns('Existing', 'Adaptive'),
+      ...secondDelayColumns(rows, RETIMED),
       'Stops from end to end': bothMeans('endToEndStops', 2),
       'Stranded turns': bothMeans('strandedTurns', 1),
       'Collisions at signals': bothMeans('signalCollisions', 1),
       'Collisions elsewhere': bothMeans('otherCollisions', 1),
     }),
     `${summariseCorridors(changes)} ${describeJams(rows)}`,
+    ...summariseSecond(rows, RETIMED),
   ].join('\n\n');
 };
 
 /** For the README: the held-out corridors, and the best and the worst of the others. */
-export const formatHeadline: Format = (rows) => {
+export const formatHeadline = (rows: readonly Row[], networkRows: readonly Row[]): string => {
   const changes = listChanges(rows, CORRIDORS);
   const tuned = sortByDelayChange(changes.filter(({ network }) => !network.isHeldOut));
   const shown = [
@@ -124,10 +183,16 @@ export const formatHeadline: Format = (rows) => {
   const table = tabulate(shown, {
     Street: ({ network }) => formatName(network),
     'Delay (s)': bothMeans('delayS', 0),
+    ...against(rows, RETIMED, { 'Delay against `retime` (s)': bothMeans('delayS', 0) }),
     'Stops from end to end': bothMeans('endToEndStops', 2),
     'Left turns stranded in a junction': bothMeans('strandedTurns', 1),
   });
-  return `${table}\n\n${summariseCorridors(changes)}`;
+  const summary = [
+    summariseCorridors(changes),
+    ...summariseSecond(rows, RETIMED),
+    ...summariseSecond(networkRows, ACTUATED),
+  ];
+  return `${table}\n\n${summary.join('\n')}`;
 };
 
 const formatFailures: Format = (rows) =>
@@ -143,13 +208,17 @@ const formatFailures: Format = (rows) =>
   })}\n\n${describeJams(rows)}`;
 
 const formatNetworks: Format = (rows) =>
-  tabulate(listChanges(rows, PUBLIC_NETWORKS), {
-    Network: ({ network }) => network.name,
-    ...delayColumns('Existing', 'Adaptive'),
-    Stops: bothMeans('stops', 2),
-    Collisions: bothMeans('collisions', 1),
-    'Runs that jam': ({ before, after }) => [before, after].map(countJams).join(' → '),
-  });
+  [
+    tabulate(listChanges(rows, PUBLIC_NETWORKS), {
+      Network: ({ network }) => network.name,
+      ...delayColumns('Existing', 'Adaptive'),
+      ...secondDelayColumns(rows, ACTUATED),
+      Stops: bothMeans('stops', 2),
+      Collisions: bothMeans('collisions', 1),
+      'Runs that jam': ({ before, after }) => [before, after].map(countJams).join(' → '),
+    }),
+    ...summariseSecond(rows, ACTUATED),
+  ].join('\n\n');
 
 const formatMaps: Format = (rows) => {
   const groups = Object.entries({ maps: MAPS, 'generated networks, held out': GENERATED_MAPS })

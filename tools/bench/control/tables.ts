@@ -1,7 +1,7 @@
 /**
  * `node dist/tools/bench/control/tables.js DATA WORK`: measures the traffic tables of
- * docs/design/benchmarks.md, prints them, and writes `results.json`. Exits with 1 if the results miss
- * a target.
+ * docs/design/benchmarks.md, prints them, and replaces each in `results.json` as soon as it is complete.
+ * Exits with 1 if the results miss a target.
  */
 import { execFileSync } from 'node:child_process';
 import { join, resolve } from 'node:path';
@@ -15,7 +15,8 @@ import { WorkerPool } from '../../../studies/runner/worker-pool.ts';
 import { openRunCache } from '../run-cache.ts';
 import type { MeasuredRun, RunRequest } from './measure-run.ts';
 import { type Network, RETIMED_CORRIDORS } from './networks.ts';
-import { RESULTS_FILE, type Row, writeResults } from './results.ts';
+import { compareWithRelease, readReleasedRows } from './release-comparison.ts';
+import { RESULTS_FILE, type Row, readResults, replaceTables, writeResults } from './results.ts';
 import { measureStudyTable } from './study-tables.ts';
 import { measureRetiming, SYNCHRO_SEED_COUNT } from './synchro-retiming.ts';
 import { STUDY_TABLES, SYNCHRO_TABLE, type TableName } from './table-list.ts';
@@ -29,7 +30,7 @@ const TUNING_NETWORKS = [...Object.values(STUDY_TABLES), { networks: RETIMED_COR
 
 const command = new Command('tables')
   .description(
-    'Measures the traffic tables in SUMO. Any option but --jobs makes the measurement a trial, ' +
+    'Measures the traffic tables in SUMO. Any option but --jobs and --tables makes the measurement a trial, ' +
       'which omits the held-out networks and writes no results.',
   )
   .argument('<data>', 'the folder that GREENWAVE_TEST_DATA names')
@@ -42,7 +43,11 @@ const command = new Command('tables')
   .option('--duration <seconds>', `run only this long, except in ${SYNCHRO_TABLE}`, parseSeconds)
   .addOption(jobsOption())
   .parse();
-const { jobs, ...trial } = command.opts<{
+const {
+  jobs,
+  tables = TABLE_NAMES,
+  ...trial
+} = command.opts<{
   tables?: TableName[];
   only?: string[];
   seeds?: number;
@@ -88,19 +93,21 @@ const measureTable = async (name: TableName): Promise<Row[]> => {
   });
 };
 
+const released = trial.duration === undefined ? readReleasedRows() : [];
 const rows: Row[] = [];
 try {
-  for (const name of trial.tables ?? TABLE_NAMES) {
+  for (const name of tables) {
     const measured = await measureTable(name);
     if (measured.length > 0) console.log(`${TABLE_FORMATS[name](measured)}\n`);
     rows.push(...measured);
+    for (const line of compareWithRelease(released, measured)) console.log(`${line}\n`);
+    if (isTrial) continue;
+    const conditions = { version: VERSION, sumo };
+    writeResults(replaceTables(readResults(), { conditions, rows: measured }));
+    console.error(`wrote ${name} to ${RESULTS_FILE}; run npm run docs to update the pages`);
   }
 } finally {
   pool.close();
-}
-if (!isTrial) {
-  writeResults({ conditions: { version: VERSION, sumo }, rows });
-  console.error(`wrote ${RESULTS_FILE}; run npm run docs to update the pages`);
 }
 for (const missed of listMissedTargets(rows)) {
   console.error(missed);
