@@ -7,3 +7,9 @@ export const formatList = (items: readonly string[], shownMax = SHOWN_MAX): stri
   const more = items.length > shownMax ? ` and ${items.length - shownMax} more` : '';
   return `${items.slice(0, shownMax).join(', ')}${more}`;
 };
+
+/** Like `formatList`, but begins an indented line for each item. */
+export const formatLines = (items: readonly string[], shownMax = SHOWN_MAX): string => {
+  const more = items.length > shownMax ? [`and ${items.length - shownMax} more`] : [];
+  return [...items.slice(0, shownMax), ...more].map((line) => `\n  ${line}`).join('');
+};

@@ -205,7 +205,7 @@ const run = async (folder: string, options: Options, command: Command): Promise<
           onGenerated: (name) => printError(`generated ${name}`),
         });
   assertComparable(command, files.length);
-  const rows = await runReportedStudy({
+  const { rows } = await runReportedStudy({
     report: options.report,
     files,
     seeds: options.seeds,
@@ -217,7 +217,7 @@ const run = async (folder: string, options: Options, command: Command): Promise<
   const settings = summariseSettings(command);
   const print = createPrinter();
   if (options.json) print(JSON.stringify({ settings, means }));
-  else print(`${formatCaption(settings)}\n${formatStudyTables(means)}`);
+  else print(`${formatCaption(settings)}\n${formatStudyTables(means, rows)}`);
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };
 

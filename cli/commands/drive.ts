@@ -202,6 +202,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     notes: [
       'A single run is followed by one of the existing program with the same seed, and the ' +
         'summary begins with both delays. A light that sensors should not control stays with SUMO.',
+      'Where the existing programs have fixed times, `--seeds` and `--report` also compare with SUMO’s actuated control.',
       '`--red-clearance 0` is meant for comparisons with published benchmarks. With vehicle ' +
         'detection, the next green is then delayed until the intersection is clear.',
     ],

@@ -142,7 +142,7 @@ export const formatDriveOutcome = (
       : []),
     ...outcome.failedSensors.map(formatSimulatedFailure),
     ...formatRequests(outcome),
-    ...formatFallback(outcome.fallbackPercent),
+    ...formatFallback(outcome),
     ...(outcome.notRetimed ?? []).map(
       (one) => `the leader does not retime ${formatExclusion(one)}`,
     ),

@@ -29,6 +29,8 @@ export const isBaselineControl = (control: string): control is BaselineControl =
 /** Minimum and maximum duration of an actuated green (`minDur`, `maxDur`). */
 const MIN_DURATION_S = 5;
 const MAX_DURATION_S = 50;
+/** A shorter phase at the start of a green only staggers the starts within one stage change. */
+const STAGE_S_MIN = 4;
 
 /** The control mode of a benchmark baseline, with its amber and red clearance times. */
 export interface BaselineTiming {
@@ -41,69 +43,115 @@ export interface BaselineTiming {
    * stay coordinated.
    */
   readonly redClearanceS?: number;
-  /** The lights at which `filed` gets these times, because Greenwave does. Default: all. */
+  /** The minimum duration of an actuated green, unless the program states a longer one. */
+  readonly minGreenS?: number | undefined;
+  /** The lights that get the amber and the red clearance, because Greenwave's do. Default: all. */
   readonly timedLights?: readonly string[] | undefined;
+  /** The lights to which `control` applies. The others run as under `filed`. Default: all. */
+  readonly replacedLights?: readonly string[] | undefined;
 }
 
 /** Formats the additional file for one baseline control mode. */
 export const formatBaselinePrograms = (
   { programs }: Pick<SumoNetwork, 'programs'>,
-  { control, amberS, redClearanceS = 0, timedLights }: BaselineTiming,
-): string => {
+  { timedLights, replacedLights, ...timing }: BaselineTiming,
+): string =>
+  formatProgramFile(
+    listRunningPrograms(programs).flatMap((program) =>
+      buildProgram(withoutUncalledCrossings(program), {
+        ...timing,
+        ...(replacedLights?.includes(program.light) === false && { control: 'filed' }),
+        ...(timedLights?.includes(program.light) === false && {
+          amberS: undefined,
+          redClearanceS: 0,
+        }),
+      }),
+    ),
+  );
+
+/** If a traffic light has several programs, SUMO runs the last one. */
+const listRunningPrograms = (programs: readonly SumoProgram[]): SumoProgram[] => {
+  const forRoads = programs.filter(({ type }) => !type.startsWith('rail_'));
+  return [...new Map(forRoads.map((program) => [program.light, program])).values()];
+};
+
+/** An actuated program has fixed times too if none of its phases has a range of durations. */
+export const listFixedTimeLights = ({ programs }: Pick<SumoNetwork, 'programs'>): string[] =>
+  listRunningPrograms(programs)
+    .filter(({ type, phases }) =>
+      ACTUATED_TYPES.includes(type) ? !phases.some(isVariable) : type === 'static',
+    )
+    .map(({ light }) => light);
+
+const isVariable = ({ minS, maxS, rules }: SumoPhase): boolean =>
+  minS !== maxS || rules !== undefined;
+
+/** Returns no program if the existing one needs no change. */
+const buildProgram = (
+  existing: SumoProgram,
+  { control, amberS, redClearanceS = 0, minGreenS = MIN_DURATION_S }: BaselineTiming,
+): SumoProgram[] => {
   const keepsTimes = amberS === undefined && redClearanceS === 0;
-  if (control === 'filed' && keepsTimes) return formatProgramFile([]);
+  if (control === 'filed' && keepsTimes) return [];
   // Actuation and new change intervals need one green phase and one yellow phase for each stage.
   const toSequence = control === 'sumo-fixed' && keepsTimes ? unrollRings : flattenRings;
-  const lights = new Map<string, SumoProgram>();
-  // If a traffic light has several programs, SUMO runs the last one.
-  for (const program of programs.map(withoutUncalledCrossings)) {
-    if (control === 'filed' && timedLights?.includes(program.light) === false) continue;
-    if (!program.type.startsWith('rail_'))
-      lights.set(program.light, toSequence(orderPhases(withCrossingMinimums(program))));
-  }
-  const type = control === 'sumo-actuated' ? 'actuated' : 'static';
-  const baselinePrograms = [...lights.values()].map((program): SumoProgram => {
-    const { light, offsetS, phases, params } = program;
-    const keepsActuation = control === 'filed' && ACTUATED_TYPES.includes(program.type);
-    const isAmber = withRedAmber(program).phases.map(hasYellow);
-    const timedPhases = phases.flatMap((phase, k) => {
-      const previous = phases.at(k - 1) as SumoPhase;
-      const { clearance, adjusted } = applyChangeIntervals(previous, phase, {
-        amberS: isAmber[k] ? amberS : undefined,
-        redClearanceS,
-      });
-      const isActuatedGreen =
-        type === 'actuated' && !hasYellow(adjusted) && /[gG]/.test(adjusted.state);
-      const { durationS, state, minS, maxS } = adjusted;
-      const bounds = isActuatedGreen ? computeBounds(program, k) : {};
-      const ownBounds = keepsActuation && !hasYellow(adjusted) && { minS, maxS };
-      return [...clearance, { durationS, state, ...bounds, ...ownBounds }];
+  const program = toSequence(orderPhases(withCrossingMinimums(existing)));
+  const { light, offsetS, phases, params } = program;
+  const keepsActuation = control !== 'sumo-fixed' && ACTUATED_TYPES.includes(program.type);
+  const actuated = control === 'sumo-actuated' ? listMainPhases(phases) : [];
+  const isAmber = withRedAmber(program).phases.map(hasYellow);
+  const timedPhases = phases.flatMap((phase, k) => {
+    const previous = phases.at(k - 1) as SumoPhase;
+    const { clearance, adjusted } = applyChangeIntervals(previous, phase, {
+      amberS: isAmber[k] ? amberS : undefined,
+      redClearanceS,
     });
-    return {
+    const { durationS, state, minS, maxS } = adjusted;
+    const ownBounds = keepsActuation && !hasYellow(adjusted) && { minS, maxS };
+    const bounds = actuated.includes(k) ? computeBounds(program, k, minGreenS) : ownBounds;
+    return [...clearance, { durationS, state, ...bounds }];
+  });
+  return [
+    {
       light,
       id: 'greenwave',
-      type,
+      type: control === 'sumo-actuated' ? 'actuated' : 'static',
       offsetS,
       phases: timedPhases,
-      ...(keepsActuation && { type: program.type, ...(params && { params }) }),
-    };
-  });
-  return formatProgramFile(baselinePrograms);
+      ...(control === 'filed' &&
+        keepsActuation && { type: program.type, ...(params && { params }) }),
+    },
+  ];
 };
+
+/** Returns the phases of each green of a link, and those of each protected green. */
+const listGreenRuns = (phases: readonly SumoPhase[], link: number): number[][] =>
+  [/g/i, /G/].flatMap((green) => listRuns(phases, ({ state }) => green.test(state[link] ?? '')));
+
+/**
+ * Returns the first phase of each green that is no part of a stage change. Any other phase may be a
+ * clearance for vehicles or pedestrians, even if some links are green in it.
+ */
+const listMainPhases = (phases: readonly SumoPhase[]): number[] =>
+  [...(phases[0]?.state ?? '')]
+    .flatMap((_, link) => listGreenRuns(phases, link))
+    .flatMap((run) => {
+      const steady = run.filter((k) => !hasYellow(phases[k] as SumoPhase));
+      return steady.find((k) => measureRunS(phases, [k]) >= STAGE_S_MIN) ?? steady.slice(0, 1);
+    });
 
 /**
  * Returns the limits of an actuated phase. The phases of a green share its stated minimum in
  * proportion to their durations. No phase shrinks if only the program protects a crossing.
  */
-const computeBounds = ({ phases, stated }: SumoProgram, k: number) => {
+const computeBounds = ({ phases, stated }: SumoProgram, k: number, leastS: number) => {
   const durationS = measureRunS(phases, [k]);
   const sharesS = (stated?.minGreensS ?? []).flatMap((minGreenS, link) =>
-    [/g/i, /G/]
-      .flatMap((green) => listRuns(phases, ({ state }) => green.test(state[link] ?? '')))
+    listGreenRuns(phases, link)
       .filter((run) => run.includes(k))
       .map((run) => Math.ceil((minGreenS * durationS) / measureRunS(phases, run))),
   );
-  const minS = Math.max(MIN_DURATION_S, ...sharesS, stated?.uncovered?.length ? durationS : 0);
+  const minS = Math.max(leastS, ...sharesS, stated?.uncovered?.length ? durationS : 0);
   return { minS, maxS: Math.max(MAX_DURATION_S, minS) };
 };
 

@@ -19,6 +19,7 @@ import type {
   SensorFrame,
 } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { formatLines } from '../../protocol/list-text.ts';
 import type { WaitingPedestrian } from '../../simulation/traffic/pedestrian-waits.ts';
 import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
 import { SumoError } from './io/error.ts';
@@ -194,13 +195,13 @@ const initialiseSubscriptions = async (
 };
 
 /**
- * Returns the results of the TraCI commands. Throws one `SumoError` that lists all rejected
+ * Returns the results of the TraCI commands. Throws one `SumoError` that lists the rejected
  * commands.
  */
 const unwrapOutcomes = <T>(outcomes: readonly Outcome<T>[]): T[] => {
   const rejections = outcomes.flatMap((one) => ('refused' in one ? [one.refused.message] : []));
   if (rejections.length > 0)
-    throw new SumoError(`SUMO rejected these commands:\n  ${rejections.join('\n  ')}`);
+    throw new SumoError(`SUMO rejected these commands:${formatLines(rejections)}`);
   return outcomes.flatMap((one) => ('value' in one ? [one.value] : []));
 };
 

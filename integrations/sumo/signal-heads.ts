@@ -9,6 +9,7 @@
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
+import { formatLines } from '../../protocol/list-text.ts';
 import { SumoError } from './io/error.ts';
 import type { SumoNetwork } from './network/sumo-network.ts';
 import type { ControlledLink } from './traci/value-types.ts';
@@ -114,11 +115,8 @@ const findPriorityMovements = ({
   );
 };
 
-const formatMismatches = (mismatches: readonly string[]): string => {
-  const more = mismatches.length - MISMATCHES_SHOWN_MAX;
-  const shown = mismatches.slice(0, MISMATCHES_SHOWN_MAX).map((mismatch) => `\n  ${mismatch}`);
-  return `the district does not match the network; import it again:${shown.join('')}${more > 0 ? `\n  and ${more} more` : ''}`;
-};
+const formatMismatches = (mismatches: readonly string[]): string =>
+  `the district does not match the network; import it again:${formatLines(mismatches, MISMATCHES_SHOWN_MAX)}`;
 
 /**
  * Returns the SUMO state string for these lamp states, with one character per link. A flashing

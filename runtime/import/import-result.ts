@@ -7,6 +7,7 @@ import { formatProblemPath } from '../../protocol/assert.ts';
 import { checkCity } from '../../protocol/district/check-city.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { formatLines } from '../../protocol/list-text.ts';
 import { unreadableFileError } from '../files/district-file.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { TextFileError } from '../files/text-stream.ts';
@@ -43,7 +44,7 @@ export const toImportWarning = ({ place, message }: Warning): ImportWarning => (
   message,
 });
 
-/** Validates the district imported from `file`. Throws an `OperatorError` that lists all problems. */
+/** Validates the district imported from `file`. Throws an `OperatorError` that lists the problems. */
 export const validateImport = (
   file: string,
   { district, warnings }: ImportedDistrict,
@@ -51,9 +52,9 @@ export const validateImport = (
   const result = isCity(district) ? checkCity(district) : checkDistrict(district);
   if ('problems' in result) {
     const list = result.problems.map(
-      ({ path, message }) => `  ${formatProblemPath(path)}: ${message}`,
+      ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
     );
-    throw new OperatorError(`the district imported from ${file} is invalid:\n${list.join('\n')}`);
+    throw new OperatorError(`the district imported from ${file} is invalid:${formatLines(list)}`);
   }
   return { district, warnings: warnings.map(toImportWarning) };
 };

@@ -10,7 +10,7 @@ import {
   type BaselineTiming,
   formatBaselinePrograms,
 } from '../../integrations/sumo/baseline-programs.ts';
-import { SumoError } from '../../integrations/sumo/io/error.ts';
+import { formatErrorOutput, SumoError } from '../../integrations/sumo/io/error.ts';
 import { explainFailure, findSumo } from '../../integrations/sumo/io/executables.ts';
 import { FolderLinks } from '../../integrations/sumo/io/folder-links.ts';
 import { Results } from '../../integrations/sumo/results/results.ts';
@@ -26,6 +26,11 @@ export interface BaselineOptions extends BaselineTiming {
   /** The wall-clock time after which SUMO is killed if the scenario has no end. Default: none. */
   readonly timeoutS?: number | undefined;
 }
+
+export const createTimeoutError = ({ timeoutS }: BaselineOptions): SumoError =>
+  new SumoError(
+    `SUMO had not finished after ${timeoutS} s, perhaps because of a jam; set an end with --until`,
+  );
 
 /** Runs a baseline and removes its temporary files. Rejects with `SumoError` if SUMO fails. */
 export const runBaselinePrograms = async (scenario: SumoScenario, options: BaselineOptions) => {
@@ -68,13 +73,10 @@ export const runBaselinePrograms = async (scenario: SumoScenario, options: Basel
   } catch (error) {
     const { stderr, killed, signal, code } = error as ExecFileException;
     if (stderr === undefined || !links) throw error;
-    if (killed) {
-      throw new SumoError(
-        `SUMO had not finished after ${options.timeoutS} s, perhaps because of a jam; set an end with --until`,
-      );
-    }
-    const cause = links.restorePaths(stderr.trim()) || `it ended with ${signal ?? `code ${code}`}`;
-    const message = `SUMO failed on ${file}:\n${cause}`;
+    if (killed) throw createTimeoutError(options);
+    const cause =
+      formatErrorOutput(links.restorePaths(stderr)) || ` it ended with ${signal ?? `code ${code}`}`;
+    const message = `SUMO failed on ${file}:${cause}`;
     throw await explainFailure(message, scenario, process.env);
   } finally {
     links?.remove();

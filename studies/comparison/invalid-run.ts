@@ -4,6 +4,7 @@
  * So does any control beside an existing program that never switches.
  */
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
+import { formatList } from '../../protocol/list-text.ts';
 
 export type CheckedRun = Partial<
   Pick<DriveOutcome, 'unsafe' | 'flashing' | 'deeds' | 'placeholderLights'>
@@ -12,11 +13,11 @@ export type CheckedRun = Partial<
 /** Returns why these runs get no percentage, or undefined if they may be compared. */
 export const findInvalidReason = (runs: readonly CheckedRun[]): string | undefined => {
   if (runs.some(({ unsafe = 0 }) => unsafe > 0)) return 'a run failed with a safety violation';
-  const placeholders = runs[0]?.placeholderLights?.join(', ');
+  const placeholders = formatList(runs[0]?.placeholderLights ?? []);
   if (placeholders) return `the existing program of ${placeholders} has placeholder durations`;
   const flashed = runs.flatMap(({ flashing = [], deeds: faults = [] }) =>
     flashing.filter(({ atS }) => faults.every((fault) => atS < fault.atS)),
   );
   const names = [...new Set(flashed.map(({ intersection }) => intersection))];
-  return names.length > 0 ? `${names.join(', ')} flashed without an injected fault` : undefined;
+  return names.length > 0 ? `${formatList(names)} flashed without an injected fault` : undefined;
 };

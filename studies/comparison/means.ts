@@ -1,6 +1,7 @@
 /** Summarises the runs of a traffic study by scenario and configuration, over their seeds. */
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import { findInvalidReason } from './invalid-run.ts';
+import { roundNumbers } from './rounded-figures.ts';
 import { computeMean, estimateChangePercent, estimateMean } from './statistics.ts';
 import type { StudyFigures } from './study-run.ts';
 
@@ -76,6 +77,24 @@ export const computeMeans = (rows: readonly StudyRow[]): StudyMean[] => {
         : before && control !== reference && compare(before, group)),
     };
   });
+};
+
+/** A second baseline, and the change of Greenwave's delay against it. */
+export interface BaselineComparison
+  extends Pick<StudyMean, 'changePercent' | 'changeMarginPercent' | 'notCompared'> {
+  readonly baseline: StudyMean;
+}
+
+/** Returns rounded figures, or undefined if the baseline has no runs. */
+export const compareWithBaseline = (
+  runs: readonly StudyRow[],
+  own: readonly StudyRow[],
+): BaselineComparison | undefined => {
+  const [baseline] = computeMeans(runs).map(roundNumbers);
+  const notCompared = findInvalidReason(own);
+  return (
+    baseline && { baseline, ...(notCompared ? { notCompared } : roundNumbers(compare(runs, own))) }
+  );
 };
 
 const delayOf = ({ meanDelayS }: { readonly meanDelayS: number }): number => meanDelayS;

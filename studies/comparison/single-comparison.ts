@@ -1,7 +1,12 @@
 /** Compares a single run under Greenwave's control with the existing program, for the same seed. */
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import { findInvalidReason } from './invalid-run.ts';
-import { performRun, type StudyFigures, type StudyRun } from './study-run.ts';
+import {
+  computeBaselineTimeoutS,
+  performRun,
+  type StudyFigures,
+  type StudyRun,
+} from './study-run.ts';
 
 export interface WorseLight {
   readonly id: string;
@@ -22,9 +27,6 @@ export interface SingleComparison {
 
 /** One seed has no confidence interval, so a light is clearly worse only beyond all these limits. */
 const CLEAR_LOSS = { seconds: 5, factor: 1.2, vehicles: 10 };
-
-/** SUMO alone is much faster than the first run, unless a scenario without an end jams for ever. */
-const TIMEOUT_S_MIN = 30;
 
 export const compareRuns = (existing: RunFigures, own: StudyFigures): SingleComparison => {
   const { meanDelayS: existingDelayS, teleports: existingTeleports } = existing;
@@ -62,7 +64,7 @@ export const compareWithExisting = (
       ...options,
       control: 'filed',
       timedLights: own.controlledLights,
-      timeoutS: Math.ceil(TIMEOUT_S_MIN + 3 * (own.wallS ?? 0)),
+      timeoutS: computeBaselineTimeoutS(own),
     },
   }).then(
     ({ figures }) => compareRuns(figures, own),

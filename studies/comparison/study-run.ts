@@ -5,6 +5,8 @@
 
 import {
   type BaselineControl,
+  type BaselineTiming,
+  formatBaselinePrograms,
   isBaselineControl,
 } from '../../integrations/sumo/baseline-programs.ts';
 import {
@@ -18,25 +20,26 @@ import {
   drive,
 } from '../../integrations/sumo/drive/drive-run.ts';
 import { prepareDrive, resolvePeriod } from '../../integrations/sumo/drive/drive-setup.ts';
+import { recordPrograms } from '../../integrations/sumo/drive/program-recording.ts';
 import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { readScenario } from '../../integrations/sumo/scenario.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { ImportWarning } from '../../runtime/import/import-result.ts';
-import { runBaselinePrograms } from '../benchmark/baseline-run.ts';
+import { createTimeoutError, runBaselinePrograms } from '../benchmark/baseline-run.ts';
 
 export type AnyControl = DriveControl | BaselineControl;
 
 /** The options of `driveScenario` without callbacks. A baseline ignores those that concern nodes. */
 export interface StudyOptions
   extends Omit<
-    DriveOptions,
-    'control' | 'controller' | 'onControllerNotice' | 'onJournalLine' | 'onProgress'
-  > {
+      DriveOptions,
+      'control' | 'controller' | 'onControllerNotice' | 'onJournalLine' | 'onProgress'
+    >,
+    Pick<BaselineTiming, 'timedLights' | 'replacedLights'> {
   readonly control?: AnyControl | undefined;
   readonly controller?: string | undefined;
-  /** The lights at which `filed` gets `amberS` and `redClearanceS`. Default: all. */
-  readonly timedLights?: readonly string[] | undefined;
   /** The wall-clock time that a baseline without an end may take. Default: no limit. */
   readonly timeoutS?: number | undefined;
 }
@@ -46,7 +49,7 @@ export interface StudyRun {
   readonly options: StudyOptions;
 }
 
-/** A baseline has only the figures that SUMO measures. It is not checked for safety violations. */
+/** A baseline has SUMO's figures and at most its longest red. It is not checked for safety. */
 export type StudyFigures = RunFigures & Partial<Omit<DriveOutcome, 'recording'>>;
 
 export interface StudyResult {
@@ -54,7 +57,10 @@ export interface StudyResult {
   readonly importWarnings: readonly ImportWarning[];
 }
 
-/** Receives the recording of a run under Greenwave's control, with vehicle positions for `span`. */
+/**
+ * Receives the recording of a run, with vehicle positions for `span`. Without a recorder, a baseline
+ * needs no TraCI connection, which is faster but leaves its longest red unknown.
+ */
 interface Recorder {
   readonly span: DriveSetup['trajectorySpan'];
   readonly onRecording: (recording: DriveOutcome['recording']) => void;
@@ -68,7 +74,8 @@ export const performRun = (
   asOperatorError(async () => {
     const { control } = options;
     if (control !== undefined && isBaselineControl(control)) {
-      return { figures: await runBaseline(file, control, options), importWarnings: [] };
+      const figures = await runBaseline({ file, options }, control, recorder);
+      return { figures, importWarnings: [] };
     }
     const importWarnings: ImportWarning[] = [];
     const setup = await prepareDrive(file, { ...options, control }, (warnings) =>
@@ -88,14 +95,33 @@ export const performRun = (
     return { figures: { ...figures, fallbackPercent }, importWarnings };
   });
 
-const runBaseline = async (file: string, control: BaselineControl, options: StudyOptions) => {
-  const scenario = await readScenario(file, { reach: options.rootDirectory });
-  const { endS, measuredFromS } = resolvePeriod(scenario, options);
-  return runBaselinePrograms(
-    { ...scenario, ...(endS !== undefined && { endS }) },
-    { ...toBaselineOptions(control, options), measuredFromS, timeoutS: options.timeoutS },
-  );
+const runBaseline = async (run: StudyRun, control: BaselineControl, recorder?: Recorder) => {
+  const { file, options } = run;
+  const { timeoutS } = options;
+  const setup = recorder && (await importIfPossible(run));
+  const whole = setup?.scenario ?? (await readScenario(file, { reach: options.rootDirectory }));
+  const { endS, measuredFromS } = resolvePeriod(whole, options);
+  const scenario = { ...whole, ...(endS !== undefined && { endS }) };
+  const baseline = { ...toBaselineOptions(control, options), measuredFromS, timeoutS };
+  if (!recorder || !setup) return runBaselinePrograms(scenario, baseline);
+  const signal = endS === undefined && timeoutS ? AbortSignal.timeout(1000 * timeoutS) : undefined;
+  const { recording, figures } = await recordPrograms(
+    scenario,
+    { intersections: setup.district.intersections, span: recorder.span },
+    { ...baseline, signal, programs: formatBaselinePrograms(scenario.roads, baseline) },
+  ).catch((error) => {
+    throw signal?.aborted ? createTimeoutError(baseline) : error;
+  });
+  recorder.onRecording(recording);
+  return figures;
 };
+
+/** A baseline must also run on a network that Greenwave cannot control. */
+const importIfPossible = ({ file, options }: StudyRun): Promise<DriveSetup | undefined> =>
+  prepareDrive(file, { ...options, control: undefined }, () => {}).catch((error) => {
+    if (error instanceof OperatorError) return undefined;
+    throw error;
+  });
 
 export const toBaselineOptions = (
   control: BaselineControl,
@@ -103,8 +129,16 @@ export const toBaselineOptions = (
 ) => ({
   control,
   amberS,
+  minGreenS: options.minGreenS,
   timedLights: options.timedLights,
+  replacedLights: options.replacedLights,
   redClearanceS: typeof redClearanceS === 'number' ? redClearanceS : 0,
   seed: options.seed ?? DRIVE_DEFAULTS.seed,
   teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),
 });
+
+const TIMEOUT_S_MIN = 30;
+
+/** A baseline is faster than Greenwave's run, unless a scenario without an end jams for ever. */
+export const computeBaselineTimeoutS = ({ wallS = 0 }: StudyFigures): number =>
+  Math.ceil(TIMEOUT_S_MIN + 3 * wallS);

@@ -1,6 +1,6 @@
 /**
  * Keeps the conditions of a comparison equal under `--amber` and `--red-clearance`. A light that stays
- * with SUMO keeps its own times, so it must keep them in the existing program too.
+ * with SUMO keeps its own times, so it must keep them in the baselines too.
  */
 import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
 import { summariseLights } from '../../integrations/sumo/drive/controlled-lights.ts';

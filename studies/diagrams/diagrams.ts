@@ -12,6 +12,7 @@ import {
   type VehicleSnapshot,
 } from '../../integrations/sumo/drive/recording.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { formatLines, formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import {
@@ -74,7 +75,7 @@ export const selectCorridor = (
     stops.map(({ intersection }) => intersection.id);
   const found = all.find((one) => ids.every((id) => intersectionIdsOf(one).includes(id)));
   if (found) return found;
-  const list = all.map((one) => `\n  ${intersectionIdsOf(one).join(', ')}`).join('');
+  const list = formatLines(all.map((one) => formatList(intersectionIdsOf(one))));
   throw new OperatorError(
     `--corridor: no corridor passes through ${ids.join(', ')}; ` +
       `${list ? `available corridors:${list}` : 'the district has no corridors'}`,

@@ -24,6 +24,7 @@ import { renderPage } from './page.ts';
 import {
   countViolations,
   delayOf,
+  renderActuatedComparison,
   renderFinding,
   renderRefusal,
   renderResults,
@@ -93,6 +94,7 @@ const renderChapter = (chapter: Chapter, hasSeveral: boolean): Markup => {
   return html`<section id="${id}" class="${hasSeveral && 'new-page'}">
 <h2>${hasSeveral ? `${study.name}: ${after.name}` : 'Results'}</h2>
 ${invalidReason ? renderRefusal(chapter, invalidReason) : renderFinding(chapter, listFindingCaveats(chapter))}
+${!invalidReason && renderActuatedComparison(study.actuatedRuns ?? [], after)}
 ${[...(study.notes ?? []), ...(after.notes ?? [])].map((note) => html`<p class="remark">${note}</p>`)}
 <h3>Conditions</h3>
 <dl>${listConditions(chapter).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>

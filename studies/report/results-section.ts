@@ -1,4 +1,6 @@
 /** Renders the results for the whole network: the finding, the figures and the vehicle classes. */
+
+import { describeFallbackReasons } from '../../integrations/sumo/drive/fallback-time.ts';
 import { estimateMean } from '../comparison/statistics.ts';
 import {
   type Comparison,
@@ -12,7 +14,7 @@ import {
   type Pair,
 } from './comparison.ts';
 import { type Content, html, type Markup, row, table } from './html.ts';
-import type { ReportRun } from './study.ts';
+import type { ReportRun, Variant } from './study.ts';
 
 interface Measure {
   readonly name: string;
@@ -117,16 +119,24 @@ export const compareClasses = (pair: Pair) => {
 export const countViolations = ({ after }: Pair): number =>
   after.runs.reduce((sum, { unsafe = 0 }) => sum + unsafe, 0);
 
+const describeLongestWaits = (pair: Pair): string | false => {
+  const waits = (['before', 'after'] as const).flatMap((side) => {
+    const reds = pair[side].runs.flatMap(({ longestRedS }) => longestRedS ?? []);
+    return reds.length > 0 ? `${formatNumber(Math.max(...reds), 0)} s ${side}` : [];
+  });
+  return waits.length > 0 && `Longest wait at red: ${waits.join(', ')}.`;
+};
+
 const describeSafety = (pair: Pair): string => {
   const { runs } = pair.after;
-  const reds = runs.flatMap(({ longestRedS }) => longestRedS ?? []);
   const fallback = estimateMean(runs.map(({ fallbackPercent = 0 }) => fallbackPercent)).mean;
   const unmeasured = Math.max(...runs.map((run) => run.unmeasured));
   return [
     runs.some(({ unsafe }) => unsafe !== undefined) &&
       `Signal safety violations after the change, in all runs: ${countViolations(pair)}.`,
-    reds.length > 0 && `Longest wait at red: ${formatNumber(Math.max(...reds), 0)} s.`,
+    describeLongestWaits(pair),
     fallback >= 0.05 && `Time in a fallback mode: ${formatNumber(fallback, 1)} %.`,
+    ...describeFallbackReasons(runs).map((text) => `Fallback ${text}.`),
     runs.every((run) => run.junctionCollisionsChecked)
       ? 'Collisions inside junctions were checked.'
       : 'Collisions inside junctions were not checked.',
@@ -156,6 +166,19 @@ ${describeChange('The number of stops per vehicle', stops, { digits: 2, unit: ''
 ${caveats.map((caveat) => html`<p><strong>${caveat}</strong></p>`)}
 ${losers.length > 0 && html`<p>Delay rises significantly for: ${losers.join(', ')}.</p>`}
 ${renderBars(pair, delay)}</div>`;
+};
+
+/** Follows the finding, because a gain over fixed times overstates the gain over simple actuation. */
+export const renderActuatedComparison = (runs: readonly ReportRun[], after: Variant): Content => {
+  const pair = { before: { name: 'SUMO’s actuated control', runs }, after };
+  const delay = compare(pair, delayOf);
+  return (
+    delay &&
+    html`<div class="finding">
+<p><strong>${describeChange(`Compared with ${pair.before.name}, delay per vehicle`, delay, { digits: 1, unit: ' s' })}</strong>
+That control replaces the fixed greens of the existing program, and keeps its phases, ambers and clearances. ${describeLongestWaits(pair)}</p>
+${renderBars(pair, delay)}</div>`
+  );
 };
 
 /** The mean per vehicle can hide a loss for people, so the finding names such losses. */

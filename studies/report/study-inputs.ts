@@ -41,6 +41,11 @@ export const recordTimeSpace = async (
 ): Promise<TimeSpaceDiagram | undefined> => {
   if (!view) return undefined;
   const intersections = view.corridor.stops.map(({ intersection }) => intersection);
-  const recording = await recordPrograms(scenario, { intersections, span: view.span }, options);
+  const endS = scenario.beginS + view.span.toMs / 1000;
+  const { recording } = await recordPrograms(
+    { ...scenario, endS },
+    { intersections, span: view.span },
+    options,
+  );
   return buildTimeSpace(recording, view, view.span);
 };

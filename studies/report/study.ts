@@ -1,16 +1,19 @@
 /** The input of a report: traffic studies that compare signal controls on the same seeds. */
+
+import type { FallbackReason } from '../../integrations/sumo/drive/fallback-time.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { CheckedRun } from '../comparison/invalid-run.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import type { Markup } from './html.ts';
 
-/** The figures of one run. Only runs under Greenwave's control have the additional fields. */
+/** The figures of one run. Of the additional fields, a baseline has only `longestRedS`. */
 export interface ReportRun extends RunFigures, CheckedRun {
   readonly controlledLights?: readonly string[];
   readonly lightCount?: number;
   readonly longestRedS?: number;
   readonly fallbackPercent?: number;
+  readonly fallbackReasons?: readonly FallbackReason[];
   readonly notRetimed?: readonly RetimingExclusion[];
   readonly controller?: { readonly fallbackPercent: number } | undefined;
 }
@@ -43,6 +46,8 @@ export interface Study {
   readonly before: Variant;
   /** Each of these is compared with `before`. */
   readonly after: readonly Variant[];
+  /** The runs in which SUMO's actuated control replaces the fixed times of `before`, if any. */
+  readonly actuatedRuns?: readonly ReportRun[];
 }
 
 export interface Report {

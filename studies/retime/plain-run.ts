@@ -6,6 +6,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtemp, realpath, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { formatErrorOutput } from '../../integrations/sumo/io/error.ts';
 import { explainFailure, findSumo } from '../../integrations/sumo/io/executables.ts';
 import { FolderLinks } from '../../integrations/sumo/io/folder-links.ts';
 import { findOutput } from '../../integrations/sumo/io/output-files.ts';
@@ -140,6 +141,6 @@ const runSumo = async (scenario: SumoScenario, launch: Launch): Promise<Results>
   if (running.size === 0) process.off('exit', killAll);
   signal?.throwIfAborted();
   if (status === 0) return results;
-  const message = `SUMO failed on ${file} (${status}):\n${links.restorePaths(errors.trim())}`;
+  const message = `SUMO failed on ${file} (${status}):${formatErrorOutput(links.restorePaths(errors))}`;
   throw await explainFailure(message, scenario, process.env);
 };

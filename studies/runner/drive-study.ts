@@ -1,14 +1,14 @@
 /**
  * `greenwave drive --seeds`: repeats a run with several seeds, and compares it with the existing
- * program.
+ * program and, where that has fixed times, with SUMO's actuated control.
  */
 
 import { createPrinter } from '../../runtime/io/process-io.ts';
-import { computeMeans } from '../comparison/means.ts';
+import { compareWithBaseline, computeMeans } from '../comparison/means.ts';
 import { roundNumbers } from '../comparison/rounded-figures.ts';
 import type { StudyOptions } from '../comparison/study-run.ts';
 import { type ReportedStudy, runReportedStudy } from './reported-study.ts';
-import { formatStudyTables } from './study-table.ts';
+import { formatSecondChange, formatStudyTables } from './study-table.ts';
 
 export interface DriveStudy extends Omit<ReportedStudy, 'files' | 'configurationsOf'> {
   readonly file: string;
@@ -24,16 +24,26 @@ export const runDriveStudy = async ({
   ...study
 }: DriveStudy): Promise<boolean> => {
   const control = options.controller === undefined ? settings.control : 'controller';
-  const rows = await runReportedStudy({
+  const { rows, actuated } = await runReportedStudy({
     ...study,
     files: [file],
+    addsActuatedBaseline: true,
     configurationsOf: () => [
       { control: 'filed', options: { ...options, control: 'filed' } },
       { control, sense: settings.sense, options, settings },
     ],
   });
   const means = computeMeans(rows).map(roundNumbers);
-  const summary = { settings: { ...settings, seed: undefined, seeds: study.seeds }, means };
-  createPrinter()(study.json ? JSON.stringify(summary) : formatStudyTables(means));
+  const sumoActuated = compareWithBaseline(actuated, rows.slice(-study.seeds.length));
+  const summary = {
+    settings: { ...settings, seed: undefined, seeds: study.seeds },
+    means,
+    sumoActuated,
+  };
+  const text = [
+    formatStudyTables(computeMeans([...rows, ...actuated]).map(roundNumbers), rows),
+    ...(sumoActuated ? formatSecondChange(control, sumoActuated) : []),
+  ];
+  createPrinter()(study.json ? JSON.stringify(summary) : text.join('\n'));
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };

@@ -11,7 +11,7 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
-import { findReference, type StudyRow } from '../comparison/means.ts';
+import { findReference } from '../comparison/means.ts';
 import { listPeriodWarnings } from '../comparison/short-period.ts';
 import { selectReportView, type ViewOptions } from '../diagrams/report-view.ts';
 import {
@@ -28,6 +28,7 @@ import {
   type RecordedRow,
   runStudy,
   type Study as StudyPlan,
+  type StudyRows,
 } from './run-study.ts';
 
 export interface ReportedStudy extends StudyPlan, ViewOptions {
@@ -36,7 +37,7 @@ export interface ReportedStudy extends StudyPlan, ViewOptions {
 }
 
 /** Throws `OperatorError`, before any run if the report cannot be written. */
-export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRow[]> => {
+export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRows> => {
   const { report, seeds } = plan;
   if (report === undefined) return runStudy(plan);
   assertWritableFile(report);
@@ -45,20 +46,21 @@ export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRow[]>
   for (const file of plan.files) {
     scenarios.push(await prepare(file, configurationsOf(basename(file, '.sumocfg')), plan));
   }
-  const rows = await runStudy({
+  const { rows, actuated } = await runStudy({
     ...plan,
     configurationsOf,
     viewOf: (file) => scenarios.find((one) => one.file === file)?.view,
   });
   const rowsPerScenario = rows.length / scenarios.length;
-  const studies = scenarios.map((scenario, k) =>
-    toStudy(scenario, rows.slice(k * rowsPerScenario, (k + 1) * rowsPerScenario), seeds),
-  );
+  const studies = scenarios.map((scenario, k) => ({
+    ...toStudy(scenario, rows.slice(k * rowsPerScenario, (k + 1) * rowsPerScenario), seeds),
+    actuatedRuns: actuated,
+  }));
   const subject = studies.length > 1 ? pluralise(studies.length, 'scenario') : studies[0]?.name;
   const title = `Signal control before and after: ${subject}`;
   await writeReport(report, { title, command: process.argv.slice(2), studies });
   printError(`report: ${report}`);
-  return rows;
+  return { rows, actuated };
 };
 
 /** Adds the existing program if the study has no baseline to serve as "before". */

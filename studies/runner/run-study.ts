@@ -13,6 +13,7 @@ import { roundNumbers } from '../comparison/rounded-figures.ts';
 import type { StudyOptions, StudyResult } from '../comparison/study-run.ts';
 import { findTimedLights } from '../comparison/timed-lights.ts';
 import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
+import { runActuatedBaseline } from './actuated-baseline.ts';
 import { planPeriod } from './study-period.ts';
 import { formatConfiguration } from './study-table.ts';
 import { WorkerPool } from './worker-pool.ts';
@@ -30,11 +31,20 @@ export interface Study {
   readonly jobs: number;
   /** Whether to print each run as a JSON line. The lines keep the order of the study. */
   readonly json?: boolean | undefined;
+  /** Repeats the last configuration of the last scenario under SUMO's actuated control. */
+  readonly addsActuatedBaseline?: true;
   /** Returns the time-space diagram to record in a scenario's runs with the first seed. */
   readonly viewOf?: (file: string) => RecordedRun['view'];
 }
 
 export type RecordedRow = StudyRow & Pick<RecordedResult, 'timeSpace'>;
+
+export interface StudyRows {
+  /** Ordered by scenario, configuration and seed. */
+  readonly rows: readonly RecordedRow[];
+  /** The runs of `addsActuatedBaseline`, if any. They are not printed as JSON lines. */
+  readonly actuated: readonly StudyRow[];
+}
 
 /** Names a scenario by its file, or by its path if another scenario has the same file name. */
 const nameScenario = (file: string, files: readonly string[]): string => {
@@ -42,8 +52,8 @@ const nameScenario = (file: string, files: readonly string[]): string => {
   return isUnique ? basename(file, '.sumocfg') : file;
 };
 
-/** Returns the runs ordered by scenario, configuration and seed. Throws `OperatorError`. */
-export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
+/** Throws `OperatorError`. */
+export const runStudy = async (study: Study): Promise<StudyRows> => {
   const { files, seeds, jobs } = study;
   const runs: (Configuration & { file: string; seed: number; warmUpS: number })[] = [];
   for (const file of files) {
@@ -61,7 +71,7 @@ export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
   const printInOrder = createOrderedPrinter();
   let finished = 0;
   try {
-    return await runInParallel([...runs.entries()], jobs, async ([index, run]) => {
+    const rows = await runInParallel([...runs.entries()], jobs, async ([index, run]) => {
       const { file, seed, warmUpS, options, settings, ...name } = run;
       const view = seed === seeds[0] ? study.viewOf?.(file) : undefined;
       const result = await pool.perform({ file, view, options: { ...options, seed, warmUpS } });
@@ -82,6 +92,9 @@ export const runStudy = async (study: Study): Promise<RecordedRow[]> => {
         printInOrder(index, JSON.stringify(roundNumbers({ ...row, findings: undefined })));
       return { ...row, timeSpace: result.timeSpace };
     });
+    const last = study.addsActuatedBaseline && runs.at(-1);
+    const own = rows.slice(-seeds.length);
+    return { rows, actuated: last ? await runActuatedBaseline(last, own, { pool, jobs }) : [] };
   } finally {
     pool.close();
   }

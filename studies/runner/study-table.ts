@@ -1,7 +1,16 @@
 /** Formats the means of a traffic study as tables. */
+
+import { describeFallbackReasons } from '../../integrations/sumo/drive/fallback-time.ts';
+import { groupBy } from '../../protocol/collections.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
-import { type ConfigurationName, findReference, type StudyMean } from '../comparison/means.ts';
+import {
+  type BaselineComparison,
+  type ConfigurationName,
+  findReference,
+  type StudyMean,
+  type StudyRow,
+} from '../comparison/means.ts';
 
 interface Column {
   readonly head: string;
@@ -16,6 +25,17 @@ const withMargin = (text: string, margin: number | undefined): string =>
 
 const withSign = (value: number): string => `${value > 0 ? '+' : ''}${value.toFixed(1)}`;
 
+const formatChange = ({ changePercent, changeMarginPercent }: StudyMean | BaselineComparison) =>
+  changePercent === undefined
+    ? undefined
+    : withMargin(withSign(changePercent), changeMarginPercent);
+
+/** Returns no line if there is no percentage. The table then gives the reason. */
+export const formatSecondChange = (control: string, comparison: BaselineComparison): string[] => {
+  const change = formatChange(comparison);
+  return change ? [`change of ${control} against ${comparison.baseline.control}: ${change} %`] : [];
+};
+
 const createClassColumn = (vehicleClass: string): Column => ({
   head: `${vehicleClass} (s)`,
   format: ({ classDelaysS }) => classDelaysS[vehicleClass]?.toFixed(1),
@@ -23,13 +43,7 @@ const createClassColumn = (vehicleClass: string): Column => ({
 
 const COLUMNS: readonly Column[] = [
   { head: 'delay (s)', format: (mean) => withMargin(mean.meanDelayS.toFixed(1), mean.marginS) },
-  {
-    head: 'change (%)',
-    format: ({ changePercent, changeMarginPercent }) =>
-      changePercent === undefined
-        ? undefined
-        : withMargin(withSign(changePercent), changeMarginPercent),
-  },
+  { head: 'change (%)', format: formatChange },
   {
     head: 'controlled lights',
     format: ({ controlledLightCount, lightCount }) =>
@@ -52,7 +66,10 @@ const COLUMNS: readonly Column[] = [
 ];
 
 /** Formats one table for each scenario, and a comparison across them if there are several. */
-export const formatStudyTables = (means: readonly StudyMean[]): string => {
+export const formatStudyTables = (
+  means: readonly StudyMean[],
+  runs: readonly StudyRow[],
+): string => {
   const scenarios = [...new Set(means.map(({ scenario }) => scenario))];
   const reference = findReference(means);
   const seeds = means[0]?.n ?? 0;
@@ -68,13 +85,18 @@ export const formatStudyTables = (means: readonly StudyMean[]): string => {
       formatScenario(
         name,
         means.filter((one) => one.scenario === name),
+        runs.filter((one) => one.scenario === name),
       ),
     ),
     ...(reference && scenarios.length > 1 ? formatComparison(means, reference) : []),
   ].join('\n');
 };
 
-const formatScenario = (scenario: string, means: readonly StudyMean[]): string => {
+const formatScenario = (
+  scenario: string,
+  means: readonly StudyMean[],
+  runs: readonly StudyRow[],
+): string => {
   const columns = COLUMNS.filter(({ format }) => means.some((mean) => format(mean) !== undefined));
   const head = [scenario, ...columns.map(({ head }) => head)];
   const rows: TableRow[] = [];
@@ -88,7 +110,12 @@ const formatScenario = (scenario: string, means: readonly StudyMean[]): string =
       ? `${formatConfiguration(mean)} gets no percentage, because ${mean.notCompared}`
       : [],
   );
-  return [formatTable(head, rows, { align: 'right' }), ...refusals, ...notes].join('\n');
+  const fallbacks = [...groupBy(runs, formatConfiguration)].flatMap(([name, own]) =>
+    describeFallbackReasons(own).map((text) => `${name} fell back ${text}`),
+  );
+  return [formatTable(head, rows, { align: 'right' }), ...refusals, ...fallbacks, ...notes].join(
+    '\n',
+  );
 };
 
 const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {

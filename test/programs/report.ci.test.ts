@@ -12,9 +12,9 @@ import { ROOT } from '../source-text.ts';
 
 warnIfSumoMissing('reports of traffic studies');
 
-const prepare = () => {
+const prepare = (additional = '') => {
   const routes = `<flow id="w" ${FROM_WEST} begin="0" end="100" period="8"/>`;
-  const cwd = dirname(makeCrossroads({ routes, options: { end: 100 } }));
+  const cwd = dirname(makeCrossroads({ routes, additional, options: { end: 100 } }));
   const run = (line: string) =>
     promisify(execFile)(
       process.execPath,
@@ -41,7 +41,12 @@ describe.skipIf(!canRun)('--report', () => {
     expect(await page.locator('pre').textContent()).toBe(`greenwave ${line}`);
     const cell = await page.locator('tr:has-text("Delay per vehicle") td').first().textContent();
     expect(Math.abs(Number.parseFloat(cell ?? '') - means[0].meanDelayS)).toBeLessThan(0.06);
+    expect(await page.locator('.finding').last().textContent()).toMatch(
+      /Compared with SUMO’s actuated control.*Longest wait at red: \d+ s before, \d+ s after/s,
+    );
     // Fixed control runs the existing program, so both recordings must show the same traffic.
+    expect(means[0].longestRedS).toBeGreaterThan(20);
+    expect(means[0].longestRedS).toBe(means[1].longestRedS);
     const listTrajectories = (k: number) =>
       page
         .locator('figure')
@@ -51,6 +56,26 @@ describe.skipIf(!canRun)('--report', () => {
     const before = await listTrajectories(0);
     expect(before.length).toBeGreaterThan(10);
     expect(await listTrajectories(1)).toEqual(before);
+  });
+
+  test('of drive is written although SUMO refuses the actuated baseline', async () => {
+    // SUMO refuses a second program with the id that the baseline uses.
+    const { run, report } = prepare(
+      '<tlLogic id="A0" type="static" programID="greenwave">' +
+        ['GGgrrr', 'yyyrrr', 'rrrGGg', 'rrryyy']
+          .map((half) => `<phase duration="6" state="${half}${half}"/>`)
+          .join('') +
+        '</tlLogic>',
+    );
+    const { stdout, stderr } = await run(
+      'drive town.sumocfg --until 30 --warm-up 0 --seeds 1..1 --jobs 1 --json --report r.html',
+    );
+    expect(stderr).toContain('warning: there is no comparison with sumo-actuated: SUMO');
+    expect(Object.keys(JSON.parse(stdout.trim().split('\n').at(-1) ?? ''))).toEqual([
+      'settings',
+      'means',
+    ]);
+    expect(readFileSync(report, 'utf8')).not.toContain('Compared with');
   });
 
   test('of bench-traffic adds the existing program, and has a section for each control', async () => {

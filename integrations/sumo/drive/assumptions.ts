@@ -1,5 +1,6 @@
 /** Names the intersections of a run whose assumed conflicts or intergreens the geometry can replace. */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { findRelaxableLights } from '../import/trusted-geometry.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
@@ -24,5 +25,5 @@ export const warnAboutAssumptions = (district: Controlled, roads: SumoNetwork): 
   const message =
     'conflicts or intergreens that the import only assumes between two junctions restrict ' +
     'adaptive control; --trust-geometry replaces them where the geometry allows it';
-  return ids.length > 0 ? [{ place: ids.join(', '), message }] : [];
+  return ids.length > 0 ? [{ place: formatList(ids), message }] : [];
 };

@@ -10,21 +10,21 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isLit, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
-import { SENSOR_RANGE_M, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { RetimingExclusion } from '../../../protocol/retiming-exclusion.ts';
 import { withStudyTiming } from '../../../simulation/district/study-timing.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import { RedWaitTracker, type RoadUser } from '../../../simulation/traffic/longest-red.ts';
+import { RedWaitTracker } from '../../../simulation/traffic/longest-red.ts';
 import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts';
 import type { Detection } from '../detection/detection-spec.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { prepareDetection, type SimulatedDetection } from '../detection/simulated-detection.ts';
 import { findSumo } from '../io/executables.ts';
 import { Results } from '../results/results.ts';
-import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
+import { type RunningScenario, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import type { RunFigures } from '../summary/run-figures.ts';
 import type { SumoWarning } from '../warnings.ts';
@@ -33,7 +33,7 @@ import { Districts } from './districts.ts';
 import { DriveLog } from './drive-log.ts';
 import type { DriveProgress } from './drive-options.ts';
 import { DriveRequests } from './drive-requests.ts';
-import { FallbackTime } from './fallback-time.ts';
+import { type FallbackReason, FallbackTime } from './fallback-time.ts';
 import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import type { KeptPrograms } from './left-lights.ts';
@@ -41,6 +41,7 @@ import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
 import { createLampReader } from './program-recording.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
 import type { RequestOutcome, RequestSetup } from './request-types.ts';
+import { findApproaching } from './road-users.ts';
 import { computeWarmUpS } from './warm-up.ts';
 
 export interface DriveSetup extends RequestSetup {
@@ -93,6 +94,7 @@ export interface DriveOutcome extends FaultOutcome, LightSummary, RequestOutcome
   readonly arrivalsOnGreenPercent: number;
   /** Percentage of intersection-seconds spent below the preferred control mode. */
   readonly fallbackPercent: number;
+  readonly fallbackReasons?: readonly FallbackReason[];
   /** The `coordinated` intersections that automatic retiming left alone at the end of the run. */
   readonly notRetimed?: readonly RetimingExclusion[];
   readonly longestRedS: number;
@@ -211,7 +213,7 @@ const driveInDirectory = async (
     recording,
     log,
   };
-  const timing = await runSteps(options, components).catch(async (error) => {
+  const { sumoMs, fallback } = await runSteps(options, components).catch(async (error) => {
     await traffic.close();
     throw error;
   });
@@ -229,7 +231,8 @@ const driveInDirectory = async (
     longestPeopleWaitingS: pedestrianWaits.longestS,
     ...faultEffects.end(),
     ...requests.summarise(),
-    fallbackPercent: timing.fallbackPercent,
+    fallbackPercent: fallback.percent,
+    ...(fallback.percent > 0 && { fallbackReasons: fallback.reasons }),
     ...(notRetimed.length > 0 && { notRetimed }),
     arrivalsOnGreenPercent: computePercentOnGreen(recording.total(district)),
     recording,
@@ -247,7 +250,7 @@ const driveInDirectory = async (
     warnings,
     sumo: traffic.sumo.version.software,
     wallS: wallMs / 1000,
-    sumoS: timing.sumoMs / 1000,
+    sumoS: sumoMs / 1000,
     memoryMB: process.resourceUsage().maxRSS / 1000,
     planning: planning.outcome(wallMs),
   };
@@ -296,7 +299,7 @@ const runSteps = async (
     log,
     requests,
   }: RunComponents,
-): Promise<{ sumoMs: number; fallbackPercent: number }> => {
+): Promise<{ sumoMs: number; fallback: FallbackTime }> => {
   const { scenario, district, keptPrograms, endS, faults = [], onProgress } = setup;
   const { beginS } = scenario;
   const { measuredFromS = beginS } = setup;
@@ -360,26 +363,5 @@ const runSteps = async (
     });
     if (endS === undefined && step.expected === 0) break;
   }
-  return { sumoMs, fallbackPercent: fallback.percent };
+  return { sumoMs, fallback };
 };
-
-/** Speed below which a vehicle counts as stopped. */
-const STOPPED_MPS = 0.5;
-
-/**
- * Returns the waiting pedestrians and the vehicles within sensor range of their next signal,
- * regardless of which sensors are simulated. A vehicle at a planned stop does not wait for a signal.
- */
-const findApproaching = ({ sightings, people, atPlannedStop }: ScenarioStep): RoadUser[] => [
-  ...sightings
-    .filter(({ vehicle, distanceM }) => distanceM <= SENSOR_RANGE_M && !atPlannedStop.has(vehicle))
-    .map(({ vehicle, speedMps, intersection, group }) => {
-      return { id: vehicle, intersection, group, isStopped: speedMps < STOPPED_MPS };
-    }),
-  // Append a suffix to pedestrian ids, because a vehicle and a person may have the same id in SUMO.
-  ...people.map(({ person, ...signal }) => ({
-    id: `${person} on foot`,
-    ...signal,
-    isStopped: true,
-  })),
-];

@@ -6,6 +6,7 @@ import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import { votersOf } from '../../../machines/consensus/replica-state.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import { parseDuration } from '../../../protocol/time-span.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
@@ -143,7 +144,7 @@ const parseCut: FaultParser = ({ text, what, atS, untilS }, nodes, reportProblem
   if (fraction === undefined && !pair) {
     reportProblem(
       'unknown link; use a pair of nodes such as n1-n2, third (a third of the links) ' +
-        `or all (every link); the nodes are ${nodes.join(', ')}`,
+        `or all (every link); the nodes are ${formatList(nodes)}`,
     );
     return undefined;
   }
@@ -153,7 +154,7 @@ const parseCut: FaultParser = ({ text, what, atS, untilS }, nodes, reportProblem
       const all = listPairs(simulation.ids);
       const shuffled = simulation.random(`cut ${text}`).shuffle(all);
       const cut = pair ? [pair] : shuffled.slice(0, Math.round(all.length * (fraction ?? 0)));
-      const names = cut.map((ends) => ends.join('-')).join(', ');
+      const names = formatList(cut.map((ends) => ends.join('-')));
       const details = cut.length < all.length ? `: ${names}` : '';
       const forEachDirection = (act: (from: string, to: string) => void) => {
         for (const [a, b] of cut) {

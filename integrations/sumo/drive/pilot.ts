@@ -4,6 +4,7 @@
  */
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { findLight, type SignalIndex } from './district-match.ts';
 
@@ -25,15 +26,12 @@ export const selectLights = (
   ]);
   const unknown = names.filter((name) => !idsByName.has(name));
   if (unknown.length > 0 || names.length === 0) {
-    const shown = intersections.slice(0, NAMES_SHOWN_MAX).map(({ id }) => id);
-    const more = intersections.length - shown.length;
+    const ids = intersections.map(({ id }) => id);
     const cause =
       names.length === 0
         ? 'the list is empty'
-        : `${source} has no traffic light ${unknown.join(', ')} that Greenwave can control`;
-    throw new OperatorError(
-      `--lights: ${cause}; choose from ${shown.join(', ')}${more > 0 ? ` and ${more} more` : ''}`,
-    );
+        : `${source} has no traffic light ${formatList(unknown)} that Greenwave can control`;
+    throw new OperatorError(`--lights: ${cause}; choose from ${formatList(ids, NAMES_SHOWN_MAX)}`);
   }
   return restrictDistrict(district, new Set(names.map((name) => idsByName.get(name))));
 };

@@ -1,6 +1,6 @@
 /**
  * Records a run in which SUMO's own programs control the signals, in the same form as a run under
- * Greenwave's control, so that the same code draws both.
+ * Greenwave's control, so that the same code draws both and measures their waits.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,12 +8,14 @@ import { join } from 'node:path';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import { RedWaitTracker } from '../../../simulation/traffic/longest-red.ts';
 import { Results } from '../results/results.ts';
 import { type RunningScenario, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { get } from '../traci/commands.ts';
 import { trafficLight } from '../traci/variables.ts';
 import { Recording } from './recording.ts';
+import { findApproaching } from './road-users.ts';
 
 export interface ProgramRecordingOptions {
   readonly seed: number;
@@ -21,6 +23,8 @@ export interface ProgramRecordingOptions {
   readonly teleportS: number;
   /** The text of an additional file that SUMO loads last. Default: the scenario's programs. */
   readonly programs?: string | undefined;
+  /** The end of the warm-up. */
+  readonly measuredFromS?: number | undefined;
   /** Stops the run, which then rejects with the signal's reason. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -33,16 +37,20 @@ const LAMPS_BY_STATE: readonly (readonly [RegExp, Lamp])[] = [
   [/u/, 'redAmber'],
 ];
 
-/** Runs the scenario to the end of `span`. Rejects with `SumoError`. */
+/** Runs the scenario to its end, and records the diagram of `span`. Rejects with `SumoError`. */
 export const recordPrograms = async (
   scenario: SumoScenario,
-  { intersections, span }: { intersections: readonly Intersection[]; span: TimeRange },
-  { seed, teleportS, programs, signal }: ProgramRecordingOptions,
-): Promise<Recording> => {
+  { intersections, span }: { intersections: readonly Intersection[]; span: TimeRange | undefined },
+  { seed, teleportS, programs, measuredFromS, signal }: ProgramRecordingOptions,
+) => {
   signal?.throwIfAborted();
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-recording-'));
   try {
-    const results = await Results.in(folder, scenario, { discardsOutputs: true });
+    const results = await Results.in(folder, scenario, {
+      byIntersection: true,
+      measuredFromS,
+      discardsOutputs: true,
+    });
     const programFile = join(folder, 'programs.add.xml');
     await writeFile(programFile, programs ?? '<additional/>');
     const traffic = await startScenario({
@@ -55,10 +63,10 @@ export const recordPrograms = async (
     });
     const recording = new Recording({ intersections }, scenario.roads, span);
     const read = createLampReader(traffic, intersections, scenario);
-    await recordSteps(traffic, recording, { read, untilMs: span.toMs, signal }).finally(
-      traffic.close,
-    );
-    return recording;
+    const steps = recordSteps(traffic, span && recording, { read, endS: scenario.endS, signal });
+    const { longestS, place } = await steps.finally(traffic.close);
+    const figures = { ...(await results.read()), longestRedS: longestS, longestRedAt: place };
+    return { recording, figures };
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
@@ -68,16 +76,28 @@ type LampReader = () => Promise<ReadonlyMap<string, Lamps>>;
 
 const recordSteps = async (
   traffic: RunningScenario,
-  recording: Recording,
-  { read, untilMs, signal }: { read: LampReader; untilMs: number; signal: AbortSignal | undefined },
-): Promise<void> => {
-  const stepMs = traffic.stepS * 1000;
-  for (let ms = 0; ms < untilMs; ms += stepMs) {
+  recording: Recording | undefined,
+  {
+    read,
+    endS,
+    signal,
+  }: { read: LampReader; endS: number | undefined; signal: AbortSignal | undefined },
+): Promise<RedWaitTracker> => {
+  const { stepS } = traffic;
+  const redWaits = new RedWaitTracker();
+  const shown = new Map<string, Lamps>();
+  for (let k = 0; endS === undefined || traffic.timeS < endS - stepS / 2; k += 1) {
     signal?.throwIfAborted();
-    const { sightings } = await traffic.step();
-    for (const [intersection, lamps] of await read()) recording.show(intersection, lamps, ms);
-    recording.observe(ms + stepMs, sightings);
+    const step = await traffic.step();
+    for (const [intersection, lamps] of await read()) {
+      shown.set(intersection, lamps);
+      recording?.show(intersection, lamps, k * stepS * 1000);
+    }
+    recording?.observe((k + 1) * stepS * 1000, step.sightings);
+    redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
+    if (endS === undefined && step.expected === 0) break;
   }
+  return redWaits;
 };
 
 /** Returns a function that reads the lamps of the last step, at the intersections where they changed. */

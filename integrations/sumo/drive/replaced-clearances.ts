@@ -5,6 +5,7 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS } from '../../../protocol/district/signal-rules.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 
 const LIGHTS_SHOWN_MAX = 5;
@@ -19,9 +20,8 @@ export const findReplacedClearances = (
     .filter((one) => hasReplacedClearance(filedById.get(one.id) ?? one, one))
     .map(({ id }) => id);
   if (ids.length === 0) return [];
-  const more = ids.length > LIGHTS_SHOWN_MAX ? ` and ${ids.length - LIGHTS_SHOWN_MAX} more` : '';
   const message =
-    `replaces the network's own clearances at ${ids.slice(0, LIGHTS_SHOWN_MAX).join(', ')}${more}, ` +
+    `replaces the network's own clearances at ${formatList(ids, LIGHTS_SHOWN_MAX)}, ` +
     "but SUMO's programs keep them; omit the option to compare under equal conditions";
   return [{ place: '--red-clearance', message }];
 };

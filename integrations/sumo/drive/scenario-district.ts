@@ -9,6 +9,7 @@ import {
   INTERSECTIONS_MAX,
 } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { formatLines } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { addMainStreetPriority } from '../../../runtime/import/main-street-priority.ts';
@@ -28,6 +29,7 @@ import { warnAboutAssumptions } from './assumptions.ts';
 import { findLight, indexSignals, type SignalIndex } from './district-match.ts';
 import { DRIVE_DEFAULTS, type DriveOptions } from './drive-options.ts';
 import { findUnusedPlans, readEditedDistrict } from './edited-district.ts';
+import { findImplausibleTimes } from './implausible-times.ts';
 import { type KeptPrograms, selectLeftLights } from './left-lights.ts';
 import { selectLights } from './pilot.ts';
 import { findReplacedClearances } from './replaced-clearances.ts';
@@ -112,7 +114,11 @@ export const importScenarioDistrict = (
     options.eventLogDirectory === undefined
       ? ''
       : ', so it logs no events unless --lights names it';
+  const importWithoutClearance = () =>
+    importWithSettings(scenario, { ...settings, redClearance: 0 }, CITY_INTERSECTIONS_MAX).district
+      .intersections;
   onWarnings?.([
+    ...(districtFile === undefined ? findImplausibleTimes(controlled, importWithoutClearance) : []),
     ...[...left.values()].map(({ light, reason }) => ({
       place: light,
       message: `${reason}; SUMO keeps control of this traffic light${unlogged}`,
@@ -204,8 +210,8 @@ export const validateScenarioDistrict = (
 ): District => {
   const result = checkDistrict(districtFile);
   if ('district' in result) return result.district;
-  const problems = result.problems.map(({ path, message }) => `  ${path.join('.')}: ${message}`);
-  throw new OperatorError(`${file} does not produce a valid district:\n${problems.join('\n')}`);
+  const problems = result.problems.map(({ path, message }) => `${path.join('.')}: ${message}`);
+  throw new OperatorError(`${file} does not produce a valid district:${formatLines(problems)}`);
 };
 
 /** Imports a network, and prefixes any `NetworkError` message with the network's file name. */

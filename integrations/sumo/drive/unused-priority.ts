@@ -3,6 +3,7 @@ import { groupBy } from '../../../protocol/collections.ts';
 import type { DistrictFile, Intersection } from '../../../protocol/district/district.ts';
 import { type ConfiguredPlan, hasCoordinatedGroups } from '../../../protocol/district/plan.ts';
 import { findMainStreetWarnings } from '../../../protocol/district/timing-warnings.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 
 /** The intersections must have the control mode of the run. */
@@ -12,7 +13,7 @@ export const findUnusedPriority = ({ intersections, plans = [] }: DistrictFile):
     return message ? [{ id: one.id, message }] : [];
   });
   return [...groupBy(warnings, ({ message }) => message)].map(([message, same]) => ({
-    place: same.map(({ id }) => id).join(', '),
+    place: formatList(same.map(({ id }) => id)),
     message,
   }));
 };

@@ -4,6 +4,7 @@
  * serves both sides of a motorway.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { extractLights, type Light, type Signal } from '../import/lights.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
@@ -57,7 +58,7 @@ export const fitDistrict = (
     else if (missing.length > 0) {
       warnings.push({
         place: location,
-        message: `the network has no connection for ${missing.join(', ')}`,
+        message: `the network has no connection for ${formatList(missing)}`,
       });
     }
     for (const [light, heads] of headsByLight) {

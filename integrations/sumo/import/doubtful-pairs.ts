@@ -6,6 +6,8 @@
  *
  * Through movements that cross are never doubtful.
  */
+
+import { formatList } from '../../../protocol/list-text.ts';
 import { type SumoProgram, withOffAsGreen } from '../programs/signal-programs.ts';
 import { describeLink, type Light, type Signal, type Turn, turnOf } from './lights.ts';
 
@@ -50,7 +52,7 @@ export const resolveDoubtfulPairs = (light: Light, { phases }: SumoProgram): Res
   });
   const relation: Light['relation'] = (a, b) =>
     yielding.has(`${a} ${b}`) ? { ...light.relation(a, b), mustYield: true } : light.relation(a, b);
-  const message = `gives green to conflicting links; ${changes.join(', ')}${remark}`;
+  const message = `gives green to conflicting links; ${formatList(changes)}${remark}`;
   return { light: { ...light, relation }, turns, messages: changes.length > 0 ? [message] : [] };
 };
 

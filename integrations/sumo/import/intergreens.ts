@@ -7,7 +7,7 @@
  * whichever is longer. An assumed conflict always keeps the whole gap, because it may be the travel
  * time between two junctions. For an actuated program, that is the gap with its stages at `minDur`.
  */
-import { roundToMs } from '../../../protocol/arithmetic.ts';
+import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS } from '../../../protocol/district/signal-rules.ts';
 import type { StatedTimes } from '../programs/stated-times.ts';
@@ -21,6 +21,12 @@ interface Change extends Gap {
   /** The part of the gap in which both signal groups are red. */
   readonly redS: number;
 }
+
+/** Returns a clearance's gap after `amberS` has shortened the other yellows in it, as in a baseline. */
+const shortenYellows = (gap: Gap, { amberS }: TimingOverrides): number =>
+  amberS === undefined || gap.isAssumed || gap.hasStage
+    ? gap.gapS
+    : gap.gapS - sumOf(gap.laterYellowsS.map((yellowS) => Math.max(0, yellowS - amberS)));
 
 /** Returns the intergreen that a program's parameters state for two signal groups, or 0. */
 export const findStatedIntergreenS = (
@@ -53,8 +59,9 @@ export const computeIntergreens = (
         gaps.map((gap): Change => {
           const filedS = kind === 'pedestrian' ? amberS : yellowS || amberS;
           const addedS = overrides.amberS === undefined ? 0 : amberS - filedS;
-          const redS = gap.gapS - filedS - (groupsById.get(gap.to)?.redAmberS ?? 0);
-          return { ...gap, from: id, gapS: gap.gapS + addedS, redS };
+          const gapS = kind === 'pedestrian' ? gap.gapS : shortenYellows(gap, overrides);
+          const redS = gapS - filedS - (groupsById.get(gap.to)?.redAmberS ?? 0);
+          return { ...gap, from: id, gapS: gapS + addedS, redS };
         }),
       ),
   );

@@ -3,6 +3,8 @@
  * Control by sensors needs their stages but not their green times, so these are replaced. A yellow,
  * a red or a minimum green is a safety time, which only the user may change.
  */
+
+import { formatList } from '../../../protocol/list-text.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
 import { measureRunS } from '../programs/phase-runs.ts';
 import { type ConvertedLight, convertLight } from './convert-light.ts';
@@ -33,7 +35,7 @@ export const convertWithoutPlaceholders: typeof convertLight = (light, roads, op
     ({ number, durationS, greenS }) => `phase ${number} gets ${greenS} s for ${durationS} s`,
   );
   const message =
-    `has greens that are taken as placeholders: ${changes.join(', ')}; ` +
+    `has greens that are taken as placeholders: ${formatList(changes)}; ` +
     'give them real durations before you compare anything with this program';
   const place = `${light.id} program ${program.id}`;
   return { ...replaced, warnings: [{ place, message }, ...replaced.warnings] };
@@ -45,7 +47,7 @@ export const describeLongPhases = (converted: ConvertedLight): string | undefine
   if (safetyTimes.length > 0) {
     const list = safetyTimes.map(({ state, durationS }) => `${state} for ${durationS} s`);
     return (
-      `shows ${list.join(' and ')}, and a yellow, a clearance or a minimum green is never replaced; ` +
+      `shows ${formatList(list)}, and a yellow, a clearance or a minimum green is never replaced; ` +
       'shorten the duration (and any minDur) of each such phase in its <tlLogic>'
     );
   }

@@ -31,6 +31,8 @@ export interface Gap {
   readonly gapS: number;
   /** The part of the gap that an actuated program omits if the stages within it have no traffic. */
   readonly extensionS: number;
+  /** The durations of the yellow phases within the gap that follow the green's own yellow. */
+  readonly laterYellowsS: readonly number[];
   /** True if only the program keeps the two signal groups apart. */
   readonly isAssumed: boolean;
   /** True if another stage runs within the gap, which is therefore not just a clearance time. */
@@ -73,7 +75,10 @@ export const extractGreens = (
   const nextFoeS: NextFoe = (group, permissive, atS) =>
     listFoeStarts(group, permissive, atS)[0]?.gapS ?? cycleS;
   const extensions = listExtensions(phases);
-  const listGaps = ({ group, parts, isCut, isEndless }: GreenInterval): Gap[] => {
+  const yellows = phases.flatMap(({ phase: { state, durationS } }, k) =>
+    [...state].some(isYellow) ? { atS: computeStartS(phases, k), durationS } : [],
+  );
+  const listGaps = ({ group, parts, yellowS, isCut, isEndless }: GreenInterval): Gap[] => {
     const { permissive, untilS } = parts.at(-1) as GreenPart;
     const foes = isEndless ? [] : listFoeStarts(group, permissive && !isCut, untilS);
     return foes
@@ -84,6 +89,9 @@ export const extractGreens = (
         extensionS: extensions
           .filter(({ atS }) => modToMs(atS - untilS, cycleS) < gapS)
           .reduce((sum, { seconds }) => sum + seconds, 0),
+        laterYellowsS: yellows
+          .filter(({ atS }) => modToMs(atS - untilS - yellowS, cycleS) < roundToMs(gapS - yellowS))
+          .map(({ durationS }) => durationS),
         isAssumed: hasPair(pairs.assumed, group, to) || hasPair(pairs.assumed, to, group),
         hasStage: starts.some((start) => {
           const earlierS = gapS - modToMs(start.atS - untilS, cycleS);
@@ -108,9 +116,11 @@ const listExtensions = (phases: readonly CheckedPhase[]): { atS: number; seconds
     const endsAtMinimum =
       ACTUATED_TYPES.includes(program.type) && minS > 0 && !program.phases.some((one) => one.rules);
     if (!endsAtMinimum || isTransition || !startsGreen) return [];
-    const atS = phases.slice(0, k).reduce((sum, { phase }) => sum + phase.durationS, 0);
-    return { atS, seconds: Math.max(0, durationS - minS) };
+    return { atS: computeStartS(phases, k), seconds: Math.max(0, durationS - minS) };
   });
+
+const computeStartS = (phases: readonly CheckedPhase[], k: number): number =>
+  phases.slice(0, k).reduce((sum, { phase }) => sum + phase.durationS, 0);
 
 /**
  * Returns a signal group's uninterrupted greens, with times relative to the start of the program.

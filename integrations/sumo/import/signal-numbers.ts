@@ -3,6 +3,8 @@
  * the signal group's first link index, counted from 1.
  */
 import { NUMBER_MAX } from '../../../protocol/district/numbers.ts';
+import { findTimingPhases } from '../programs/dual-ring.ts';
+import type { SumoPhase } from '../programs/signal-programs.ts';
 import type { Light } from './lights.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
@@ -11,20 +13,58 @@ import type { SignalGroup } from './signal-groups.ts';
  * if the number is already in use.
  */
 export const assignSignalNumbers = (
-  { programs }: Light,
+  { programs, farSide }: Light,
   groups: readonly SignalGroup[],
 ): (number | undefined)[] => {
   const rings = programs.findLast(({ ringPhases }) => ringPhases)?.ringPhases;
+  const candidates = rings
+    ? rankPhaseNumbers(groups, rings, farSide)
+    : groups.map((group) => ({ group, number: firstLinkOf(group) + 1 }));
+  const numbers = new Map<SignalGroup, number>();
   const taken = new Set<string>();
-  return groups.map(({ kind, signals: [first] }) => {
-    const link = first?.link ?? 0;
-    const phase = rings?.find(({ state }) => state[link]?.toUpperCase() === 'G');
-    const number = rings ? Number(phase?.nema?.name) : link + 1;
+  for (const { group, number } of candidates) {
     // A pedestrian signal group often shares its number with the parallel vehicle signal group.
-    const key = `${kind === 'pedestrian'} ${number}`;
-    if (!Number.isInteger(number) || number < 1 || number > NUMBER_MAX) return undefined;
-    if (taken.has(key)) return undefined;
+    const key = `${group.kind === 'pedestrian'} ${number}`;
+    if (!Number.isInteger(number) || number < 1 || number > NUMBER_MAX) continue;
+    if (taken.has(key) || numbers.has(group)) continue;
     taken.add(key);
-    return number;
-  });
+    numbers.set(group, number);
+  }
+  return groups.map((group) => numbers.get(group));
 };
+
+const firstLinkOf = ({ signals: [first] }: SignalGroup): number => first?.link ?? 0;
+
+/**
+ * Pairs each signal group with the phases in which it is green. The movement that a phase protects
+ * comes before those that only run beside it: permissive movements, near-side turns and overlaps.
+ */
+const rankPhaseNumbers = (
+  groups: readonly SignalGroup[],
+  phases: readonly SumoPhase[],
+  farSideTurn: string,
+) =>
+  groups
+    .flatMap((group) => {
+      const link = firstLinkOf(group);
+      const goes = (wanted: string) =>
+        group.kind === 'vehicle' &&
+        group.signals.some(({ movements }) =>
+          movements.some(({ direction }) => direction?.toLowerCase() === wanted),
+        );
+      return findTimingPhases(phases, link).map(({ state, nema }, _, own) => ({
+        group,
+        number: Number(nema?.name),
+        isProtected: state[link] === 'G',
+        isMajor: goes('s') || goes(farSideTurn),
+        phaseCount: own.length,
+        isThrough: goes('s'),
+      }));
+    })
+    .sort(
+      (a, b) =>
+        Number(b.isProtected) - Number(a.isProtected) ||
+        Number(b.isMajor) - Number(a.isMajor) ||
+        a.phaseCount - b.phaseCount ||
+        Number(b.isThrough) - Number(a.isThrough),
+    );

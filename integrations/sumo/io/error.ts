@@ -1,3 +1,6 @@
+/** The errors of SUMO and its scenarios. */
+import { formatLines } from '../../../protocol/list-text.ts';
+
 /**
  * An error from SUMO or in a scenario. The message is meant for the user and includes the remedy.
  */
@@ -14,3 +17,7 @@ export class UnreadableFileError extends SumoError {
     this.file = file;
   }
 }
+
+/** Formats the first distinct lines of SUMO's standard error, which may have one for every lane. */
+export const formatErrorOutput = (stderr: string): string =>
+  formatLines([...new Set(stderr.split(/\r?\n/).filter(Boolean))]);

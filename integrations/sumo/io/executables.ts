@@ -1,7 +1,7 @@
 /** Locates SUMO's executables on this host, and provides installation and version hints. */
 import { execFile } from 'node:child_process';
 import { accessSync, constants, statSync } from 'node:fs';
-import { basename, delimiter, dirname, join, relative } from 'node:path';
+import { basename, delimiter, dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { quotePath } from '../../../runtime/import/map-format.ts';
 import { SumoError } from './error.ts';
@@ -74,10 +74,7 @@ export const explainFailure = async (
   return new SumoError([message, ...hints].filter(Boolean).join('\n'));
 };
 
-/**
- * Returns a hint if the network version is newer than the installed SUMO, which may fail to load
- * it.
- */
+/** Returns a hint if the network is newer than the installed SUMO, and SUMO cannot load it. */
 export const explainNewerNetwork = async (
   { network, roads: { version } }: NetworkSource,
   environment: Environment,
@@ -85,7 +82,7 @@ export const explainNewerNetwork = async (
   const installed = await readInstalledVersion(environment).catch(() => undefined);
   if (version === undefined || installed === undefined) return undefined;
   const isNewer = version.localeCompare(installed, 'en', { numeric: true }) > 0;
-  if (!isNewer) return undefined;
+  if (!isNewer || (await canLoad(network, environment))) return undefined;
   const converted = `converted-${basename(network)}`;
   return (
     `the network was built for SUMO ${version}, but SUMO ${installed} is installed; upgrade SUMO, ` +
@@ -93,6 +90,17 @@ export const explainNewerNetwork = async (
     `  ${formatConversion(network, converted)}`
   );
 };
+
+/** Loads the network alone, because SUMO's errors do not always name their file. */
+const canLoad = (network: string, environment: Environment): Promise<boolean> =>
+  promisify(execFile)(
+    resolve(findSumo('sumo', environment)),
+    ['-n', basename(network), '--end', '0', '--no-warnings', '--xml-validation', 'never'],
+    { cwd: dirname(network) },
+  ).then(
+    () => true,
+    () => false,
+  );
 
 /** `--ignore-errors` makes netconvert drop the vehicle classes that it does not know. */
 const formatConversion = (network: string, converted: string): string => {

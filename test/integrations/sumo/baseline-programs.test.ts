@@ -6,6 +6,7 @@ import { expect, test } from 'vitest';
 import {
   type BaselineTiming,
   formatBaselinePrograms,
+  listFixedTimeLights,
 } from '../../../integrations/sumo/baseline-programs.ts';
 import type { SumoPhase } from '../../../integrations/sumo/programs/signal-programs.ts';
 
@@ -97,4 +98,39 @@ test('concurrent ring phases are merged, and each is followed by its yellow and 
     ['3', 'rry'],
     ['1', 'rrr'],
   ]);
+});
+
+// An asterisk marks an actuated phase.
+test.each([
+  ['a red clearance beside an endless green', '30 GGr*, 3 yGr, 1 rGr, 30 rGG*, 3 rGy, 6 rGr'],
+  ['a red clearance beside an overlap', '30 GGr*, 3 yGr, 2 rGr, 30 rGG*, 3 ryy'],
+  ['a pedestrian clearance', '7 GGr*, 15 Grr, 3 yrr, 30 rrG*, 3 rry'],
+  ['the time between two staggered starts', '2 Grr, 30 GGr*, 3 yyr, 30 rrG*, 3 rry'],
+  ['an amber during which a green starts', '30 Grr*, 4 yGr, 30 rGr*, 4 ryG, 30 rrG*, 4 rry'],
+])('actuation keeps the duration of %s', (_, program) => {
+  const phases = [...program.matchAll(/(\d+) (\w+)/g)].map(([, seconds, state = '']) =>
+    phase(Number(seconds), state),
+  );
+  expect(phasesBy({ control: 'sumo-actuated' }, phases).join(', ')).toBe(
+    program.replaceAll('*', ' minDur="5" maxDur="50"'),
+  );
+});
+
+test('actuation has the safety times that Greenwave has at the same light', () => {
+  const timing = { control: 'sumo-actuated', amberS: 3, minGreenS: 8 } as const;
+  expect(phasesBy(timing).slice(0, 2)).toEqual(['30 GGr minDur="8" maxDur="50"', '3 yyr']);
+  expect(phasesBy({ ...timing, timedLights: [] })[1]).toBe('4 yyr');
+  expect(phasesBy({ ...timing, replacedLights: [] }).slice(0, 2)).toEqual(['30 GGr', '3 yyr']);
+});
+
+test('a light has fixed times unless its last program can vary a phase', () => {
+  const variable = [{ ...phase(30, 'G'), minS: 5, maxS: 50 }];
+  const programs = [
+    { light: 'static', type: 'static', phases: variable },
+    { light: 'without ranges', type: 'actuated', phases: plain },
+    { light: 'replaced', type: 'static', phases: plain },
+    { light: 'replaced', type: 'actuated', phases: variable },
+    { light: 'rings', type: 'NEMA', phases: variable },
+  ].map((one) => ({ ...one, id: '0', offsetS: 0 }));
+  expect(listFixedTimeLights({ programs })).toEqual(['static', 'without ranges']);
 });

@@ -14,7 +14,11 @@ test('versions are compared numerically, and an unknown option is reported with 
 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-program-'));
   onTestFinished(() => removeFolder(folder));
-  writeFileSync(join(folder, 'sumo'), '#!/bin/sh\necho "Eclipse SUMO sumo Version 1.15.0"\n');
+  // This SUMO loads no network.
+  writeFileSync(
+    join(folder, 'sumo'),
+    '#!/bin/sh\n[ "$1" = --version ] && echo "Eclipse SUMO sumo Version 1.15.0"\n',
+  );
   chmodSync(join(folder, 'sumo'), 0o755);
   const environment = { PATH: folder };
   const builtFor = (version?: string) => ({ network: 'town.net.xml', roads: { version } });

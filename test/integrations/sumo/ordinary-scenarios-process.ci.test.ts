@@ -71,6 +71,23 @@ describe.skipIf(!canRun).each(Object.entries(RUNS))('%s', (kind, run) => {
       expect((await run(file)).intersections).toMatchObject([{ vehicles: 1 }]);
     },
   );
+
+  test('does not blame the version of the network for an unknown edge in a route', async () => {
+    const { folder, file } = makeScenarioIn('Köln, Süd');
+    edit(join(folder, 'town.net.xml'), /<net version=".*?"/, '<net version="1.999"');
+    edit(join(folder, 'town.rou.xml'), 'A0right0', 'mistyped');
+    const message = await run(file).then(() => '', String);
+    expect(message).toContain('mistyped');
+    expect(message).not.toContain('upgrade');
+  });
+
+  test('shows only a few of 300 errors', async () => {
+    const { folder, file } = makeScenarioIn('town');
+    const stops = Array.from({ length: 300 }, (_, k) => `<busStop id="s${k}" lane="lost${k}"/>`);
+    edit(join(folder, 'town.add.xml'), '<edgeData', `${stops.join('')}$&`);
+    const message = await run(file).then(() => '', String);
+    expect(message.match(/lost\d/g)?.length).toBeLessThan(15);
+  });
 });
 
 test.skipIf(!canRun)('a link is absent from messages, and is removed without its target', () => {

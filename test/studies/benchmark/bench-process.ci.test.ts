@@ -75,6 +75,12 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
       100 * (adaptive.meanDelayS / filed.meanDelayS - 1),
       0,
     );
+    expect(lines[4].means).toHaveLength(2);
+    expect(lines[1].meanDelayS).toBe(single.existingDelayS);
+    const { baseline, changePercent } = lines[4].sumoActuated;
+    expect(baseline).toMatchObject({ control: 'sumo-actuated', n: 2 });
+    expect(baseline.meanDelayS).not.toBe(filed.meanDelayS);
+    expect(changePercent).toBeCloseTo(100 * (adaptive.meanDelayS / baseline.meanDelayS - 1), 0);
   });
 
   test('a short comparison warns, and leaves the same warm-up out of both sides', async () => {

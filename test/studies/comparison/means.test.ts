@@ -1,6 +1,10 @@
 /** The means and tables of a traffic study, from fixed results. */
 import { describe, expect, it } from 'vitest';
-import { computeMeans, type StudyRow } from '../../../studies/comparison/means.ts';
+import {
+  compareWithBaseline,
+  computeMeans,
+  type StudyRow,
+} from '../../../studies/comparison/means.ts';
 import { compareRuns, compareWithExisting } from '../../../studies/comparison/single-comparison.ts';
 import { formatStudyTables } from '../../../studies/runner/study-table.ts';
 
@@ -41,7 +45,7 @@ describe('the means of a study', () => {
   });
 
   it('counts the scenarios that a configuration improves, and names its worst', () => {
-    const text = formatStudyTables(computeMeans(rows));
+    const text = formatStudyTables(computeMeans(rows), rows);
     expect(text).toMatch(/adaptive \(loops\) +│ +1 of 2 │ +\+10\.0 │ +a │/);
     expect(text).not.toContain('pedestrians');
   });
@@ -61,12 +65,16 @@ it.each<[Partial<StudyRow>, string | undefined]>([
     ...createRows('a', { control: 'adaptive', intersections: [], ...fault }, [25]),
   ] as [StudyRow, StudyRow];
   const means = computeMeans([existing, own]);
-  for (const result of [means[1], compareRuns(existing, own)])
+  for (const result of [
+    means[1],
+    compareRuns(existing, own),
+    compareWithBaseline([existing], [own]),
+  ])
     expect([result?.notCompared, result?.changePercent]).toEqual([
       reason,
       reason ? undefined : -75,
     ]);
-  expect(formatStudyTables(means)).toContain(reason ?? '-75.0');
+  expect(formatStudyTables(means, [existing, own])).toContain(reason ?? '-75.0');
 });
 
 it('a single run names a light only for a large loss of enough vehicles', () => {
@@ -92,4 +100,13 @@ it('a baseline that cannot run is reported, and throws nothing', async () => {
     rows[0] as StudyRow,
   );
   expect(comparison).toEqual({ notCompared: expect.stringMatching(/could not be run.*missing/) });
+});
+
+it('the table gives the reason for a fallback, and names only a few of 300 intersections', () => {
+  const intersections = Array.from({ length: 300 }, (_, k) => `x${k}`);
+  const fallbackReasons = [{ reason: 'lowDetectionRate', intersections }];
+  const runs = createRows('a', { control: 'adaptive', fallbackReasons }, [1, 2]);
+  expect(formatStudyTables(computeMeans(runs), runs)).toMatch(
+    /adaptive fell back at x0, .* x11 and 288 more: the sensors miss too many vehicles$/,
+  );
 });

@@ -268,7 +268,9 @@ describe('a stated crossing outside a retiming', () => {
 
   test.each([covered, uncovered])('keeps its time under sumo-actuated: %s', async (program) => {
     const xml = formatBaselinePrograms((await load(program)).roads, { control: 'sumo-actuated' });
-    expect(xml.match(/<phase .*/g)?.[3]).toContain('minDur="25"');
+    expect(xml.match(/<phase .*/g)?.[3]).toContain(
+      program === covered ? 'minDur="25"' : 'duration="25" state="rrG"/>',
+    );
   });
 
   test.each([

@@ -1,6 +1,9 @@
 /** Tests the measurement of the time in fallback on a simulated district without traffic. */
 import { expect, test } from 'vitest';
-import { FallbackTime } from '../../../../integrations/sumo/drive/fallback-time.ts';
+import {
+  describeFallbackReasons,
+  FallbackTime,
+} from '../../../../integrations/sumo/drive/fallback-time.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';
 import { Simulation } from '../../../../simulation/district/simulation.ts';
@@ -21,12 +24,15 @@ test('an adaptive intersection is in fallback only while it has no sensors', asy
   await simulation.run(15_500);
   fallback.sample([simulation]);
   expect(fallback.percent).toBe(50);
+  const run = { fallbackReasons: fallback.reasons };
+  expect(describeFallbackReasons([run, {}, run])).toEqual([`at ${id}: no working vehicle sensors`]);
 });
 
 test('a fixed-time intersection is in fallback only while its node is down', async () => {
-  const { simulation, fallback } = await startIntersection('fixed');
+  const { simulation, id, fallback } = await startIntersection('fixed');
   fallback.sample([simulation]);
   simulation.kill('n1');
   fallback.sample([simulation]);
   expect(fallback.percent).toBe(50);
+  expect(fallback.reasons).toEqual([{ reason: 'notCycling', intersections: [id] }]);
 });
