@@ -95,7 +95,8 @@ const buildProgram = (
   if (control === 'filed' && keepsTimes) return [];
   // Actuation and new change intervals need one green phase and one yellow phase for each stage.
   const toSequence = control === 'sumo-fixed' && keepsTimes ? unrollRings : flattenRings;
-  const program = toSequence(orderPhases(withCrossingMinimums(existing)));
+  const sequence = toSequence(orderPhases(withCrossingMinimums(existing)));
+  const program = control === 'sumo-actuated' ? mergeRepeatedPhases(sequence) : sequence;
   const { light, offsetS, phases, params } = program;
   const keepsActuation = control !== 'sumo-fixed' && ACTUATED_TYPES.includes(program.type);
   const actuated = control === 'sumo-actuated' ? listMainPhases(phases) : [];
@@ -122,6 +123,20 @@ const buildProgram = (
         keepsActuation && { type: program.type, ...(params && { params }) }),
     },
   ];
+};
+
+/** Joins consecutive fixed phases with one state, which would otherwise add up to a long minimum. */
+const mergeRepeatedPhases = (program: SumoProgram): SumoProgram => {
+  const { phases } = program;
+  if (ACTUATED_TYPES.includes(program.type)) return program;
+  const merged = phases.flatMap((phase, k) => {
+    const run = listRuns(phases, ({ state }) => state === phase.state).find((one) =>
+      one.includes(k),
+    );
+    if (!run || hasYellow(phase)) return phase;
+    return run[0] === k ? { ...phase, durationS: measureRunS(phases, run) } : [];
+  });
+  return { ...program, phases: merged };
 };
 
 /** Returns the phases of each green of a link, and those of each protected green. */

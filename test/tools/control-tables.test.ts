@@ -81,7 +81,7 @@ test('a second baseline gets columns and a sentence, and no target applies to it
   expect(TABLE_FORMATS.corridors(corridors)).toContain('| −40 ± 0 % | 120.0 ± 0.0 | −50 ± 0 % |');
   expect(TABLE_FORMATS.networks(networks)).toContain('| −56 ± 0 % | 20.0 ± 0.0 | **+10 ± 0 %** |');
   expect(formatHeadline(corridors, networks)).toMatch(
-    /100 → 60 \| 120 → 60 .* is −40 %.*retime.* is −50 %.*actuated.* is \+10 %/s,
+    /100 → 60 \| 120 → 60 .* is −40 %.*retime.* is −50 %.*actuation.* is \+10 %/s,
   );
   expect(listMissedTargets(corridors)).toEqual([]);
 });

@@ -116,6 +116,15 @@ test.each([
   );
 });
 
+test('a green that the program lists in parts is actuated as a whole', () => {
+  const parts = [phase(9, 'Gr'), phase(20, 'Gr'), phase(3, 'yr'), phase(8, 'rr'), phase(2, 'Gr')];
+  expect(phasesBy({ control: 'sumo-actuated' }, parts)).toEqual([
+    '3 yr',
+    '8 rr',
+    '31 Gr minDur="5" maxDur="50"',
+  ]);
+});
+
 test('actuation has the safety times that Greenwave has at the same light', () => {
   const timing = { control: 'sumo-actuated', amberS: 3, minGreenS: 8 } as const;
   expect(phasesBy(timing).slice(0, 2)).toEqual(['30 GGr minDur="8" maxDur="50"', '3 yyr']);

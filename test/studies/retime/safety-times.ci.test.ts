@@ -266,11 +266,12 @@ describe('a stated crossing outside a retiming', () => {
   const covered = '30 GrG, 3 yry, 2 rrr, 40 rGr, 3 ryr, 2 rrr';
   const uncovered = '30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr';
 
-  test.each([covered, uncovered])('keeps its time under sumo-actuated: %s', async (program) => {
+  test.each([
+    [covered, 'state="rGr" minDur="25"'],
+    [uncovered, '<phase duration="27" state="rrG"/>'],
+  ])('keeps its time under sumo-actuated: %s', async (program, phase) => {
     const xml = formatBaselinePrograms((await load(program)).roads, { control: 'sumo-actuated' });
-    expect(xml.match(/<phase .*/g)?.[3]).toContain(
-      program === covered ? 'minDur="25"' : 'duration="25" state="rrG"/>',
-    );
+    expect(xml).toContain(phase);
   });
 
   test.each([

@@ -1,5 +1,8 @@
 /** Performs one run of the traffic tables. */
-import { isBaselineControl } from '../../../integrations/sumo/baseline-programs.ts';
+import {
+  isBaselineControl,
+  listFixedTimeLights,
+} from '../../../integrations/sumo/baseline-programs.ts';
 import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
 import { prepareDrive } from '../../../integrations/sumo/drive/drive-setup.ts';
 import { readScenario } from '../../../integrations/sumo/scenario.ts';
@@ -33,8 +36,15 @@ const runWithOutputs = async ({ file, options }: StudyRun): Promise<StudyFigures
   return figures;
 };
 
+/** As in `drive --seeds`, `sumo-actuated` leaves the programs alone that are actuated already. */
+const withReplacedLights = async ({ file, options }: StudyRun): Promise<StudyRun> => {
+  if (options.control !== 'sumo-actuated') return { file, options };
+  const { roads } = await readScenario(file);
+  return { file, options: { ...options, replacedLights: listFixedTimeLights(roads) } };
+};
+
 export const measure = async ({ countsEvents, ...run }: RunRequest): Promise<MeasuredRun> => {
-  if (!countsEvents) return (await performRun(run)).figures;
+  if (!countsEvents) return (await performRun(await withReplacedLights(run))).figures;
   const { result, log } = await runWithLog(run.file, (file) => runWithOutputs({ ...run, file }));
   const { roads } = await readScenario(run.file);
   return { ...result, junctionEvents: countJunctionEvents(log, roads) };

@@ -93,7 +93,7 @@ const ACTUATED: SecondBaseline = {
   control: 'sumo-actuated',
   networks: PUBLIC_NETWORKS,
   heading: 'under `sumo-actuated`',
-  lead: 'Against SUMO’s own actuated control on public networks',
+  lead: 'On public networks, against SUMO’s own actuation of the lights that have fixed times',
 };
 
 /** Returns columns whose cells compare with the second baseline. */
