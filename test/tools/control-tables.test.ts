@@ -8,6 +8,7 @@ import { CORRIDORS, RETIMED_CORRIDORS } from '../../tools/bench/control/networks
 import { compareWithRelease } from '../../tools/bench/control/release-comparison.ts';
 import {
   conditionsOf,
+  type Results,
   type Row,
   readResults,
   replaceTables,
@@ -87,7 +88,7 @@ test('a second baseline gets columns and a sentence, and no target applies to it
 });
 
 test('a measurement replaces only its tables, and the others keep their version', () => {
-  const measure = (version: number, ...tables: TableName[]) => ({
+  const measure = (version: number, ...tables: TableName[]): Results => ({
     conditions: { version: `${version}`, sumo: '1.15.0' },
     rows: tables.flatMap((table) => createRows(table, 'a', {}, { delayS: [version] })),
   });

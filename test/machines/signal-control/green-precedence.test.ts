@@ -26,7 +26,7 @@ const LEFT = queue('left', 1);
 
 /** Both directions of the main street, `main` and `back`, have been green for `GREEN_S`. */
 interface Situation {
-  readonly lanes?: readonly ReturnType<typeof queue>[];
+  readonly lanes?: ReturnType<typeof queue>[];
   readonly walks?: readonly string[];
   readonly estimate?: { readonly overdue?: string[]; readonly requestedStage?: string };
   readonly bus?: string;
