@@ -176,7 +176,8 @@ export const renderActuatedComparison = (runs: readonly ReportRun[], after: Vari
     delay &&
     html`<div class="finding">
 <p><strong>${describeChange(`Compared with ${pair.before.name}, delay per vehicle`, delay, { digits: 1, unit: ' s' })}</strong>
-That control replaces the fixed greens of the existing program, and keeps its phases, ambers and clearances. ${describeLongestWaits(pair)}</p>
+That control replaces the fixed greens of the existing program,
+and keeps its phases, ambers and clearances. ${describeLongestWaits(pair)}</p>
 ${renderBars(pair, delay)}</div>`
   );
 };
