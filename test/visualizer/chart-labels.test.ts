@@ -78,6 +78,15 @@ test.each(PRINCIPAL_MACHINES)(
   },
 );
 
+test.each([
+  ['election', 'prospective', 'pre-candidate'],
+  ['replica', 'primary', 'leader'],
+  ['replica', 'backup', 'follower'],
+])('in %s, the state %s keeps its id and is drawn as %s', (machine, path, name) => {
+  const { nodes } = buildChartGraph(chartNamed(machine), { showsDetails: false });
+  expect(nodes.get(path)).toMatchObject({ state: { path, name } });
+});
+
 const isApart = (a: Box, b: Box) =>
   a.x + a.width <= b.x || b.x + b.width <= a.x || a.y + a.height <= b.y || b.y + b.height <= a.y;
 

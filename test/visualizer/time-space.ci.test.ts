@@ -7,6 +7,7 @@ import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { createAdHocDistrict } from '../../runtime/ad-hoc/district.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import {
   buildPlannedStrip,
@@ -41,6 +42,31 @@ import {
 const spans = (...pairs: [number, number][]): TimeRange[] =>
   pairs.map(([fromMs, toMs]) => ({ fromMs, toMs }));
 const pairsOf = (some: readonly TimeRange[]) => some.map(({ fromMs, toMs }) => [fromMs, toMs]);
+
+test.each([
+  ['of ad hoc nodes', 'EW', ['EW']],
+  ['that no link names as its source', 'EW', undefined],
+  ['without a direction in its name', 'main', ['main']],
+  ['whose link also takes turning traffic', 'main', ['main', 'NS']],
+])('a band begins at a group for two approaches %s', (_, group, fromGroups) => {
+  const text = JSON.stringify(createAdHocDistrict(['n1', 'n2', 'n3']), (key, value) => {
+    if (key === 'fromGroups') return fromGroups;
+    if (key === 'movements' && group !== 'EW') return undefined;
+    return value === 'EW' ? group : value;
+  });
+  const [eastbound, westbound] = findCorridors(JSON.parse(text))[0]?.ways ?? [];
+  for (const way of [eastbound, westbound])
+    expect(way?.stops.map(({ groups }) => groups)).toEqual(Array(3).fill([group]));
+  const splits = [
+    { stage: 'ew', splitS: 14 },
+    { stage: 'ns', splitS: 11 },
+  ];
+  const intersections = [0, 21.4, 17.9].map((offsetS, k) => ({ id: `x${k + 1}`, offsetS, splits }));
+  expect(computePlannedBand(eastbound!, { id: 'p', cycleS: 25, intersections })).toEqual({
+    stops: 3,
+    widthMs: expect.closeTo(9900, -2),
+  });
+});
 
 describe('a green band', () => {
   const rows: [string, { greens: TimeRange[]; travelMs: number }[], [number, number][]][] = [

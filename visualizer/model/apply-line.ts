@@ -26,7 +26,7 @@ import {
 import { addSilence, LATE_REPORT_MS, updateEpisodes } from './episodes.ts';
 import { parseFaultNote } from './fault-notes.ts';
 import { isLateObservation } from './faults.ts';
-import { addNote, createNote } from './notes.ts';
+import { updateNotes } from './notes.ts';
 import { markSilentNodes, stampLine } from './silence.ts';
 import { applyTraffic } from './traffic-view.ts';
 
@@ -39,11 +39,8 @@ const RATE_WINDOW_MS = 1000;
 export const applyLine = (district: DistrictView, line: JournalLine): void => {
   district.t = Math.max(district.t, line.t);
   district.episodes = updateEpisodes(district, line);
+  district.notes = updateNotes(district, line);
   applyByKind(district, line);
-  const note = createNote(line);
-  // Timestamp the event with the latest time seen so far, so that an out-of-order journal line does
-  // not change the past.
-  if (note) district.notes = addNote(district.notes, { ...note, t: district.t });
 };
 
 /**

@@ -1,12 +1,17 @@
 /**
  * Extracts notable events (`Note`) from a journal, for the web UI's event list. If several nodes
  * report the same event within a short time, the reports are merged into one entry with a count.
+ *
+ * A node or observer that arrives late also reports the cluster, the members and the leader that it
+ * finds. Such a report is given as a state or left out, because its time is not that of the event.
  */
 
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { NOTES_MAX, type Note, type NoteKind } from './district-view.ts';
+import { findElectedTerm } from './clusters.ts';
+import { type DistrictView, NOTES_MAX, type Note, type NoteKind } from './district-view.ts';
+import { isElection } from './episodes.ts';
 import { parseFaultNote } from './fault-notes.ts';
 import { formatIds } from './wording.ts';
 
@@ -15,8 +20,8 @@ const MERGE_WINDOW_MS = 10_000;
 /** Number of recent events that are searched for a duplicate. */
 const MERGE_CANDIDATES_MAX = 24;
 
-/** Appends an event to the list, or increments the count of a recent event with the same text. */
-export const addNote = (notes: readonly Note[], note: Note): readonly Note[] => {
+/** Increments the count of a recent event with the same text. Returns undefined if there is none. */
+const mergeNote = (notes: readonly Note[], note: Note): readonly Note[] | undefined => {
   for (
     let index = notes.length - 1;
     index >= Math.max(0, notes.length - MERGE_CANDIDATES_MAX);
@@ -28,18 +33,36 @@ export const addNote = (notes: readonly Note[], note: Note): readonly Note[] => 
     const reporters = note.reporters && [...(existing.reporters ?? []), ...note.reporters];
     return notes.with(index, { ...existing, by: existing.by + 1, ...(reporters && { reporters }) });
   }
-  return [...notes.slice(1 - NOTES_MAX), note];
+  return undefined;
 };
 
-/**
- * Creates the event list entry for a journal line. Returns undefined if the line is not notable.
- */
-export const createNote = (line: JournalLine): Note | undefined => {
-  const description = describeLine(line);
-  if (!description) return undefined;
+/** Returns the event list after `line`. `before` is the district before that line. */
+export const updateNotes = (before: DistrictView, line: JournalLine): readonly Note[] => {
+  const { notes } = before;
+  const description = describeLine(before, line);
+  if (!description) return notes;
   const [kind, text, reporter] = description;
-  return { t: line.t, kind, text, by: 1, ...(reporter !== undefined && { reporters: [reporter] }) };
+  // The latest time seen so far, so that an out-of-order line does not change the past.
+  const t = Math.max(before.t, line.t);
+  const note = { t, kind, text, by: 1, ...(reporter !== undefined && { reporters: [reporter] }) };
+  const merged = mergeNote(notes, note);
+  return merged ?? (isEarlierEvent(before, line) ? notes : [...notes.slice(1 - NOTES_MAX), note]);
 };
+
+const isEarlierEvent = (before: DistrictView, line: JournalLine): boolean => {
+  if (line.kind !== 'fact') return false;
+  const { node, event } = line;
+  // Only the founders of a cluster know its first voters.
+  if (event.type === 'genesis.formed') return event.voters === undefined;
+  return (
+    event.type === 'election.elected' &&
+    hasKnownTerm(before, event.leader) &&
+    !isElection(before, node, event)
+  );
+};
+
+const hasKnownTerm = (district: DistrictView, node: string): boolean =>
+  findElectedTerm(district, node) !== undefined;
 
 export const formatNote = ({ text, reporters }: Note): string =>
   reporters ? `${formatIds(reporters)} ${text}` : text;
@@ -47,8 +70,8 @@ export const formatNote = ({ text, reporters }: Note): string =>
 /** A claim about another node names its reporter, because that node may only be out of reach. */
 type Description = readonly [kind: NoteKind, text: string, reporter?: string] | undefined;
 
-const describeLine = (line: JournalLine): Description => {
-  if (line.kind === 'fact') return describeLocalEvent(line.node, line.event);
+const describeLine = (before: DistrictView, line: JournalLine): Description => {
+  if (line.kind === 'fact') return describeLocalEvent(before, line.node, line.event);
   if (line.kind === 'process') return describeProcessEvent(line);
   if (line.kind === 'error') {
     if (line.node !== 'city') return ['trouble', `${line.node}: ${line.message}`];
@@ -68,14 +91,16 @@ const describeProcessEvent = ({
   `${node} ${how ?? standing}`,
 ];
 
-const describeLocalEvent = (node: string, event: Fact): Description => {
+const describeLocalEvent = (before: DistrictView, node: string, event: Fact): Description => {
   switch (event.type) {
     case 'election.elected':
+      if (event.leader !== node && !hasKnownTerm(before, event.leader))
+        return ['view', `${event.leader} is the leader of term ${event.term}`];
       return ['election', `${event.leader} elected leader in term ${event.term}`];
     case 'election.lost':
       return ['election', `lost the leader of term ${event.term}`, node];
     case 'membership.joined':
-      return ['view', `${event.peer} joined`];
+      return ['view', `${event.peer} is a member`];
     case 'membership.left':
       if (event.how === 'failed') return ['view', `lost contact with ${event.peer}`, node];
       return ['view', `${event.peer} left (${event.how})`];
@@ -87,7 +112,7 @@ const describeLocalEvent = (node: string, event: Fact): Description => {
       return ['election', `${node} is merging into cluster ${event.group}`];
     case 'replica.configured':
       return [
-        'election',
+        before.voters.length > 0 ? 'election' : 'view',
         `voters${event.former ? ' (not yet committed)' : ''}: ${event.voters.map((voter) => voter.node).join(', ')}`,
       ];
     case 'replica.committed': {

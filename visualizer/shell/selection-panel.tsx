@@ -1,16 +1,15 @@
 /** Displays the details of the selected node or intersection, and the actions available for it. */
 
-import { nameRole } from '../../protocol/cluster/raft-names.ts';
 import { OrderList } from '../elements/order-list.tsx';
 import type { Action } from '../model/actions.ts';
 import {
+  type DistrictView,
   describeControl,
   formatIntersection,
   type NodeView,
-  roleOf,
-  type Streets,
   topLevelStateOf,
 } from '../model/district-view.ts';
+import { labelRole, labelState } from '../model/role-labels.ts';
 import { formatMilliseconds } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { LinkPanel } from './link-panel.tsx';
@@ -48,7 +47,7 @@ export const SelectionPanel = ({ model }: { model: ViewModel }) => {
           </button>
         </div>
       </section>
-      {selected && <NodePanel model={model} node={selected} streets={district.streets} />}
+      {selected && <NodePanel model={model} node={selected} district={district} />}
       {intersection !== undefined && <OrderList district={district} intersection={intersection} />}
       {described && <SignalsPanel model={model} frame={frame} intersection={described} />}
       {intersection !== undefined && (
@@ -62,15 +61,16 @@ export const SelectionPanel = ({ model }: { model: ViewModel }) => {
 interface NodePanelProps {
   readonly model: ViewModel;
   readonly node: NodeView;
-  readonly streets: Streets;
+  readonly district: DistrictView;
 }
 
-const NodePanel = ({ model, node, streets }: NodePanelProps) => {
-  const intersectionLabel = node.intersection && formatIntersection(streets, node.intersection);
+const NodePanel = ({ model, node, district }: NodePanelProps) => {
+  const intersectionLabel =
+    node.intersection && formatIntersection(district.streets, node.intersection);
   const isRunning = node.standing !== 'down' && node.standing !== 'unknown';
   const control = describeControl(node);
   const details: (readonly [string, string | number | undefined])[] = [
-    ['Role', node.standing === 'stalled' ? 'suspended' : nameRole(roleOf(node))],
+    ['Role', labelRole(district, node)],
     ['Leader', node.leader],
     ['Term', isRunning ? node.term : undefined],
     ['Commit', isRunning ? node.commit : undefined],
@@ -187,7 +187,7 @@ const Machines = ({ node: { machines } }: { node: NodeView }) => {
         {names.map((name) => (
           <div key={name} title={JSON.stringify(machines[name])}>
             <dt>{name}</dt>
-            <dd>{formatStateValue(machines[name])}</dd>
+            <dd>{labelState(name, formatStateValue(machines[name]))}</dd>
           </div>
         ))}
       </dl>

@@ -62,15 +62,15 @@ test('a simulated crash of the leader is replayed as the journal records it, and
   await page.getByRole('tab', { name: 'Statecharts' }).click();
   await seekStep(page, 'Election', 'candidacy');
   await page.getByRole('img', { name: /^election of n\d: candidate.writing/ }).waitFor();
-  const listOutlined = () =>
+  const listBoldLabels = () =>
     page
-      .locator('.edge-label rect')
-      .evaluateAll((boxes) =>
-        boxes
-          .filter((box) => getComputedStyle(box).strokeWidth === '2px')
-          .map((box) => box.nextElementSibling?.textContent),
+      .locator('.edge-label text:first-of-type tspan')
+      .evaluateAll((spans) =>
+        spans
+          .filter((span) => getComputedStyle(span).fontWeight === '650')
+          .map((span) => span.textContent),
       );
-  expect(await listOutlined()).toEqual(['majority of pre-votes']);
+  expect(await listBoldLabels()).toEqual(['majority of pre-votes']);
   await seekStep(page, 'Election', 'votes');
   await page.locator('.chart .spotlight .edge.taken').waitFor();
   await page
@@ -79,7 +79,7 @@ test('a simulated crash of the leader is replayed as the journal records it, and
     .waitFor();
   await seekStep(page, 'Election', 'elected');
   await page.getByRole('img', { name: /^election of n[2-6]: leader/ }).waitFor();
-  expect(await listOutlined()).toEqual(['majority of votes']);
+  expect(await listBoldLabels()).toEqual(['majority of votes']);
   expect(await page.locator('.replay-rule').innerText()).toContain('at most one leader');
   await page.keyboard.press('Shift+ArrowRight');
   await page.locator('.replay-chapters [aria-current]', { hasText: 'Replication' }).waitFor();

@@ -102,7 +102,7 @@ test('a statechart opens at its active state, and keys fit it to the pane and zo
   await page.locator('.chart-pane').press('a');
   expect([await isInPane(''), await isInPane('leader')]).toEqual([false, true]);
   await page.setViewportSize({ width: 390, height: 844 });
-  await expect.poll(() => isInPane('leader'), { timeout: WAIT_MS }).toBe(true);
+  await expect.poll(() => isInPane(''), { timeout: WAIT_MS }).toBe(true);
   expect(errors).toEqual([]);
 });
 
@@ -178,7 +178,10 @@ test('at 1366 × 768 the principal charts fit, and one chart follows every node 
   );
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   expect(await page.locator('[data-trail]', { hasText: 'voting' }).count()).toBeGreaterThan(1);
-  await page.locator(`[data-trail=${leader}]`).getByRole('button', { name: 'prospective' }).click();
+  await page
+    .locator(`[data-trail=${leader}]`)
+    .getByRole('button', { name: 'pre-candidate' })
+    .click();
   await expectNodes('prospective', [leader]);
   await expectNodes('leader', []);
   await page.keyboard.press('Escape');

@@ -47,6 +47,17 @@ test('everything that the web UI loads to start a simulation stays below the siz
   expect(total).toBeLessThan(PAGE_BYTES_MAX);
 });
 
+test('the map keeps its size and place when the start-up banner goes', async () => {
+  const { page } = await open(fixture.browser, `${fixture.url}?district=arterial&t=2500`);
+  const banner = page.getByText('have elected');
+  await banner.waitFor();
+  const measure = () => page.locator('.map canvas').boundingBox();
+  const before = await measure();
+  await page.getByRole('button', { name: 'Live' }).click();
+  await banner.waitFor({ state: 'detached' });
+  expect(await measure()).toEqual(before);
+});
+
 test('the simulation elects a new leader after the leader is killed, and rewinding shows the old leader', async () => {
   const { page, errors } = await open(fixture.browser, `${fixture.url}?seed=5`);
   const former = await waitForLeader(page);

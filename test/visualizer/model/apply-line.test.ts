@@ -16,6 +16,7 @@ import {
 } from '../../../visualizer/model/district-view.ts';
 import { resolveLamps } from '../../../visualizer/model/inferred-lamps.ts';
 import { isCut } from '../../../visualizer/model/network-view.ts';
+import { labelRole } from '../../../visualizer/model/role-labels.ts';
 import { simulateJournal } from '../simulated-journal.ts';
 
 const blank = (): DistrictView => {
@@ -187,6 +188,41 @@ test('identical reports from several nodes are merged into one note with a count
   expect(district.notes).toEqual([
     { t: 1_000, kind: 'election', text: 'n1 elected leader in term 2', by: 3 },
   ]);
+});
+
+test('what an observer or a node finds on arrival is not dated as an event', () => {
+  const formed: Fact = { type: 'genesis.formed', group: 'g' };
+  const { notes } = after(
+    fact('watch', formed),
+    fact('watch', { type: 'election.elected', leader: 'n1', term: 1 }),
+    fact('watch', { type: 'election.elected', leader: 'n2', term: 2 }, 20_000),
+    fact('n1', formed, 40_000),
+    fact('n1', { type: 'election.elected', leader: 'n2', term: 2 }, 40_000),
+    fact('n3', { ...formed, group: 'h', voters: [{ node: 'n3', store: 's' }] }, 60_000),
+  );
+  expect(notes.map(({ t, kind, text }) => [t, kind, text])).toEqual([
+    [1_000, 'view', 'n1 is the leader of term 1'],
+    [20_000, 'election', 'n2 elected leader in term 2'],
+    [60_000, 'election', 'cluster h formed'],
+  ]);
+});
+
+test.each([
+  ['n1', 'prospective', 'pre-candidate'],
+  ['n1', { candidate: 'asking' }, 'candidate'],
+  ['n1', { follower: 'leaderless' }, 'follower'],
+  ['n1', 'leader', 'outdated leader'],
+  ['n2', 'leader', 'leader'],
+  ['n3', { follower: 'following' }, 'learner'],
+])('%s in the state %j is labelled %s', (node, value, label) => {
+  const voters = ['n1', 'n2'].map((id) => ({ node: id, store: id }));
+  const district = after(
+    started('n2'),
+    fact('n2', { type: 'replica.configured', voters, index: 1 }),
+    fact('n2', { type: 'election.elected', leader: 'n2', term: 2 }),
+    { t: 1_000, node, kind: 'state', machine: 'election', value },
+  );
+  expect(labelRole(district, district.nodes.get(node)!)).toBe(label);
 });
 
 test('the oldest notes are dropped when the limit is exceeded', () => {

@@ -2,7 +2,7 @@
  * Finds the corridors of a district from its links. A corridor is a straight street through two or
  * more intersections. For each direction, it lists the signal groups that control through traffic.
  */
-import type { Intersection, Link } from '../../../protocol/district/district.ts';
+import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
 import type { Streets } from '../district-view.ts';
 import { direction, layOutIntersections, type Vector } from '../geometry.ts';
 
@@ -57,12 +57,15 @@ export const findCorridors = ({ intersections, links }: Streets): Corridor[] => 
     const path = orientPath(extendPath(graph, extendPath(graph, [from, to]).toReversed()), byId);
     found.set(path.join(' '), path);
   }
-  const layouts = new Map(layOutIntersections(intersections, links).map((one) => [one.id, one]));
-  const findStraightGroups = (id: string, towards: Vector) =>
-    (layouts.get(id)?.heads ?? [])
-      .filter((head) => head.kind !== 'pedestrian' && !head.hasUnknownApproach)
-      .filter((head) => dot(head.towards, towards) > STRAIGHT_COSINE_MIN && /^$|s/.test(head.turns))
-      .map(({ group }) => group);
+  const byLinks = createGroupFinder(intersections, links);
+  // If a group serves two approaches and only one has a link, only its names reveal the other.
+  const byNames = createGroupFinder(intersections, []);
+  const findStraightGroups: StraightGroupFinder = (id, towards) => {
+    const groups = byLinks(id, towards);
+    if (groups.length > 0) return groups;
+    const candidates = byId.get(id)?.groups.filter(mayServeTwoApproaches) ?? [];
+    return byNames(id, towards).filter((group) => candidates.some((one) => one.id === group));
+  };
   return [...found.entries()]
     .map(([id, path]) => buildCorridor(id, path, graph, findStraightGroups))
     .filter(({ ways }) => ways.length > 0)
@@ -131,6 +134,18 @@ const computeHeading = (
 
 type StraightGroupFinder = (id: string, towards: Vector) => readonly string[];
 
+const createGroupFinder = (
+  intersections: readonly Intersection[],
+  links: readonly Link[],
+): StraightGroupFinder => {
+  const layouts = new Map(layOutIntersections(intersections, links).map((one) => [one.id, one]));
+  return (id, towards) =>
+    (layouts.get(id)?.heads ?? [])
+      .filter((head) => head.kind !== 'pedestrian' && !head.hasUnknownApproach)
+      .filter((head) => dot(head.towards, towards) > STRAIGHT_COSINE_MIN && /^$|s/.test(head.turns))
+      .map(({ group }) => group);
+};
+
 const buildCorridor = (
   id: string,
   path: readonly string[],
@@ -170,6 +185,7 @@ const buildDirection = (
     groups: findThroughGroups(stop.intersection, {
       into: links[k - 1],
       out: links[k],
+      back: graph.links.get(linkKey(ids[k + 1] ?? '', stop.intersection.id)),
       straight: findStraightGroups(stop.intersection.id, computeUpstreamDirection(graph, ids, k)),
     }),
   }));
@@ -197,17 +213,20 @@ const computeUpstreamDirection = (
 interface ThroughMovement {
   readonly into: Link | undefined;
   readonly out: Link | undefined;
+  /** The link in the opposite direction to `out`. */
+  readonly back: Link | undefined;
   /** The signal groups for through traffic, as inferred from the map geometry. */
   readonly straight: readonly string[];
 }
 
 /**
  * Returns the signal groups that control through traffic, as specified by the incoming and outgoing
- * links. At the ends of the corridor, the signal groups are inferred from the map geometry instead.
+ * links. At the ends of the corridor, the signal groups are inferred from the map geometry instead,
+ * or else taken from the only link.
  */
 const findThroughGroups = (
   intersection: Intersection,
-  { into, out, straight }: ThroughMovement,
+  { into, out, back, straight }: ThroughMovement,
 ): string[] => {
   const incomingGroups = into?.toGroups;
   const outgoingGroups = out?.fromGroups;
@@ -217,8 +236,18 @@ const findThroughGroups = (
     .map(({ id }) => id);
   if (incomingGroups && outgoingGroups && specified.length > 0) return specified;
   const onward = specified.filter((id) => straight.includes(id));
-  return onward.length > 0 ? onward : [...straight];
+  const named = intersection.groups
+    .filter(({ id }) => (incomingGroups || outgoingGroups) && specified.includes(id))
+    .filter(mayServeTwoApproaches)
+    .map(({ id }) => id);
+  // A group that also serves the oncoming traffic belongs to this street, not to a side street.
+  const twoWay = named.filter((id) => back?.toGroups?.includes(id));
+  return [onward, [...straight], twoWay].find(({ length }) => length > 0) ?? named;
 };
+
+/** The geometry places a group of one approach. If that is not straight ahead, it is a side street. */
+const mayServeTwoApproaches = ({ movements }: Group): boolean =>
+  !movements || new Set(movements.map(({ from }) => from)).size > 1;
 
 const formatHeading = ({ x, y }: Vector): string => {
   if (Math.abs(x) >= Math.abs(y)) return x >= 0 ? 'eastbound' : 'westbound';

@@ -2,14 +2,14 @@
  * Draws the cluster: its nodes, the messages between them and the cut links. Nodes that cannot
  * reach each other are drawn as separate groups.
  */
+
 import { useRef } from 'preact/hooks';
 import { useSize } from '../../elements/use-size.ts';
-import { describeClusters, viewCluster } from '../../model/clusters.ts';
+import { describeClusters } from '../../model/clusters.ts';
 import {
   type DistrictView,
   hasOwnJournal,
   isVoter,
-  leaderOf,
   type NodeView,
   roleOf,
 } from '../../model/district-view.ts';
@@ -17,6 +17,7 @@ import type { Vector } from '../../model/geometry.ts';
 import { findGroups, listKnownVoters } from '../../model/groups.ts';
 import { isCut, isSevered } from '../../model/network-view.ts';
 import type { Step } from '../../model/replay/step.ts';
+import { isOutdatedLeader, labelRole } from '../../model/role-labels.ts';
 import { compareIds } from '../../model/wording.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { labelOf, selectLabelled } from './arrow-labels.ts';
@@ -58,8 +59,6 @@ export const ClusterDrawing = ({ model, playback, step }: Props) => {
     width,
   );
   const phis = computeLeaderSuspicions(playback);
-  const isOutdated = (node: NodeView) =>
-    roleOf(node) === 'leader' && node !== leaderOf(viewCluster(district, node.group));
   const clusters = describeClusters(district);
   const selected = model.selection.value.node;
   return (
@@ -107,8 +106,9 @@ export const ClusterDrawing = ({ model, playback, step }: Props) => {
                     key={id}
                     node={node}
                     place={place}
+                    role={labelRole(district, node)}
                     isVoter={isVoter(district, node)}
-                    isOutdated={isOutdated(node)}
+                    isOutdated={isOutdatedLeader(district, node)}
                     isSelected={selected === id}
                     phi={phis.get(id)}
                     phiMax={history.timing.suspicionPhi}

@@ -1,4 +1,4 @@
-/** Table of the replicated log, newest entry first. */
+/** Table of the entries whose commit the journal has recorded, newest first. */
 import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { listClusters, logOf } from '../../model/clusters.ts';
@@ -13,53 +13,48 @@ const MAX_DISPLAYED_ENTRIES = 100;
 export const LogTable = ({ playback }: { playback: PlaybackFrame }) => {
   const { district } = playback;
   const log = logOf(district);
+  if (log.length === 0) return null;
   return (
-    <section class="list" aria-label="Log">
+    <section class="list" aria-label="Commits">
       <header>
-        <h2>{listClusters(district).length > 1 ? 'Log of the largest cluster' : 'Log'}</h2>
+        <h2>{listClusters(district).length > 1 ? 'Commits of the largest cluster' : 'Commits'}</h2>
       </header>
-      {log.length === 0 ? (
-        <p class="empty">
-          Plans, orders and membership changes appear here when the cluster commits them.
-        </p>
-      ) : (
-        <ScrollArea class="scrolled" label="Committed entries">
-          <table class="log">
-            <thead>
-              <tr>
-                <th scope="col" class="number">
-                  #
-                </th>
-                <th scope="col" class="number">
-                  Term
-                </th>
-                <th scope="col">Command</th>
-                <th scope="col" class="number">
-                  Time
-                </th>
-              </tr>
-            </thead>
-            <tbody>
-              {log
-                .slice(-MAX_DISPLAYED_ENTRIES)
-                .toReversed()
-                .map(({ index, term, command, atMs }) => (
-                  <tr key={index} title={JSON.stringify(command, null, 1).slice(0, 2000)}>
-                    <td class="number">{index}</td>
-                    <td class="number">{term}</td>
-                    <td>
-                      <code>{command.kind}</code>{' '}
-                      <span class="faint">
-                        {describeSubject({ index, term, command, atMs }, log)}
-                      </span>
-                    </td>
-                    <td class="number">{formatTimestamp(atMs)}</td>
-                  </tr>
-                ))}
-            </tbody>
-          </table>
-        </ScrollArea>
-      )}
+      <ScrollArea class="scrolled" label="Committed entries">
+        <table class="log">
+          <thead>
+            <tr>
+              <th scope="col" class="number">
+                #
+              </th>
+              <th scope="col" class="number">
+                Term
+              </th>
+              <th scope="col">Command</th>
+              <th scope="col" class="number">
+                Time
+              </th>
+            </tr>
+          </thead>
+          <tbody>
+            {log
+              .slice(-MAX_DISPLAYED_ENTRIES)
+              .toReversed()
+              .map(({ index, term, command, atMs }) => (
+                <tr key={index} title={JSON.stringify(command, null, 1).slice(0, 2000)}>
+                  <td class="number">{index}</td>
+                  <td class="number">{term}</td>
+                  <td>
+                    <code>{command.kind}</code>{' '}
+                    <span class="faint">
+                      {describeSubject({ index, term, command, atMs }, log)}
+                    </span>
+                  </td>
+                  <td class="number">{formatTimestamp(atMs)}</td>
+                </tr>
+              ))}
+          </tbody>
+        </table>
+      </ScrollArea>
     </section>
   );
 };

@@ -1,10 +1,11 @@
 /** One node of the cluster drawing, with its role, its term and its opinion of the leader. */
 import { roleSymbolOf } from '../../elements/badge.ts';
-import { isRunning, type NodeView, roleOf, topLevelStateOf } from '../../model/district-view.ts';
+import { isRunning, type NodeView, roleOf } from '../../model/district-view.ts';
 import type { Place } from './layout.ts';
 
 interface Props {
   readonly node: NodeView;
+  readonly role: string;
   readonly place: Place;
   readonly isVoter: boolean;
   /** True if the node believes that it leads, while another leads a later term. */
@@ -17,19 +18,6 @@ interface Props {
   readonly tag: string | undefined;
   readonly onSelect: () => void;
 }
-
-export const isPreCandidate = (node: NodeView): boolean =>
-  topLevelStateOf(node.machines['election']) === 'prospective';
-
-/** Returns the node's role in Raft's terms. */
-const nameRole = ({ node, isVoter, isOutdated }: Props): string => {
-  if (isOutdated) return 'outdated leader';
-  if (node.standing === 'stalled') return 'suspended';
-  const role = roleOf(node);
-  if (isPreCandidate(node)) return 'pre-candidate';
-  if (role !== 'backup' && role !== 'leaderless') return role;
-  return isVoter ? 'follower' : 'learner, no vote';
-};
 
 const describeOpinion = (node: NodeView, { phi, phiMax }: Props) => {
   const { leader, lostLeader = '' } = node;
@@ -47,9 +35,8 @@ const describeOpinion = (node: NodeView, { phi, phiMax }: Props) => {
 };
 
 export const NodeCard = (props: Props) => {
-  const { node, place, isVoter, isSelected, tag, onSelect } = props;
+  const { node, role, place, isVoter, isSelected, tag, onSelect } = props;
   const { x, y, width, height, isSmall } = place;
-  const role = nameRole(props);
   const term = isRunning(node) ? `term ${node.term}` : '';
   const opinion = describeOpinion(node, props);
   const details = [role, term, opinion?.text, tag].filter(Boolean).join(', ');

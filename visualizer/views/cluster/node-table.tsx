@@ -1,7 +1,6 @@
 /** Table of nodes, showing each node's own state and its status as observed by its peers. */
 
 import { signal } from '@preact/signals';
-import { nameRole } from '../../../protocol/cluster/raft-names.ts';
 import { countToleratedFailures } from '../../../protocol/quorum-status.ts';
 import { roleSymbolOf } from '../../elements/badge.ts';
 import { indexClusterViews, listClusters } from '../../model/clusters.ts';
@@ -14,9 +13,9 @@ import {
   type NodeView,
   roleOf,
 } from '../../model/district-view.ts';
+import { labelRole } from '../../model/role-labels.ts';
 import { formatByteRate, formatMilliseconds } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
-import { isPreCandidate } from './node-card.tsx';
 import { computeSuspicionLevels } from './suspicion-level.ts';
 
 interface Props {
@@ -144,9 +143,6 @@ interface RowProps {
 const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi }: RowProps) => {
   const isSelected = model.selection.value.node === node.node;
   const role = node.standing === 'stalled' ? 'suspended' : roleOf(node);
-  const isLearner = !isVoter && district.voters.length > 0;
-  const roleName =
-    role === 'candidate' && isPreCandidate(node) ? 'pre-candidate' : nameRole(role, { isLearner });
   const isUp = isRunning(node);
   const control = isUp ? describeControl(node) : undefined;
   const select = () => {
@@ -162,8 +158,10 @@ const Row = ({ model, node, district, runningCount, isLeader, isVoter, leaderPhi
         <span class="faint">{node.intersection}</span>
       </th>
       <td class={`role ${isLeader ? 'leader' : role}`}>
-        <span aria-hidden="true">{role !== 'candidate' && roleSymbolOf(node)}</span> {roleName}
+        <span aria-hidden="true">{role !== 'candidate' && roleSymbolOf(node)}</span>{' '}
+        {labelRole(district, node)}
         {isVoter && <span class="faint"> voter</span>}
+        {role === 'leaderless' && ', no leader'}
       </td>
       <td class="number" data-label="term">
         {isUp ? node.term : ''}

@@ -4,10 +4,10 @@
 
 import { useMemo } from 'preact/hooks';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { nameRole } from '../../../protocol/cluster/raft-names.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { formatIntersection, roleOf } from '../../model/district-view.ts';
+import { formatIntersection } from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
+import { labelRole } from '../../model/role-labels.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 
 export const MapText = ({ model }: PaneProps) => {
@@ -21,7 +21,7 @@ export const MapText = ({ model }: PaneProps) => {
         const { lamps } = resolveLamps(district, intersection);
         const nodeLabels = nodesOf(intersection).flatMap((id) => {
           const node = nodes.get(id);
-          return node ? [`${id} ${nameRole(roleOf(node))}`] : [];
+          return node ? [`${id} ${labelRole(district, node)}`] : [];
         });
         const heading = `${formatIntersection(streets, intersection.id)}: ${nodeLabels.join(', ')}`;
         return <Row key={intersection.id} id={intersection.id} heading={heading} lamps={lamps} />;

@@ -50,7 +50,8 @@ export const TrafficPanel = ({ model }: PaneProps) => {
         <i class="bar" /> {inside} on the roads <i class="bar stands" /> {queue} queued
         {outside > 0 && <span class="warn"> {outside} waiting to enter</span>}
       </p>
-      {delayS !== undefined && <p>mean delay {delayS.toFixed(0)} s (last five minutes)</p>}
+      {/* The line is always there, because the map is laid out around this panel. */}
+      <p>mean delay {delayS?.toFixed(0) ?? '–'} s (last five minutes)</p>
     </section>
   );
 };

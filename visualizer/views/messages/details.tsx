@@ -1,7 +1,9 @@
 /** The detail panel for the selected message: sender, receivers, cause, effects and contents. */
+
 import { useEffect, useState } from 'preact/hooks';
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import { labelState } from '../../model/role-labels.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
@@ -159,7 +161,8 @@ const EffectText = ({ effect, onSelect }: { effect: Effect; onSelect: (key: stri
     return <span title={JSON.stringify(effect.event)}>{effect.event.type}</span>;
   return (
     <span>
-      {effect.machine} enters <code>{formatStateValue(effect.value)}</code>
+      {effect.machine} enters{' '}
+      <code>{labelState(effect.machine, formatStateValue(effect.value))}</code>
     </span>
   );
 };

@@ -18,11 +18,11 @@ import { buildSequenceScene, type SequenceScene } from './scene.ts';
 import { Sequence } from './sequence.tsx';
 import { MessageText } from './text-alternative.tsx';
 import { TimeColumn } from './time-column.tsx';
-import { INITIAL_SELECTION } from './type-selection.ts';
+import type { TypeSelection } from './type-selection.ts';
 import './messages.css';
 
 /** This state is at module level so that it persists when the user switches views. */
-const types = signal(INITIAL_SELECTION);
+const types = signal<TypeSelection | undefined>(undefined);
 const selectedKey = signal<string | undefined>(undefined);
 
 export const MessagesPane = ({ model }: PaneProps) => {
@@ -60,7 +60,7 @@ const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) 
       <div class="messages-main">
         <MessageFilter
           counts={scene.counts}
-          selection={types.value}
+          selection={scene.types}
           onChange={(next) => {
             types.value = next;
           }}
@@ -205,6 +205,6 @@ const Legend = ({ omittedCount }: { omittedCount: number }) => (
     <li class="bad">✕ lost</li>
     <li class="faint">┄ may still arrive</li>
     <li class="leads">★ becomes leader</li>
-    {omittedCount > 0 && <li>{omittedCount} more nodes; select one on the map to show it</li>}
+    {omittedCount > 0 && <li>{omittedCount} not shown; select a node on the map to show it</li>}
   </ul>
 );

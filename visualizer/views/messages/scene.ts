@@ -4,13 +4,18 @@
 
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
-import type { PlaybackFrame } from '../../view-model/view-model.ts';
+import type { History } from '../../model/history.ts';
 import { findCausalChain, indexEffects } from './chain.ts';
 import { type Columns, countFittingColumns, layOutColumns } from './columns.ts';
 import { collectExchanges, countMessagesByType, type Exchange } from './exchange.ts';
 import { createPresenceTracker, type PresenceChange } from './presence.ts';
 import { layOutRows, type Rows } from './rows.ts';
-import { isTypeShown, type TypeSelection } from './type-selection.ts';
+import {
+  IDLE_SELECTION,
+  isTypeShown,
+  RAFT_SELECTION,
+  type TypeSelection,
+} from './type-selection.ts';
 
 /** Limits on how far back the journal is scanned for messages, in time and in lines. */
 const WINDOW_MS = 60_000;
@@ -26,6 +31,7 @@ export interface LeaderMark {
 }
 
 export interface SequenceScene {
+  readonly types: TypeSelection;
   readonly columns: readonly string[];
   /** Number of nodes that are omitted because they do not fit in the sequence diagram. */
   readonly omittedCount: number;
@@ -42,14 +48,15 @@ export interface SequenceScene {
 }
 
 export interface SceneOptions {
-  readonly types: TypeSelection;
+  /** Default: elections and replication, or heartbeats while there are none of those. */
+  readonly types: TypeSelection | undefined;
   readonly selectedKey: string | undefined;
   readonly node: string | undefined;
   readonly widthPx: number;
 }
 
 export const buildSequenceScene = (
-  { history, t, district }: PlaybackFrame,
+  { history, t, district }: { history: History; t: number; district: DistrictView },
   options: SceneOptions,
 ): SequenceScene => {
   const lines = history.between(t - WINDOW_MS, t, MAX_LINES);
@@ -57,11 +64,24 @@ export const buildSequenceScene = (
   const before = history.at(fromMs);
   const { columns, omittedCount } = pickColumns(district, lines, options);
   const visibleNodes = new Set(columns);
-  const includesType = (type: string) => isTypeShown(options.types, type);
-  const exchanges = collectExchanges({ district: before, lines, untilMs: t, includesType })
-    .filter(({ from }) => visibleNodes.has(from))
-    .slice(-MAX_DISPLAYED_MESSAGES)
-    .map((exchange) => restrictToNodes(exchange, visibleNodes));
+  const collect = (types: TypeSelection) =>
+    collectExchanges({
+      district: before,
+      lines,
+      untilMs: t,
+      includesType: (type) => isTypeShown(types, type),
+    })
+      .filter(({ from }) => visibleNodes.has(from))
+      .slice(-MAX_DISPLAYED_MESSAGES)
+      .map((exchange) => restrictToNodes(exchange, visibleNodes));
+  let types = options.types ?? RAFT_SELECTION;
+  let exchanges = collect(types);
+  // The snapshot that an observer fetches on arrival is no activity of the cluster.
+  const isForNode = ({ to }: Exchange) => to === 'all' || district.nodes.has(to);
+  if (!options.types && !exchanges.some(isForNode)) {
+    types = IDLE_SELECTION;
+    exchanges = collect(types);
+  }
   const firstMs = exchanges[0]?.sentAtMs ?? t;
   const presence = createPresenceTracker(before);
   for (const line of lines) presence.observe(line);
@@ -75,6 +95,7 @@ export const buildSequenceScene = (
   const frame = layOutColumns(columns, exchanges, options.widthPx);
   const annotations = [...presenceChanges, ...marks];
   return {
+    types,
     columns,
     omittedCount,
     exchanges,

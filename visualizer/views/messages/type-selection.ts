@@ -45,7 +45,10 @@ export const MESSAGE_KINDS = {
   Heartbeats: ['detector.beat'],
 } satisfies Record<string, readonly MessageType[]>;
 
-export const INITIAL_SELECTION = selectOnly([
+export const RAFT_SELECTION = selectOnly([
   ...MESSAGE_KINDS.Elections,
   ...MESSAGE_KINDS['Log replication'],
 ]);
+
+/** For a cluster that has neither elected nor committed lately. */
+export const IDLE_SELECTION = toggleTypes(RAFT_SELECTION, MESSAGE_KINDS.Heartbeats);

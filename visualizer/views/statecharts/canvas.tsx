@@ -25,6 +25,8 @@ interface Props extends DrawingProps {
 }
 
 const CLICKABLE = '[data-state], [data-from], [data-token], [data-fold]';
+/** A phone shows too little of a chart at a readable size, so there the chart opens fitted. */
+const PHONE_QUERY = '(max-width: 600px)';
 const ZOOM_STEP = 1.25;
 const PAN_STEP_PX = 60;
 const SCALE_EXTENT: [number, number] = [0.05, 3];
@@ -45,7 +47,7 @@ export const Canvas = (props: Props) => {
     behaviour.transform(select(pane.current), zoomIdentity.translate(x, y).scale(scale));
   };
   const show = (box: Box) => moveTo((size) => fitViewport(box, size));
-  const fit = () => show({ x: 0, y: 0, width: layout.width, height: layout.height });
+  const showAll = () => show({ x: 0, y: 0, width: layout.width, height: layout.height });
   const zoomBy = (factor: number) => () => {
     if (pane.current) behaviour.scaleBy(select(pane.current), factor);
   };
@@ -58,7 +60,8 @@ export const Canvas = (props: Props) => {
   const showActive = () => activeBox && show(activeBox);
   const reset = useRef(() => {});
   reset.current = () => {
-    moveTo((size) => readableViewport(layout, activeBox, size));
+    if (matchMedia(PHONE_QUERY).matches) showAll();
+    else moveTo((size) => readableViewport(layout, activeBox, size));
     hasUserMoved.current = false;
   };
 
@@ -86,7 +89,7 @@ export const Canvas = (props: Props) => {
     '+': zoomBy(ZOOM_STEP),
     '=': zoomBy(ZOOM_STEP),
     '-': zoomBy(1 / ZOOM_STEP),
-    '0': fit,
+    '0': showAll,
     a: showActive,
     ArrowLeft: panBy(PAN_STEP_PX, 0),
     ArrowRight: panBy(-PAN_STEP_PX, 0),
@@ -131,13 +134,14 @@ export const Canvas = (props: Props) => {
         >
           <Icon name="minus" />
         </button>
-        <button type="button" aria-label="Fit to view" title="Fit to view (0)" onClick={fit}>
+        <button type="button" aria-label="Fit to view" title="Fit to view (0)" onClick={showAll}>
           <Icon name="fit" />
         </button>
       </div>
       <div
         class="chart-pane"
         ref={pane}
+        style={{ '--chart-ratio': `${layout.width} / ${layout.height}` }}
         role="img"
         aria-label={`${title}: ${state}`}
         onKeyDown={onKeyDown}

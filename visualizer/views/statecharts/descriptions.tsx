@@ -1,5 +1,7 @@
 /** Lists the descriptions of the active states, or of a selected one, with their transitions. */
+
 import { useEffect, useState } from 'preact/hooks';
+import { labelState } from '../../model/role-labels.ts';
 import { type Chart, type ChartState, flattenStates } from './chart.ts';
 import { formatNamedTrigger } from './transition-label.ts';
 
@@ -46,7 +48,7 @@ export const Descriptions = ({ chart, active, selectedPath, onSelect }: Props) =
         <option value={-1}>Active states</option>
         {states.map(({ path, name }, index) => (
           <option key={path} value={index}>
-            {path || name}
+            {labelWithId(chart, path) || name}
           </option>
         ))}
       </select>
@@ -59,10 +61,16 @@ export const Descriptions = ({ chart, active, selectedPath, onSelect }: Props) =
   );
 };
 
+/** Adds the id under which the source and the journal have the state, if that differs. */
+const labelWithId = ({ name }: Chart, path: string): string => {
+  const label = labelState(name, path);
+  return label === path ? path : `${label} (${path})`;
+};
+
 const StateDescription = ({ chart, state }: { chart: Chart; state: ChartState }) => (
   <>
     <p>
-      <strong>{state.path || state.name}</strong> {state.description}
+      <strong>{labelWithId(chart, state.path) || state.name}</strong> {state.description}
     </p>
     <dl>
       {chart.transitions
@@ -78,7 +86,7 @@ const StateDescription = ({ chart, state }: { chart: Chart; state: ChartState })
                     {` [${guardExpression ? `${guard} = ${guardExpression}` : guard}]`}
                   </span>
                 )}
-                {to && ` → ${to}`}
+                {to && ` → ${labelState(chart.name, to)}`}
               </dt>
               <dd>{description}</dd>
             </div>

@@ -11,7 +11,9 @@
  *   start and end at its border.
  * - The graph has an invisible root, so that the machine is laid out like any other node.
  */
+
 import type { ElkExtendedEdge, ElkNode } from 'elkjs/lib/elk-api.js';
+import { labelState } from '../../model/role-labels.ts';
 import { type Chart, type ChartState, type ChartTransition, isWithin } from './chart.ts';
 import { estimateNameWidth, estimateTextSize, LINE_PX } from './text-size.ts';
 import {
@@ -163,7 +165,11 @@ export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph
     };
   };
 
-  const machine = buildNode(chart.root);
+  const states = chart.root.states.map((one) => ({
+    ...one,
+    name: labelState(chart.name, one.path),
+  }));
+  const machine = buildNode({ ...chart.root, states });
   for (const { from, to, transitions } of groups) connect(from, to, transitions);
   const root = { id: 'invisible', children: [machine], edges: elkEdges };
   return { root, nodes, edges };

@@ -4,6 +4,7 @@
  */
 
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
+import { labelState } from '../../model/role-labels.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { listActiveStates } from './activity.ts';
@@ -51,8 +52,8 @@ export const MachineDetails = ({
               </button>
             </p>
             <p class="values">
-              {formatStateValue(step.from)} <span class="faint">→</span>{' '}
-              <strong>{formatStateValue(step.to)}</strong>
+              {labelState(chart.name, formatStateValue(step.from))} <span class="faint">→</span>{' '}
+              <strong>{labelState(chart.name, formatStateValue(step.to))}</strong>
             </p>
             <p title="Inferred from the preceding event, because a journal records only states">
               {describeCause(step)}

@@ -1,7 +1,9 @@
 /** Controls for selecting a node and a machine. Lists all machines with their current states. */
+
 import type { Signal } from '@preact/signals';
 import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
 import { type DistrictView, listNodesById } from '../../model/district-view.ts';
+import { labelState } from '../../model/role-labels.ts';
 import type { Chart } from './chart.ts';
 import { formatStateValue } from './implementation-names.ts';
 
@@ -59,7 +61,7 @@ export const MachinePicker = (props: Props) => {
             onClick={() => onSelectMachine(name)}
           >
             <span>{name}</span>
-            <span class="faint">{formatStateValue(machines?.[name]) || '–'}</span>
+            <span class="faint">{labelState(name, formatStateValue(machines?.[name])) || '–'}</span>
           </button>
         ))}
       </div>

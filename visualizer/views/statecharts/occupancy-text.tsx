@@ -1,4 +1,5 @@
 /** Text alternative of the node names in a statechart, for screen readers. */
+import { labelState } from '../../model/role-labels.ts';
 import { type Chart, flattenStates } from './chart.ts';
 import type { Occupancy } from './node-tokens.ts';
 
@@ -8,7 +9,7 @@ export const OccupancyText = ({ chart, occupancy }: { chart: Chart; occupancy: O
       .filter(({ path, states }) => states.length === 0 && occupancy.has(path))
       .map(({ path, name }) => (
         <li key={path}>
-          {path || name}: {occupancy.get(path)?.join(', ')}
+          {labelState(chart.name, path) || name}: {occupancy.get(path)?.join(', ')}
         </li>
       ))}
   </ul>

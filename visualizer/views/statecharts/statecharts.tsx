@@ -9,6 +9,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { compareMachines } from '../../../actors/observability/principal-machines.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { leaderOf } from '../../model/district-view.ts';
+import { labelState } from '../../model/role-labels.ts';
 import type { ReplayPosition } from '../../view-model/replay-player.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { ReplayBar } from '../cluster/replay-bar.tsx';
@@ -133,7 +134,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
           {(layout) => (
             <Canvas
               title={title}
-              state={formatStateValue(value) || 'not running'}
+              state={labelState(chart.name, formatStateValue(value)) || 'not running'}
               layout={layout}
               active={listActiveStates(value)}
               taken={taken}

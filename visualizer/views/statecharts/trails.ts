@@ -2,6 +2,7 @@
  * Finds the states through which each node passed in a machine's latest burst of transitions. An
  * election is over in milliseconds, so the live chart shows only its result.
  */
+import { labelState } from '../../model/role-labels.ts';
 import { formatStateValue } from './implementation-names.ts';
 import { isCurrentState, type JournalPosition } from './last-step.ts';
 
@@ -32,7 +33,7 @@ export const findTrails = (position: JournalPosition, machine: string): Trail[] 
     LINES_MAX,
   )) {
     if (line.kind !== 'state' || line.machine !== machine || line.t > latestMs) continue;
-    const step = { atMs: line.t, state: formatStateValue(line.value) };
+    const step = { atMs: line.t, state: labelState(machine, formatStateValue(line.value)) };
     const states = [...(recent.get(line.node) ?? []), step].slice(-STATES_MAX);
     recent.set(line.node, states);
     if (isCurrentState(line, position.district)) trails.set(line.node, states);

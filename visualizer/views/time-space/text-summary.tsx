@@ -45,6 +45,8 @@ const fullBandwidthMs = ({ planned, way }: WayScene): number =>
 const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) => {
   const { planned, way } = wayScene;
   if (!planned) return 'no plan available';
+  const unknown = way.stops.find(({ groups }) => groups.length === 0)?.intersection.id;
+  if (unknown !== undefined) return `band unknown: no through group is known at ${unknown}`;
   const count = way.stops.length;
   if (planned.stops < count) {
     const partialBand =
