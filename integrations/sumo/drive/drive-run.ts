@@ -78,6 +78,16 @@ export interface DriveSetup extends RequestSetup {
   readonly discardsOutputs?: boolean | undefined;
   /** Called after each simulation step. */
   readonly onProgress?: ((progress: DriveProgress) => void) | undefined;
+  /** Lets a check examine each step. The run waits for it. */
+  readonly onStep?: ((state: DriveStep) => Promise<void>) | undefined;
+}
+
+/** The true state of a run at the end of a step, before the nodes have its sensor readings. */
+export interface DriveStep {
+  readonly districts: Districts;
+  readonly traffic: RunningScenario;
+  readonly step: ScenarioStep;
+  readonly lamps: ReadonlyMap<string, Lamps>;
 }
 
 export interface DriveOutcome extends FaultOutcome, LightSummary, RequestOutcome, RunFigures {
@@ -300,7 +310,7 @@ const runSteps = async (
     requests,
   }: RunComponents,
 ): Promise<{ sumoMs: number; fallback: FallbackTime }> => {
-  const { scenario, district, keptPrograms, endS, faults = [], onProgress } = setup;
+  const { scenario, district, keptPrograms, endS, faults = [], onProgress, onStep } = setup;
   const { beginS } = scenario;
   const { measuredFromS = beginS } = setup;
   const { stepS } = traffic;
@@ -350,6 +360,7 @@ const runSteps = async (
     recording.observe((k + 1) * stepS * 1000, step.sightings);
     redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
     if (traffic.timeS >= measuredFromS) pedestrianWaits.observe(step.people, stepS);
+    if (onStep) await onStep({ districts, traffic, step, lamps: shown });
     const frames = detection.filter(step.reads);
     for (const [id, frame] of frames) if (!keptPrograms?.has(id)) log?.sense(id, frame, endMs);
     const timeS = (endMs - originMs) / 1000;
