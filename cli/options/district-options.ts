@@ -37,7 +37,7 @@ export const districtOption = (): Option =>
 export const lightsOption = (): Option =>
   new Option(
     '--lights <a,b…>',
-    'control only these traffic lights, as in a pilot; the others keep SUMO’s program (default: all)',
+    'control only these traffic lights, as in a pilot; the others keep SUMO’s program; "all" includes those that keep it by default',
   ).argParser(commaSeparatedList());
 
 export const asFiledOption = (): Option =>

@@ -12,7 +12,7 @@ const formatLights = (lights: readonly string[]): string => {
 };
 
 export const formatComparison = (
-  { meanDelayS, controlledLights, lightCount, teleports }: DriveOutcome,
+  { meanDelayS, controlledLights, lightCount, keptPrograms, teleports }: DriveOutcome,
   {
     existingDelayS,
     existingTeleports = 0,
@@ -35,7 +35,8 @@ export const formatComparison = (
   return [
     `delay per vehicle: ${meanDelayS.toFixed(1)} s with Greenwave${existing}${change}`,
     `Greenwave controlled ${controlledLights.length} of ${pluralise(lightCount, 'traffic light')}` +
-      (others > 0 ? `; ${others} stayed with SUMO, with unchanged programs and times` : ''),
+      (others > 0 ? `; ${others} stayed with SUMO, with unchanged programs and times` : '') +
+      (keptPrograms.length > 0 ? ' (--lights all tries the kept lights too)' : ''),
     notCompared === undefined
       ? `lights that got clearly worse: ${formatLights(worse) || 'none'}`
       : `there is no percentage, because ${notCompared}`,

@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { findSumo } from '../../integrations/sumo/io/executables.ts';
 import { performRun } from '../../studies/comparison/study-run.ts';
 import { Sandbox } from '../e2e/processes.ts';
@@ -61,13 +62,14 @@ const drive = async (words: string) =>
 describe.skipIf(!canRun)('two lights with no room between them', () => {
   beforeAll(() => {
     writeStreet('pair', [0, 14]);
-    writeStreet('street', [0, 40, 100]);
+    writeStreet('street', [0, 14, 100]);
+    writeStreet('divided', [0, 40, 100]);
   });
 
   test('stay with SUMO, and the summary begins with the comparison', async () => {
     const { stdout, stderr } = await run('drive street.sumocfg');
     expect(stdout).toMatch(
-      /^delay per vehicle: \S+ s with Greenwave, \S+ s with the existing program \(\S+ %\)\nGreenwave controlled 1 of 3 .*\n.*clearly worse.*\n.*one seed/,
+      /^delay per vehicle: \S+ s with Greenwave, \S+ s with the existing program \(\S+ %\)\nGreenwave controlled 1 of 3 .*--lights all.*\n.*clearly worse.*\n.*one seed/,
     );
     expect(stderr.match(/^warning: x\d: .*/gm)).toEqual([
       expect.stringMatching(/x0: has no room .* x1.*SUMO keeps control/),
@@ -108,6 +110,7 @@ describe.skipIf(!canRun)('two lights with no room between them', () => {
 
   test.each([
     ['street.sumocfg --lights x0', 'x0'],
+    ['street.sumocfg --lights all', 'x0 x1 x2'],
     ['street.sumocfg --kill n2@1', 'x1 x2'],
     ['street.sumocfg --cut n1-n3@1', 'x0 x2'],
     ['street.sumocfg --kill leader@1', 'x2'],
@@ -115,6 +118,17 @@ describe.skipIf(!canRun)('two lights with no room between them', () => {
     ['pair.sumocfg --controller cat', 'x0 x1'],
   ])('keep the nodes that %s needs', async (words, lights) => {
     expect((await drive(`${words} --until 5`)).controlledLights.join(' ')).toBe(lights);
+  });
+
+  test.each([
+    [{}, []],
+    [{ sensing: 'loops' }, ['x0', 'x1']],
+    [{ sensing: 'vehicles,connected=20%' }, ['x0', 'x1']],
+    [{ control: 'actuated' }, ['x0', 'x1']],
+    [{ control: 'max-pressure' }, ['x0', 'x1']],
+  ] as const)('with room for three cars, a run with %j keeps %j', async (options, lights) => {
+    const { keptPrograms } = await prepareDrive(sandbox.path('divided.sumocfg'), options, () => {});
+    expect([...(keptPrograms?.keys() ?? [])]).toEqual(lights);
   });
 
   test('are imported with a warning, and that file runs as it is', async () => {

@@ -34,10 +34,12 @@ export const prepareDrive = async (
   const { maxDistrictSize, killNodes = [], cutLinks = [] } = options;
   const scenario = await readScenario(file, { reach: options.rootDirectory });
   const period = resolvePeriod(scenario, options);
-  const detection = parseDetection(options.sensing ?? DRIVE_DEFAULTS.sensing);
+  const { sensing = DRIVE_DEFAULTS.sensing, control = DRIVE_DEFAULTS.control } = given;
+  const detection = parseDetection(sensing);
   const settings = {
     control: options.control ?? DRIVE_DEFAULTS.control,
     sensing: detection.level,
+    tracksVehicles: control === 'adaptive' && sensing === 'vehicles',
     amber: options.amberS,
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,

@@ -12,7 +12,8 @@ const NAMES_SHOWN_MAX = 20;
 
 /**
  * Returns the part of a district that has the given lights. A name is the id of an intersection or
- * of its traffic light in SUMO. `source` is the file to name in an error. Throws `OperatorError`.
+ * of its traffic light in SUMO, and `all` alone selects every light. `source` is the file to name in
+ * an error. Throws `OperatorError`.
  */
 export const selectLights = (
   district: DistrictFile,
@@ -24,6 +25,7 @@ export const selectLights = (
     ...intersections.map((one) => [findLight(one, signals), one.id] as const),
     ...intersections.map(({ id }) => [id, id] as const),
   ]);
+  if (names.join() === 'all' && !idsByName.has('all')) return district;
   const unknown = names.filter((name) => !idsByName.has(name));
   if (unknown.length > 0 || names.length === 0) {
     const ids = intersections.map(({ id }) => id);

@@ -41,6 +41,8 @@ import { findUnusedPriority } from './unused-priority.ts';
 export interface SignalSettings {
   readonly control: Control;
   readonly sensing?: Sensing;
+  /** True if the planner decides, with a flawless tracker. */
+  readonly tracksVehicles?: boolean;
   readonly amber?: number | undefined;
   readonly redClearance: number | 'network';
   readonly minGreen: number;
@@ -147,6 +149,7 @@ const importWithSettings = (scenario: Scenario, settings: SignalSettings, lights
   const options = {
     ...times,
     skipsRecall,
+    tracksVehicles: settings.tracksVehicles ?? false,
     lightsMax,
     trustsGeometry: settings.trustsGeometry ?? false,
   };

@@ -11,6 +11,7 @@ const CAR_M = 7.5;
 /**
  * Lights that feed each other need more room, because each queue can block the other's exit. On a
  * busy divided road, control by loops doubled the delay with room for three cars, and kept it with six.
+ * A planner that knows every vehicle's position and turn needs only the room for one car.
  */
 const TWO_WAY_M_MIN = 5 * CAR_M;
 
@@ -18,13 +19,15 @@ const TWO_WAY_M_MIN = 5 * CAR_M;
 export const findCloseLights = (
   lights: readonly Light[],
   roads: RoadSearch,
+  { tracksVehicles = false }: { readonly tracksVehicles?: boolean },
 ): Map<string, string> => {
   const ids = new Set(lights.map(({ id }) => id));
   const storagesM = new Map(lights.map((light) => [light.id, measureStoragesM(light, ids, roads)]));
   const neighbours = new Map<string, string>();
   for (const [id, ahead] of storagesM) {
     for (const [next, storageM] of ahead) {
-      if (storageM < CAR_M || storagesM.get(next)?.has(id)) neighbours.set(id, next).set(next, id);
+      const needsMore = !tracksVehicles && storagesM.get(next)?.has(id);
+      if (storageM < CAR_M || needsMore) neighbours.set(id, next).set(next, id);
     }
   }
   return neighbours;

@@ -47,6 +47,8 @@ export interface ImportOptions extends TimingOverrides, DistrictNameOptions {
   readonly lightsMax?: number;
   /** True if control does not depend on loops or cameras, so that short lanes need no recall. */
   readonly skipsRecall?: boolean;
+  /** True if adaptive control knows every vehicle, so that lights may be closer to each other. */
+  readonly tracksVehicles?: boolean;
   /** If true, the geometry replaces assumptions between the junctions of one traffic light. */
   readonly trustsGeometry?: boolean;
 }
@@ -84,7 +86,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     predecessors: indexPredecessors(network),
   };
   const search = createRoadSearch(network);
-  const closeLights = findCloseLights(lights, search);
+  const closeLights = findCloseLights(lights, search, options);
   const keptPrograms = new Map<string, KeptProgram>();
   const relaxations: Warning[] = [];
   const intersections = lights.flatMap((light, k) => {
