@@ -237,10 +237,10 @@ export const SPACING_M_MIN = 5;
 export const FRONT_M_MAX = 20;
 /** Number of samples after which an old sample has about one third of its weight. */
 export const SAMPLES_MAX = 50;
-/** Weight of samples of one kind that proves a tracker complete, or poor. */
+/** Weight of samples with a detected vehicle that proves a tracker complete. */
 export const PROOF_SAMPLES = 1.5;
-/** The first undetected vehicles prove nothing if they are a small share of all stops. */
-export const OUTLIERS = { samples: 5, share: 0.15 };
+/** Less weight of samples with an undetected vehicle proves nothing. */
+export const OUTLIER_SAMPLES = 5;
 /** About half of the undetected vehicles are in samples that are skipped as doubtful. */
 export const UNSEEN_WEIGHT = 2;
 /** The detection rate that is assumed without samples, and its weight in samples. */

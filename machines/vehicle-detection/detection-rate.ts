@@ -6,7 +6,8 @@
  * that one is detected is a sample of the detection rate (compare Wong et al. 2019, *On the
  * estimation of connected vehicle penetration rate based on single-source connected vehicle data*).
  * Vehicles also stop for other reasons, such as a side road or a bus stop, so doubtful samples are
- * skipped and a few undetected vehicles do not count against the tracker.
+ * skipped and a few undetected vehicles do not count against the tracker. That also holds for the very
+ * first samples: one false sample would multiply all flows by 20, and give long greens to nobody.
  *
  * The rate decides whether the node trusts the readings, adds estimated vehicles
  * (`unseen-demand.ts`), or leaves adaptive control (`estimate-quality.ts`).
@@ -21,7 +22,7 @@ import {
   CONNECTED_SEEN_MIN,
   DETECTION_PRIOR,
   FRONT_M_MAX,
-  OUTLIERS,
+  OUTLIER_SAMPLES,
   PARTIAL,
   PROOF_SAMPLES,
   RATE_MIN,
@@ -46,8 +47,6 @@ export interface DetectionRate {
   /** Recent samples in which the vehicle ahead was detected, and those in which it was not. */
   readonly seen: number;
   readonly unseen: number;
-  /** Number of vehicles that have stopped, including the heads of queues. */
-  readonly stops: number;
   /** Total stopped time of each vehicle in range that has stopped, in seconds. */
   readonly stopsS: Pairs<number>;
   /** The shortest distance from the stop line at which a vehicle has stopped on each lane. */
@@ -58,7 +57,6 @@ export const initialDetectionRate: DetectionRate = {
   level: 'unproven',
   seen: 0,
   unseen: 0,
-  stops: 0,
   stopsS: [],
   frontsM: [],
 };
@@ -88,13 +86,12 @@ export const updateDetectionRate = (
   const approachOf = (lane: string) => lanes.find(({ id }) => id === lane)?.approach ?? lane;
   const stoppedS = new Map(previous.stopsS);
   const stopsS: [string, number][] = [];
-  let { seen, unseen, stops, frontsM } = previous;
+  let { seen, unseen, frontsM } = previous;
   for (const one of vehicles) {
     const beforeS = stoppedS.get(one.vehicle) ?? 0;
     const totalS = beforeS + (one.speedMps < STOPPED_MPS ? stepS : 0);
     if (totalS > 0) stopsS.push([one.vehicle, totalS]);
     if (beforeS >= SAMPLE_AFTER_S || totalS < SAMPLE_AFTER_S) continue;
-    stops += 1;
     const frontM = valueAt(frontsM, one.lane);
     if (lanes.some(({ id }) => id === one.lane) && one.distanceM < (frontM ?? Infinity))
       frontsM = withPair(frontsM, one.lane, one.distanceM);
@@ -105,7 +102,7 @@ export const updateDetectionRate = (
     seen = seen * decay + (sample === 'seen' ? 1 : 0);
     unseen = unseen * decay + (sample === 'unseen' ? 1 : 0);
   }
-  const samples = { seen, unseen, stops };
+  const samples = { seen, unseen };
   const isDoubted = connectedOnly && ['unproven', 'poor'].includes(previous.level);
   const level =
     isDoubted && seen < CONNECTED_SEEN_MIN ? 'poor' : classifyLevel(previous.level, samples);
@@ -132,15 +129,12 @@ const classifyStop = (
 
 const classifyLevel = (
   previous: DetectionLevel,
-  samples: Pick<DetectionRate, 'seen' | 'unseen' | 'stops'>,
+  samples: Pick<DetectionRate, 'seen' | 'unseen'>,
 ): DetectionLevel => {
-  const { seen, unseen, stops } = samples;
+  const { seen, unseen } = samples;
   if (seen >= PROOF_SAMPLES && seen >= COMPLETE_RATE * (seen + UNSEEN_WEIGHT * unseen))
     return 'complete';
-  const areOutliers = unseen < Math.min(OUTLIERS.samples, OUTLIERS.share * stops);
-  if (unseen === 0 || areOutliers) return previous;
-  // One undetected vehicle is reason enough to estimate the others, but not to give up.
-  if (unseen < PROOF_SAMPLES) return previous === 'unproven' ? 'partial' : previous;
+  if (unseen < OUTLIER_SAMPLES) return previous;
   const rate = detectionRateOf(samples);
   const isPartial =
     previous === 'partial'

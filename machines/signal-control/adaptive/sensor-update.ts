@@ -8,6 +8,7 @@ import { hasGreenAfter, lastGreenOf, openGreenOf } from '../../intersection-mode
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { endWalksAtMinimum } from '../../intersection-model/walks.ts';
+import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TimedView, TrafficView } from '../planner/planner-input.ts';
 import { listTransitArrivals } from '../plans/transit-priority.ts';
 import { type ControllerState, findMainStreet } from '../stages/splits.ts';
@@ -76,8 +77,13 @@ const configuredStageOf = ({ state: { intersection }, current }: Update): Stage 
 
 /** Finds the groups of the current stage that are red although they have a call. */
 const findWaitingCrossings = (update: Update) => {
-  const { view, current, atMs } = update;
-  const { lanes, overdue } = view.expected;
+  const { state, view, current, atMs } = update;
+  const { overdue } = view.expected;
+  // The planner makes no change for a blocked queue, so a walk would wait for it in vain.
+  const blocked = state.sensorMode === 'adaptive' ? listBlockedGroups(view.expected) : [];
+  const lanes = view.expected.lanes.filter(({ vehicles: [first] }) =>
+    first?.groups.some((group) => !blocked.includes(group)),
+  );
   const isRed = (group: string) => !hasGreenAfter(current.times, group, atMs);
   const stage = greenGroupsOf(configuredStageOf(update));
   const calls = [...listWalkCalls(view), ...overdue].filter(isRed);

@@ -7,8 +7,8 @@
  * current green, or ends it now or slightly later and switches to another stage. A greedy rollout
  * completes the candidate by repeatedly choosing the stage with the highest discharge rate. The
  * cost of a plan is the weighted delay of all known vehicles, plus penalties for each stop, for its
- * duration and for overrunning a waiting limit. A plan lasts until all queues are served, so the time
- * that a change loses is charged to every vehicle that still waits.
+ * duration and for overrunning a waiting limit. A plan lasts until all known vehicles are served, so the
+ * time that a change loses is charged to every vehicle that still waits.
  *
  * The known vehicles include those that neighbours announce (`platoon-forecast.ts`). A plan that
  * stops a platoon is expensive, so greens line up along a street without a common cycle.
@@ -228,17 +228,37 @@ const simulatePlan = (
   greens?: PlannedGreen[],
 ): number => {
   const rollout = start(candidate.endS);
+  let restedS = 0;
   const computeCost = (atS: number) =>
-    rollout.computeDelay(atS) + BUSY_COST * rollout.nowS + weight * rollout.lateS;
+    rollout.computeDelay(atS) + BUSY_COST * (rollout.nowS - restedS) + weight * rollout.lateS;
   let green: GreenEstimate | undefined = rollout.estimateGreen(candidate.next);
   for (let k = 0; green && k < STAGES_MAX && rollout.nowS < HORIZON_S; k += 1) {
     const fromS = rollout.changeTo(green.stage);
     rollout.extend(green.untilS);
     greens?.push({ stage: table.stages[green.stage] as Stage, fromS, untilS: rollout.nowS });
     if (computeCost(rollout.nowS) > costLimit) break;
-    green = chooseGreedily(table, rollout);
+    const clearedS = rollout.nowS;
+    green = restUntilNextGreen(table, rollout);
+    restedS += rollout.nowS - clearedS;
+    const last = green && greens?.pop();
+    if (last) greens?.push({ ...last, untilS: rollout.nowS });
   }
   return computeCost(Math.max(HORIZON_S, rollout.nowS));
+};
+
+/**
+ * Lets the green rest until another stage has traffic, and returns that stage's green. Without one,
+ * it rests to the horizon. A plan that ended at the first gap would never serve the later vehicles,
+ * so it would gain by postponing its first change until they have joined the queue.
+ */
+const restUntilNextGreen = (table: StageTable, rollout: Rollout): GreenEstimate | undefined => {
+  let green = chooseGreedily(table, rollout);
+  while (!green && rollout.hasArrivals) {
+    rollout.extend(rollout.nowS + QUEUE_GAP_S);
+    green = chooseGreedily(table, rollout);
+  }
+  if (!green) rollout.extend(HORIZON_S);
+  return green;
 };
 
 /** Returns the green with the highest discharge rate, among those that a waiting limit leaves. */

@@ -155,6 +155,11 @@ export class Rollout {
     return { stage: to, untilS, rate: weight / Math.max(QUEUE_GAP_S, untilS - this.nowS) };
   }
 
+  /** True if the first vehicle of a lane has yet to reach the stop line, within the horizon. */
+  get hasArrivals(): boolean {
+    return this.#firsts.some((first) => first && first.etaS > this.nowS && first.etaS < HORIZON_S);
+  }
+
   /** Number of vehicles that have not departed. */
   get waiting(): number {
     let count = 0;

@@ -118,12 +118,15 @@ test('waitingLimit ends a green although nobody is detected, and a bus holds it'
   expect([rule, change?.next.stage.id]).toEqual(['waitingLimit', 'side']);
 });
 
-test('pedestrianRecycle repeats the walk of the current stage', () => {
-  const update = createUpdateAfter(60, viewOf({}, { stage: first, walks: ['walk'] }));
+test.each([
+  ['nobody else waits', {}],
+  ['the others wait for a full link', { lanes: side, spillback: ['side'] }],
+])('pedestrianRecycle repeats the walk of the current stage if %s', (_, estimate) => {
+  const update = createUpdateAfter(25, viewOf(estimate, { stage: first, walks: ['walk'] }));
   const walk = [{ lamp: 'green', fromMs: 0, sinceMs: 0, untilMs: 7000 } as const];
   const current = { ...update.current, times: { ...update.current.times, walk } };
   const { rule, change } = decideGreen({ ...update, current });
-  expect([rule, change?.next.times['walk']?.at(-1)?.fromMs]).toEqual(['pedestrianRecycle', 60_000]);
+  expect([rule, change?.next.times['walk']?.at(-1)?.fromMs]).toEqual(['pedestrianRecycle', 25_000]);
 });
 
 /** Returns the forecast's next stage, and the time until the main street's green ends. */

@@ -164,3 +164,23 @@ test('a plan does not count on a permissive green to end the long wait of a turn
   const arrow = planAhead(view).find((green) => green.stage.id === 'b');
   expect(arrow?.fromS).toBeLessThan(30);
 });
+
+describe('beside an empty green, a waiting vehicle is served at once', () => {
+  const waiting = { groups: ['b'], etaS: 0, waitedS: 1 };
+  const ETAS_S = [12, 16, 20, 24];
+
+  test.each(ETAS_S)('although another follows it in %i s', (etaS) => {
+    const lanes = [{ lane: 'b_0', vehicles: [waiting, { groups: ['b'], etaS, waitedS: 0 }] }];
+    expect(planNextStage(createView(threeStages, {}, { lanes }))?.id).toBe('b');
+  });
+
+  test.each(ETAS_S)('although another needs a third stage in %i s', (etaS) => {
+    const lanes = [
+      { lane: 'b_0', vehicles: [waiting] },
+      { lane: 'c_0', vehicles: [{ groups: ['c'], etaS, waitedS: 0 }] },
+    ];
+    const greens = planAhead(createView(threeStages, {}, { lanes }));
+    expect(greens.map((one) => one.stage.id)).toEqual(['a', 'b', 'c']);
+    expect(greens[0]?.untilS).toBe(0);
+  });
+});

@@ -218,7 +218,8 @@ describe('the planner', () => {
 
   test('gives green to an announced vehicle in time if no vehicle is within sensor range', () => {
     expect(advised({ ...traffic([], []), coming: coming(4) })).toContain('b');
-    expect(advised({ ...traffic([], []), coming: coming(12) })).toBeUndefined();
+    expect(advised({ ...traffic([], []), coming: coming(12) })).toContain('b');
+    expect(advised({ ...traffic([], []), coming: coming(25) })).toBeUndefined();
     expect(advised(traffic([], []))).toBeUndefined();
   });
 

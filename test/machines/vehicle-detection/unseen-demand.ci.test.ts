@@ -144,29 +144,31 @@ describe('a vehicle tracker', () => {
   });
 
   test('is unreliable if vehicles stop far back alone, and trusted again after whole queues', () => {
-    const site = new Site(tee).queue(1, [1]).queue(2, [61]);
+    const site = new Site(tee).queue(1, [1]).queue(6, [61]);
     expect(site.fallsBack).toBe(true);
     expect(site.queue(3, [1, 8.5, 16, 23.5]).fallsBack).toBeUndefined();
   });
 
-  test('is not doubted for two lone stops far back among many at the stop line', () => {
-    expect(new Site(tee).queue(15, [1]).queue(2, [61]).fallsBack).toBeUndefined();
+  test.each([1, 2, 5])('is not doubted for %i lone stops far back, even at its start', (count) => {
+    const site = new Site(tee).queue(1, [1]).queue(count, [61]);
+    expect(site.fallsBack).toBeUndefined();
+    expect(site.run(30, () => []).expected?.lanes).toEqual([]);
   });
 
   test('that sees little controls the signals while the program is overloaded', () => {
-    const site = new Site(tee).queue(1, [1]).queue(2, [61]);
+    const site = new Site(tee).queue(1, [1]).queue(6, [61]);
     expect(site.queue(1, [195]).fallsBack).toBeUndefined();
   });
 
   test('that sees little still controls the signals if the program is actuated', () => {
     const programs = (tee.programs ?? []).map((program) => ({ ...program, actuated: true }));
-    const site = new Site({ ...tee, programs }).queue(1, [1]).queue(2, [61]);
+    const site = new Site({ ...tee, programs }).queue(1, [1]).queue(6, [61]);
     expect(site.fallsBack).toBeUndefined();
     expect(site.waiting('W')).toBeGreaterThanOrEqual(9);
   });
 
   test('that sees part of each queue gets the vehicles in the gaps', () => {
-    const site = new Site(tee).queue(4, [1, 8.5, 46]).queue(1, [61]);
+    const site = new Site(tee).queue(5, [1, 8.5, 46]).queue(1, [61]);
     expect(site.fallsBack).toBeUndefined();
     expect(site.waiting('W')).toBeGreaterThanOrEqual(9);
   });
