@@ -21,11 +21,11 @@ const FIRST_ACTOR_MS = 1_000;
 
 const style = `
 body { margin: 0; height: 100vh; display: flex; flex-direction: column; font: 14px/24px system-ui }
-header { display: flex; flex-wrap: wrap; gap: 4px 16px; padding: 6px 12px; border-bottom: 1px solid #ccc }
+header { display: flex; flex-wrap: wrap; gap: 4px 16px; padding: 6px 12px }
 h1, p { margin: 0; font-size: inherit }
 button { font: inherit; padding-block: 0 }
 code { white-space: nowrap }
-main { flex: 1; display: flex }
+main { flex: 1; display: flex; border-top: 1px solid #ccc }
 iframe { flex: 1; min-width: 0; border: 0 }
 `;
 

@@ -25,7 +25,7 @@ import { prefixActorIds } from './application-messages.ts';
 import { History, parseMessage } from './history.ts';
 import { buildInspectorPage } from './page.ts';
 import { TimeMerger } from './time-merger.ts';
-import { encodeProtocolError, explainUnsupportedClient } from './unsupported-clients.ts';
+import { explainUnsupportedClient } from './unsupported-clients.ts';
 import { Viewer } from './viewer.ts';
 
 /** The memory limit if no history is kept, and how far a viewer may then fall behind. */
@@ -187,7 +187,6 @@ export class InspectorServer {
     const reason = explainUnsupportedClient(String(firstMessage));
     if (reason === undefined) return;
     this.#reportRefusal(reason);
-    socket.send(encodeProtocolError(reason));
     socket.close(1008, reason);
   }
 

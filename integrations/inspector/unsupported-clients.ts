@@ -1,4 +1,9 @@
-/** Recognises Stately's other two inspection clients by the first message that they send. */
+/**
+ * Recognises Stately's other two inspection clients by the first message that they send.
+ *
+ * The explanation is printed and given as the close reason. It is not sent as `@statelyai.error`:
+ * `@statelyai/sdk` 0.20 answers that with an invalid close code, which ends a Node.js program.
+ */
 
 const PACKAGES: ReadonlyMap<unknown, string> = new Map([
   ['@statelyai.register', '@statelyai/sdk'],
@@ -15,7 +20,3 @@ export const explainUnsupportedClient = (text: string): string | undefined => {
     return undefined;
   }
 };
-
-/** `@statelyai/sdk` ignores a close reason. It reports this message, and stops reconnecting. */
-export const encodeProtocolError = (message: string): string =>
-  JSON.stringify({ type: '@statelyai.error', code: 'unsupported_protocol', message });

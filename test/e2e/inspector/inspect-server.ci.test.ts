@@ -211,12 +211,8 @@ describe('an application that uses @statelyai/inspect', () => {
       if (isAccepted) await acceptApplications();
       const client = await openSocket(url);
       client.send(JSON.stringify({ type }));
-      const [[reply], [, closeReason]] = await Promise.all([
-        once(client, 'message'),
-        once(client, 'close'),
-      ]);
+      const [, closeReason] = await once(client, 'close');
       const reason = `${name} is not supported; use @statelyai/inspect`;
-      expect(JSON.parse(reply)).toMatchObject({ type: '@statelyai.error', message: reason });
       expect(String(closeReason)).toBe(reason);
       expect(notices.filter((one) => 'reason' in one)).toEqual([{ kind: 'refused', reason }]);
     },
