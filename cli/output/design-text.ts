@@ -35,8 +35,8 @@ export const formatDesign = (design: Design, file: string): string => {
     ...summary.assumptions.map((line) => `assumed: ${line}`),
     ...summary.remarks.map((line) => `to check: ${line}`),
     `${summary.name}: ${counts.join(', ')}`,
-    'The file is marked as unreviewed: drivers of real lamps refuse it until a traffic engineer',
-    `has checked it and removed the mark. Try it with: greenwave up ${file === '-' ? 'FILE' : file}`,
+    'The file is marked as unreviewed: drivers of real lamps refuse it until a traffic engineer ' +
+      `has checked it and removed the mark. Try it with: greenwave up ${file === '-' ? 'FILE' : file}`,
     '',
   ].join('\n');
 };

@@ -1,15 +1,15 @@
 /**
  * Formats the tables of all commands for the width of the terminal, without omitting anything. The
- * cells of the widest columns are wrapped. Columns that still do not fit continue in another table,
- * which repeats the first column.
+ * cells of the widest columns are wrapped, and then the padding is dropped. Columns that still do
+ * not fit continue in another table, which repeats the first column.
  */
 import { stripVTControlCharacters } from 'node:util';
 import Table from 'cli-table3';
 import widthOf from 'string-width';
 import { breakLine, columnsOf, splitWords, wrapLines } from './fitted-text.ts';
 
-/** The left border and the padding of a cell. */
-const CELL_FRAME_CHARS = 3;
+/** The spaces on each side of a cell. */
+const PADDING = 1;
 
 export type TableRow = readonly (string | number)[];
 
@@ -31,8 +31,14 @@ interface Column {
 const measureWidest = (texts: readonly string[]): number =>
   texts.reduce((widest, text) => Math.max(widest, widthOf(text)), 1);
 
-const measureTable = (widths: readonly number[]): number =>
-  widths.reduce((sum, width) => sum + width + CELL_FRAME_CHARS, 1);
+const measureTable = (widths: readonly number[], padding = PADDING): number =>
+  widths.reduce((sum, width) => sum + width + 2 * padding + 1, 1);
+
+const measureNarrowest = (columns: readonly Column[], padding: number): number =>
+  measureTable(
+    columns.map(({ widthMin }) => widthMin),
+    padding,
+  );
 
 const measureColumn = (cells: readonly string[], widthMax: number): Column => {
   const lines = cells.flatMap((cell) => cell.split('\n'));
@@ -46,7 +52,7 @@ const groupColumns = ([first, ...rest]: readonly Column[], widthMax: number): Co
   let group = [first];
   const groups = [group];
   for (const column of rest) {
-    if (measureTable([...group, column].map(({ widthMin }) => widthMin)) > widthMax) {
+    if (measureNarrowest([...group, column], 0) > widthMax) {
       group = [first];
       groups.push(group);
     }
@@ -55,9 +61,14 @@ const groupColumns = ([first, ...rest]: readonly Column[], widthMax: number): Co
   return groups;
 };
 
-const narrowColumns = (columns: readonly Column[], widthMax: number): Column[] => {
+const narrowColumns = (columns: readonly Column[], widthMax: number, padding: number): Column[] => {
   const narrowed = columns.map((column) => ({ ...column }));
-  while (measureTable(narrowed.map(({ width }) => width)) > widthMax) {
+  while (
+    measureTable(
+      narrowed.map(({ width }) => width),
+      padding,
+    ) > widthMax
+  ) {
     const [widest] = narrowed
       .filter(({ width, widthMin }) => width > widthMin)
       .sort((a, b) => b.width - a.width);
@@ -79,14 +90,17 @@ export const formatTable = (
   rows: readonly TableRow[],
   { widthMax = columnsOf('stdout'), align = 'left' }: TableOptions = {},
 ): string => {
-  const draw = (columns: readonly Column[]) => {
+  const draw = (group: readonly Column[]) => {
+    const padding = measureNarrowest(group, PADDING) > widthMax ? 0 : PADDING;
+    const columns = narrowColumns(group, widthMax, padding);
+    const frame = { head: [], border: [], 'padding-left': padding, 'padding-right': padding };
     const fitRow = (k: number) => columns.map(({ cells, width }) => fitCell(cells[k] ?? '', width));
     const body = rows.map((_, k) => fitRow(k + 1));
     const table = new Table({
       head: fitRow(0),
       colAligns: columns.map((_, k) => (k === 0 ? 'left' : align)),
       // Only rows of several lines need a rule between them.
-      style: { head: [], border: [], compact: !body.flat().some((cell) => cell.includes('\n')) },
+      style: { ...frame, compact: !body.flat().some((cell) => cell.includes('\n')) },
     });
     for (const row of body) table.push(row);
     return String(table);
@@ -94,7 +108,5 @@ export const formatTable = (
   const columns = head.map((heading, k) =>
     measureColumn([heading, ...rows.map((row) => `${row[k] ?? ''}`)], widthMax),
   );
-  return groupColumns(columns, widthMax)
-    .map((group) => draw(narrowColumns(group, widthMax)))
-    .join('\n');
+  return groupColumns(columns, widthMax).map(draw).join('\n');
 };

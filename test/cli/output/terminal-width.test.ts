@@ -28,12 +28,15 @@ test('only text for a terminal is wrapped, below its own indent, and JSON never 
 test.each([
   [Number.POSITIVE_INFINITY, 1],
   [60, 1],
+  [40, 1],
   [36, 2],
 ])('in %d columns, every word of a table is whole, in %i parts', (widthMax, partCount) => {
   const head = ['node', 'address', 'green after', 'reason'];
   const row = ['n1', '127.0.0.1:6001', 12.5, 'the host is reachable, but the process has ended'];
   const text = formatTable(head, [row], { widthMax });
   expect(text.split('\n').filter(({ length }) => length > widthMax)).toEqual([]);
-  expect(text.split(' ')).toEqual(expect.arrayContaining([...head, ...row].join(' ').split(' ')));
-  expect(text.match(/│ n1 /g)).toHaveLength(partCount);
+  expect(text.split(/[ │]/)).toEqual(
+    expect.arrayContaining([...head, ...row].join(' ').split(' ')),
+  );
+  expect(text.match(/│ ?n1 /g)).toHaveLength(partCount);
 });
