@@ -22,12 +22,12 @@ case "${1-}" in --resume | --failed) selection=${1#--} && shift ;; esac
 install_programs() {
   if ! { command -v ip && command -v nft && command -v python3 && command -v sumo &&
     command -v nats-server && command -v systemd-analyze && command -v mosquitto &&
-    command -v snmpget && command -v tshark && command -v strace &&
+    command -v snmpget && command -v tshark && command -v strace && command -v tmux &&
     /usr/bin/python3 -c 'import pymodbus.server'; } >/dev/null; then
     apt-get update
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
       iproute2 nftables python3 sumo nats-server systemd libseccomp2 \
-      mosquitto python3-pymodbus python3-serial-asyncio snmp tshark strace
+      mosquitto python3-pymodbus python3-serial-asyncio snmp tshark strace tmux
   fi
   if ! { command -v promtool && command -v prometheus; } >/dev/null; then
     # Extract only the binaries, because installing the Prometheus package would start a server.

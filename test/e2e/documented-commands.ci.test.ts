@@ -1,5 +1,5 @@
 /**
- * Runs every `greenwave` command of README.md on bundled inputs, and those commands of
+ * Runs the `greenwave` commands of README.md on bundled inputs, and those commands of
  * docs/operate/traffic-control.md that `examples.sweep.test.ts` does not run.
  */
 import { cpSync, readFileSync } from 'node:fs';
@@ -10,10 +10,10 @@ import { commands } from '../cli/all-commands.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { isInstalled } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
-import { discoveryPort, Sandbox } from './processes.ts';
+import { Sandbox } from './processes.ts';
 
-/** In this order, because a priority call has no effect during a preemption. */
-const NEED_DISTRICT = ['status', 'priority', 'preempt'];
+/** `readme.ci.test.ts` runs these on its district. */
+const NEED_DISTRICT = ['status', 'preempt'];
 const NEED_SUMO = ['scenario', 'drive', 'bench-traffic'];
 /** The printed command simulates ten hours in all. */
 const SHORT_DRIVE = ['--until', '200', '--seeds', '1..2'];
@@ -32,36 +32,13 @@ const nameOf = (line: string): string => splitWords(line)[0] ?? '';
 const examples = commands.flatMap(({ documentation }) => documentation.examples);
 const isExample = (line: string) => examples.some(({ run }) => run === `greenwave ${line}`);
 const lines = [
-  ...commandsOf('README.md'),
+  ...commandsOf('README.md').filter((line) => !NEED_DISTRICT.includes(nameOf(line))),
   ...commandsOf('docs/operate/traffic-control.md').filter((line) => !isExample(line)),
 ];
-const online = NEED_DISTRICT.flatMap((name) => lines.filter((line) => nameOf(line) === name));
-const offline = lines.filter((line) => !online.includes(line));
 
 test('the documents contain each expected command', () => {
-  const expected = [...NEED_DISTRICT, 'retime', 'scenario', 'drive', 'new', 'simulate'];
+  const expected = ['retime', 'scenario', 'drive', 'new', 'simulate'];
   expect(lines.map(nameOf)).toEqual(expect.arrayContaining(expected));
-});
-
-describe('on a running district', () => {
-  const sandbox = new Sandbox();
-  let district: string;
-  beforeAll(async () => {
-    const shipped = JSON.parse(readFileSync(join(ROOT, 'districts/arterial.json'), 'utf8'));
-    // Use a discovery port that is unique within this test run.
-    const discovery = { port: discoveryPort(10) };
-    district = sandbox.file('arterial.json', { ...shipped, discovery });
-    const up = sandbox.start('up', district, '--no-ui', '--no-traffic', '--json');
-    const isPlan = (command: { kind: string }) => command.kind === 'plan.adopt';
-    const plan = () => up.findFact('replica.committed', ({ command }) => isPlan(command));
-    await up.until('a plan', plan, 120_000);
-  });
-  afterAll(() => sandbox.clear());
-
-  test.for(online)('greenwave %s succeeds', options, async (line) => {
-    const run = sandbox.start(...splitWords(line), district);
-    expect(await run.ended(LIMIT_MS), run.stderr).toBe(0);
-  });
 });
 
 describe('on the bundled files', () => {
@@ -73,7 +50,7 @@ describe('on the bundled files', () => {
   afterAll(() => sandbox.clear());
   const read = (file: string) => readFileSync(sandbox.path(file), 'utf8');
 
-  test.for(offline)('greenwave %s succeeds', options, async (line, { skip }) => {
+  test.for(lines)('greenwave %s succeeds', options, async (line, { skip }) => {
     const name = nameOf(line);
     skip(NEED_SUMO.includes(name) && !isInstalled, 'SUMO is not installed');
     const run = sandbox.start(...splitWords(line), ...(name === 'drive' ? SHORT_DRIVE : []));

@@ -50,6 +50,12 @@ test('the member runs on the project’s XState', async () => {
   await project.expectJob(node, 'worker.js');
 });
 
+test('the README’s command runs its program without a build', async () => {
+  const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
+  const [tool, ...args] = /(?<=`npx )\w+ worker[^`]*/.exec(readme)?.[0].split(' ') ?? [];
+  await project.expectJob(join(project.folder, `node_modules/.bin/${tool}`), ...args);
+});
+
 test('a simulation runs on compiled machines', () => {
   project.expectElection(node, 'simulation.js');
 });

@@ -1,10 +1,16 @@
 /** Reads a replay from the Cluster view, as a user steps through it. */
+import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { ShownStep } from '../replay/journal-claims.ts';
 
 /** Starts the replay with the given title, and leaves it open at its last step. */
 export const readReplaySteps = async (page: Page, title: string): Promise<ShownStep[]> => {
   await page.getByRole('button', { name: `Replay the ${title}` }).click();
+  return readOpenReplay(page);
+};
+
+export const readOpenReplay = async (page: Page): Promise<ShownStep[]> => {
   await page.getByRole('button', { name: 'Before' }).click();
   const steps: ShownStep[] = [];
   while (steps.at(-1)?.kind !== 'signals') {
@@ -40,4 +46,14 @@ export const seekStep = async (page: Page, chapter: string, kind: string): Promi
     await page.getByRole('button', { name: 'Next step' }).click();
   }
   throw new Error(`no step of the kind ${kind} follows the start of the chapter ${chapter}`);
+};
+
+/** Downloads the page's journal, and returns its lines from `fromMs` on. */
+export const saveJournal = async (page: Page, fromMs: number): Promise<JournalLine[]> => {
+  const download = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Save' }).click();
+  const rows = readFileSync(await (await download).path(), 'utf8')
+    .trim()
+    .split('\n');
+  return rows.map((row) => JSON.parse(row) as JournalLine).filter(({ t }) => t >= fromMs);
 };

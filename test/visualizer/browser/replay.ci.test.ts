@@ -1,17 +1,21 @@
 /**
  * Replays a crashed leader and a partition in a real browser, in simulation and with real nodes,
- * and compares the steps with the journal. `watch.ci.test.ts` does the same for bare nodes.
+ * and compares the steps with the journal. `readme.ci.test.ts` does the same for bare nodes.
  */
-import { readFileSync } from 'node:fs';
 import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { crossroads, relaxedTiming } from '../../e2e/crossroads.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
 import { expectTakeover } from '../replay/journal-claims.ts';
 import { findSeriousViolations } from './axe.ts';
 import { BrowserFixture, open, openPaused, waitForLeader } from './chromium.ts';
-import { readGroups, readReplaySteps, seekStep, waitForOpenedTerm } from './replay-steps.ts';
+import {
+  readGroups,
+  readReplaySteps,
+  saveJournal,
+  seekStep,
+  waitForOpenedTerm,
+} from './replay-steps.ts';
 
 const fixture = new BrowserFixture();
 let sandbox: Sandbox;
@@ -28,15 +32,6 @@ const simulate = (deed: object) => {
   return openPaused(fixture.browser, `${fixture.url}?${query}#view=cluster`);
 };
 
-const saveJournal = async (page: Page): Promise<JournalLine[]> => {
-  const download = page.waitForEvent('download');
-  await page.getByRole('button', { name: 'Save' }).click();
-  const rows = readFileSync(await (await download).path(), 'utf8')
-    .trim()
-    .split('\n');
-  return rows.map((row) => JSON.parse(row) as JournalLine).filter(({ t }) => t >= FAULT_MS);
-};
-
 const countMovingMessages = (page: Page) =>
   page
     .locator('.flight circle')
@@ -47,7 +42,7 @@ const countMovingMessages = (page: Page) =>
 test('a simulated crash of the leader is replayed as the journal records it, and plays by itself', async () => {
   const { page, errors } = await simulate({ kind: 'kill', node: 'n1' });
   const steps = await readReplaySteps(page, 'crash of n1');
-  expectTakeover(steps, await saveJournal(page), 'n1');
+  expectTakeover(steps, await saveJournal(page, FAULT_MS), 'n1');
 
   await page.getByRole('button', { name: 'Play the replay' }).click();
   await page.locator('[data-step=before]').waitFor();
@@ -94,7 +89,7 @@ test('a simulated partition is drawn as two groups, and replayed as the journal 
   expect(await page.locator('[data-log=n2]').innerText()).toContain('1 behind');
   expect(await page.locator('.node-table caption').innerText()).not.toContain('down');
   const steps = await readReplaySteps(page, 'network cut');
-  expectTakeover(steps, await saveJournal(page), 'n1');
+  expectTakeover(steps, await saveJournal(page, FAULT_MS), 'n1');
 
   await seekStep(page, 'Replication', 'store');
   await page.emulateMedia({ colorScheme: 'dark' });
