@@ -57,7 +57,7 @@ export const formatStatusSummary = (status: DistrictStatus): string[] => {
   const parts = [
     leaders.join(', ') || 'no leader',
     ...(lost.size > 0 ? [`${formatNames([...lost])} unreachable`] : []),
-    `${pluralise(alarms.length, 'alarm')} (${[...new Set(alarms.map(({ alarm }) => alarm))].join(', ')})`,
+    `alarms: ${[...new Set(alarms.map(({ alarm }) => alarm))].join(', ')}`,
   ];
   return [pc.bold(`Summary: ${parts.join('; ')}`)];
 };

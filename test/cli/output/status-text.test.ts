@@ -123,7 +123,7 @@ test('the summary names the leader, and as unreachable only nodes that status ha
     nodes: ['n1'],
   }));
   expect(formatStatusSummary({ ...status, alarms }).map(stripVTControlCharacters)).toEqual([
-    `Summary: leader ${status.groups[0]?.leader}; n4 unreachable; 2 alarms (nodeLost)`,
+    `Summary: leader ${status.groups[0]?.leader}; n4 unreachable; alarms: nodeLost`,
   ]);
   expect(formatStatusSummary({ ...status, alarms: [] })).toEqual([]);
 });
