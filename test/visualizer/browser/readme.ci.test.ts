@@ -6,6 +6,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
+import { setTimeout as wait } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
@@ -149,6 +150,8 @@ test('the district gives way to a fire engine, and shows the failure of its lead
     screens.push((await runToEnd(command)).screen);
   expect(screens).toEqual([expect.stringContaining('green'), expect.stringContaining('cleared')]);
 
+  // Within a second, the last command and the crash would be replayed as one episode.
+  await wait(1_500);
   const [former = '', pid = '', intersection] = await up.waitFor(/^(n\d) +(\d+) +(a\d) +leader/m);
   const killedMs = Date.now();
   await runToEnd(kill.replace(/ \d+/, ` ${pid}`));
@@ -158,7 +161,7 @@ test('the district gives way to a fire engine, and shows the failure of its lead
     new RegExp(`^Summary: leader (?!${former})n\\d; ${former} unreachable`, 'm'),
   );
   // A busy host may cause further alarms and warnings, which take rows of their own.
-  const shown = /cabinet\nSummary.* 2 alarms/.test(screen) ? screen : output;
+  const shown = /cabinet\nSummary.*: nodeLost, fallbackActive\n/.test(screen) ? screen : output;
   expect(shown).toMatch(/│ n\d +│ a\d +│ leader/);
   expect(shown).toMatch(new RegExp(`${former} +│ ${intersection} +│ unreachable`));
   expect(shown).toContain(`nodeLost ${former}, fallbackActive ${intersection}`);
@@ -170,6 +173,7 @@ test('the district gives way to a fire engine, and shows the failure of its lead
   expect(errors).toEqual([]);
   await page.close();
 
+  await expect.poll(() => up.output).toMatch(new RegExp(`${former} .*playing the fallback cycle`));
   await up.pressCtrlC();
   await up.waitFor(/No safety violations/);
   expect(up.output).not.toMatch(/\b(n\d) \1\b|\b1\s+(errors|messages|leader\s+changes)/);
