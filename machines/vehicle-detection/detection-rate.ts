@@ -6,7 +6,7 @@
  * that one is detected is a sample of the detection rate (compare Wong et al. 2019, *On the
  * estimation of connected vehicle penetration rate based on single-source connected vehicle data*).
  * Vehicles also stop for other reasons, such as a side road or a bus stop, so doubtful samples are
- * skipped and a few undetected vehicles do not count against the tracker. That also holds for the very
+ * skipped and a few undetected vehicles do not count against the tracker. That also holds for the
  * first samples: one false sample would multiply all flows by 20, and give long greens to nobody.
  *
  * The rate decides whether the node trusts the readings, adds estimated vehicles

@@ -7,8 +7,8 @@
  * current green, or ends it now or slightly later and switches to another stage. A greedy rollout
  * completes the candidate by repeatedly choosing the stage with the highest discharge rate. The
  * cost of a plan is the weighted delay of all known vehicles, plus penalties for each stop, for its
- * duration and for overrunning a waiting limit. A plan lasts until all known vehicles are served, so the
- * time that a change loses is charged to every vehicle that still waits.
+ * duration and for overrunning a waiting limit. A plan lasts until all known vehicles are served,
+ * so the time that a change loses is charged to every vehicle that still waits.
  *
  * The known vehicles include those that neighbours announce (`platoon-forecast.ts`). A plan that
  * stops a platoon is expensive, so greens line up along a street without a common cycle.
