@@ -11,7 +11,7 @@ import { realClock } from '../../../../actors/bus/clock.ts';
 import { createNode, type GreenwaveNode } from '../../../../actors/node.ts';
 import { readServedPreemption } from '../../../../actors/served-preemption.ts';
 import { volatileStore } from '../../../../actors/storage.ts';
-import { cabinetSocket } from '../../../../cabinet/host/address.ts';
+import { cabinetSocket, createSocketDirectory } from '../../../../cabinet/host/address.ts';
 import { memoryLatch } from '../../../../cabinet/latch.ts';
 import { type Cabinet, openCabinet } from '../../../../cabinet/server.ts';
 import { commandGroups, loadCommand } from '../../../../cli/commands.ts';
@@ -149,6 +149,7 @@ export class VirtualDistrict {
 
   async startDriver(k: number): Promise<void> {
     const path = cabinetSocket(this.#district, `x${k}`);
+    createSocketDirectory(path);
     const cabinet = await openCabinet(
       { path },
       {
