@@ -31,18 +31,12 @@ export const requireGroup = (
   );
 };
 
-/**
- * Returns a (node, intersection) pair for each node that controls an intersection, sorted by node
- * id.
- */
-export const servingNodes = (state: State): { node: string; intersection: string }[] =>
-  state.members
-    .flatMap(({ node, intersection }) =>
-      intersection && nodesOf(intersection).includes(node)
-        ? [{ node, intersection: intersection.id }]
-        : [],
-    )
-    .sort((a, b) => (a.node < b.node ? -1 : 1));
+/** Returns the members that control an intersection, sorted by id. */
+export const listServingNodes = ({ members }: State, id: string): string[] =>
+  members
+    .filter(({ node, intersection: one }) => one?.id === id && nodesOf(one).includes(node))
+    .map(({ node }) => node)
+    .sort();
 
 /**
  * Parses a route such as `I1:G1,I2:G2`. Each `INTERSECTION:GROUP` pair is split at its last colon,

@@ -4,9 +4,8 @@
  * switched.
  */
 
-import { realClock } from '../../actors/bus/clock.ts';
-import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { Command as Agreed, State } from '../../protocol/cluster/log-commands.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
 import {
   checkTimingChange,
   describeEffectiveTime,
@@ -14,7 +13,7 @@ import {
 } from '../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { contractDigest, type Timing } from '../../protocol/district/timing.ts';
+import { type Contract, contractDigest, type Timing } from '../../protocol/district/timing.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { ProposedContract } from './contract-file.ts';
@@ -22,6 +21,7 @@ import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
 import { ContractMismatchError, type Observer } from './observer.ts';
 import { tolerate } from './obstacles.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 /**
  * Timeouts for the two phases of a configuration change: waiting for the nodes to be ready, and
@@ -111,15 +111,6 @@ export const withdrawContract = ({
   };
 };
 
-/** The progress of a configuration change. Timestamps are monotonic. */
-interface ChangeProgress {
-  readonly ready: Map<string, number>;
-  readonly announced: Map<string, number>;
-  switched?: { readonly atMs: number; readonly absent: readonly string[] };
-  /** Set if another operator has withdrawn the change. */
-  isWithdrawn?: true;
-}
-
 /**
  * Applies the proposed configuration, or completes an interrupted change. Throws an `OperatorError`
  * if the change is invalid.
@@ -144,23 +135,13 @@ export const changeContract = (
   const problems = isResumed ? [] : checkTimingChange(timing, to);
   if (problems.length > 0) throw createError(problems);
   onStep({ kind: 'validated', changes });
-  const progress: ChangeProgress = { ready: new Map(), announced: new Map() };
-  for (const { node } of state.contract?.next?.ready ?? []) progress.ready.set(node, 0);
-  const startMs = realClock.now();
-  const onSwitch = (absent: readonly string[]) =>
-    onStep({ kind: 'switched', ms: realClock.now() - startMs, absent });
-  trackChange(client, {
-    progress,
-    to,
-    digest: contractDigest({ timing: to, discovery }),
-    onSwitch,
-  });
-  const elapsedUntil = (atMs: number | undefined) =>
-    atMs === undefined ? null : Math.max(0, atMs - startMs);
+  const progress = trackChange(client, { timing: to, discovery }, onStep);
+  const { times } = progress;
+  for (const { node } of state.contract?.next?.ready ?? []) times.record('ready', node, 0);
   const members = state.members.map(({ node }) => node);
   const isConfirmed = (node: string) =>
     progress.switched !== undefined &&
-    (progress.switched.absent.includes(node) || progress.announced.has(node));
+    (progress.switched.absent.includes(node) || times.read('announced', node) !== null);
   const announceMs = Math.max(
     ANNOUNCE_TIMEOUT_MS_MIN,
     ANNOUNCE_ROUNDS * to.announceMs * Math.max(1, members.length / 4),
@@ -181,17 +162,17 @@ export const changeContract = (
       const obstacle = found?.kind === 'nodeLost' ? tolerate(found) : undefined;
       if (isConfirmed(node)) return { status: 'done', obstacle };
       const isLate = switched
-        ? realClock.now() - switched.atMs >= announceMs
+        ? times.elapsedMs - switched.ms >= announceMs
         : elapsedMs >= READY_TIMEOUT_MS;
       return { status: isLate || isWithdrawn ? 'failed' : 'waiting', obstacle };
     },
     result: () => {
-      const { switched, isWithdrawn, ready, announced } = progress;
+      const { switched, isWithdrawn } = progress;
       if (isWithdrawn) return { outcome: 'withdrawn', changes, nodes: [], absent: [], timing };
       const nodes = members.map((node) => ({
         node,
-        readyMs: elapsedUntil(ready.get(node)),
-        inEffectMs: elapsedUntil(announced.get(node)),
+        readyMs: times.read('ready', node),
+        inEffectMs: times.read('announced', node),
       }));
       const outcome = switched ? (members.every(isConfirmed) ? 'changed' : 'unseen') : 'half-way';
       return {
@@ -205,35 +186,30 @@ export const changeContract = (
   };
 };
 
-interface ExpectedContract {
-  readonly progress: ChangeProgress;
-  readonly to: Timing;
-  readonly digest: string;
-  readonly onSwitch: (absent: readonly string[]) => void;
+interface ChangeProgress {
+  readonly times: Stopwatch<'ready' | 'announced'>;
+  switched?: Extract<ContractStep, { kind: 'switched' }>;
+  /** Set if another operator has withdrawn the change. */
+  isWithdrawn?: true;
 }
 
 /** Records the progress of a configuration change. */
-const trackChange = (observer: Observer, { progress, digest, to, onSwitch }: ExpectedContract) => {
-  const next = digestOf(to);
-  const onCommitted = (command: Agreed) => {
-    const atMs = realClock.now();
-    if (command.kind === 'contract.ready' && command.next === next) {
-      if (!progress.ready.has(command.node)) progress.ready.set(command.node, atMs);
-    }
-    if (command.kind === 'contract.switch' && command.next === next) {
-      if (!progress.switched) onSwitch(command.absent);
-      progress.switched ??= { atMs, absent: command.absent };
-    }
-    if (command.kind === 'contract.withdraw' && command.next === next) progress.isWithdrawn = true;
-  };
-  observer.node.watch((event) => {
-    if (event.type === 'replica.committed') onCommitted(event.command);
-    const { type } = event as { type: string };
-    if (type === 'membership.announce') {
-      const { from, contract } = event as unknown as InboundMessageOf<'membership.announce'>;
-      if (contract === digest && !progress.announced.has(from)) {
-        progress.announced.set(from, realClock.now());
-      }
-    }
+const trackChange = (observer: Observer, to: Contract, onStep: (step: ContractStep) => void) => {
+  const progress: ChangeProgress = { times: new Stopwatch() };
+  const { times } = progress;
+  const [next, digest] = [digestOf(to.timing), contractDigest(to)];
+  observer.onCommit((command) => {
+    if (!('next' in command) || command.next !== next) return;
+    if (command.kind === 'contract.ready') times.record('ready', command.node);
+    if (command.kind === 'contract.withdraw') progress.isWithdrawn = true;
+    if (command.kind !== 'contract.switch' || progress.switched) return;
+    progress.switched = { kind: 'switched', ms: times.elapsedMs, absent: command.absent };
+    onStep(progress.switched);
   });
+  observer.node.watch((emitted) => {
+    const event = emitted as BusEvent;
+    if (event.type === 'membership.announce' && event.contract === digest)
+      times.record('announced', event.from);
+  });
+  return progress;
 };

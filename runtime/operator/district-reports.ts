@@ -1,17 +1,12 @@
 /** Collects the latest news of each node, from which a command judges its effect and its obstacles. */
+
 import { realClock } from '../../actors/bus/clock.ts';
 import type { BusEvent, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import type { Evidence, Peer } from './obstacles.ts';
+import { remember } from './received-statuses.ts';
 import { remedyFor } from './status-listener.ts';
-
-/** Without authentication, any host could send an unlimited number of ids. */
-const NODES_MAX = 2_000;
-
-const remember = <V>(map: Map<string, V>, node: string, value: V): void => {
-  if (map.size < NODES_MAX || map.has(node)) map.set(node, value);
-};
 
 export class DistrictReports {
   /** The alarms, overrides and lamps of each node. */
@@ -53,6 +48,10 @@ export class DistrictReports {
       otherDistricts: [...this.otherDistricts.keys()],
       keyRemedy: this.#keyRemedy,
     };
+  }
+
+  findAlarm(node: string, ...kinds: string[]) {
+    return this.byNode.get(node)?.alarms.find(({ alarm }) => kinds.includes(alarm));
   }
 
   /** Returns the time since the last report of a node, or infinity if there is none. */

@@ -148,8 +148,10 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     return isBypassed ? tolerate(obstacle) : obstacle;
   }
 
-  /** True if a node of the intersection is known to be lost, so that its report is not worth a wait. */
-  hasLostNode = (id: string): boolean => this.findObstacle(id)?.kind === 'nodeLost';
+  /** Like `waitUntil`, but does not wait for an intersection that is known to have lost a node. */
+  async waitAt(id: string, condition: () => boolean, limitMs: number): Promise<void> {
+    await this.waitUntil(() => condition() || this.findObstacle(id)?.kind === 'nodeLost', limitMs);
+  }
 
   /** Waits briefly for the reports of some intersections, and returns their obstacles. */
   async surveyObstacles(ids: readonly string[], options?: ObstacleOptions): Promise<Obstacle[]> {

@@ -102,12 +102,10 @@ export const changeIntersection = async (
   const { next, proposal } = request;
   const isAgreed = proposal.from === proposal.to && !isDisputed(client.state(), next.id);
   const isAnswering = () => nodesOf(next).every((node) => reports.byNode.has(node));
-  if (isAgreed)
-    await session.waitUntil(
-      () => isAnswering() || session.hasLostNode(next.id),
-      PREPARATION_TIMEOUT_MS,
-    );
-  const isNeeded = !isAgreed || keepsRevokedCommand(session, next);
+  if (isAgreed) await session.waitAt(next.id, isAnswering, PREPARATION_TIMEOUT_MS);
+  // The same description, signed with a valid key, ends this alarm without a changeover.
+  const isNeeded =
+    !isAgreed || nodesOf(next).some((node) => reports.findAlarm(node, 'commandRevoked'));
   const command = isNeeded ? await buildChange(session, request) : undefined;
   let index: number | undefined;
   const send = async () => {
@@ -139,12 +137,6 @@ export const changeIntersection = async (
   };
 };
 
-/** The same description, signed with a valid key, ends this alarm without a changeover. */
-const keepsRevokedCommand = ({ reports }: DistrictSession, next: Intersection): boolean =>
-  nodesOf(next).some((node) =>
-    reports.byNode.get(node)?.alarms.some(({ alarm }) => alarm === 'commandRevoked'),
-  );
-
 const buildChange = async (session: DistrictSession, request: ChangeRequest): Promise<Command> => {
   const { client, reports } = session;
   const { next, proposal, confirm } = request;
@@ -166,10 +158,7 @@ const buildChange = async (session: DistrictSession, request: ChangeRequest): Pr
   const isPrepared = () =>
     nodesOf(next).every((node) => reports.byNode.has(node)) &&
     listUnpreparedNodes(session, request).length === 0;
-  await session.waitUntil(
-    () => isPrepared() || session.hasLostNode(next.id),
-    PREPARATION_TIMEOUT_MS,
-  );
+  await session.waitAt(next.id, isPrepared, PREPARATION_TIMEOUT_MS);
   refuseIfAny(listUnpreparedNodes(session, request));
   return command;
 };
@@ -220,9 +209,7 @@ const listUnpreparedNodes = ({ reports }: DistrictSession, { next, proposal }: C
   });
 
 const findDriverAlarm = ({ reports }: DistrictSession, node: string) =>
-  reports.byNode
-    .get(node)
-    ?.alarms.find(({ alarm }) => alarm === 'lampsMismatched' || alarm === 'lampsLost');
+  reports.findAlarm(node, 'lampsMismatched', 'lampsLost');
 
 /** True if a node runs the new description, but its driver cannot without an operator's help. */
 const isStuck = (session: DistrictSession, next: Intersection): boolean =>

@@ -11,7 +11,7 @@ import type { Order, OrderKind } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { orderedFlashOf } from '../../protocol/district/flash-displays.ts';
 import { OperatorError } from '../files/operator-error.ts';
-import { servingNodes } from './command-targets.ts';
+import { listServingNodes } from './command-targets.ts';
 import type { DistrictSession } from './district-session.ts';
 import type { OrderExpiry } from './order-expiry.ts';
 
@@ -37,11 +37,6 @@ export const activeOrders = ({ orders = [] }: State): Order[] =>
 export const isForcing = ({ order }: OrderSpec): boolean =>
   order === 'sensor' || order === 'input' || order === 'output';
 
-export const nodesAt = (state: State, intersectionId: string): string[] =>
-  servingNodes(state).flatMap(({ node, intersection }) =>
-    intersection === intersectionId ? [node] : [],
-  );
-
 /**
  * Completes and validates an operator override. For manual control without a stage argument,
  * selects the next stage in the sequence. Throws if the override refers to a sensor that the
@@ -62,10 +57,8 @@ export const resolveOrder = async (
     const readStage = () =>
       session.nodesAt(intersectionId).flatMap((node) => reports.stages.get(node)?.stage ?? [])[0];
     const isKnown = () =>
-      readStage() !== undefined ||
-      session.hasLostNode(intersectionId) ||
-      session.findObstacle(intersectionId)?.needsPerson === true;
-    if (!active) await session.waitUntil(isKnown, REPORT_TIMEOUT_MS);
+      readStage() !== undefined || session.findObstacle(intersectionId)?.needsPerson === true;
+    if (!active) await session.waitAt(intersectionId, isKnown, REPORT_TIMEOUT_MS);
     const currentStage = active?.of ?? readStage();
     if (currentStage === undefined) {
       throw new OperatorError(
@@ -77,12 +70,9 @@ export const resolveOrder = async (
     return { ...spec, of: stages[(stages.indexOf(currentStage) + 1) % stages.length] ?? '' };
   }
   if (spec.order === 'sensor' && spec.on !== undefined) {
-    const nodes = nodesAt(state, intersectionId);
+    const nodes = listServingNodes(state, intersectionId);
     const hasReport = () => nodes.some((node) => reports.byNode.has(node));
-    await session.waitUntil(
-      () => hasReport() || session.hasLostNode(intersectionId),
-      REPORT_TIMEOUT_MS,
-    );
+    await session.waitAt(intersectionId, hasReport, REPORT_TIMEOUT_MS);
     const sensors = nodes.flatMap((node) => reports.byNode.get(node)?.sensors ?? []);
     const lanes = found?.groups.flatMap(({ movements = [] }) => movements.map(({ from }) => from));
     if (hasReport() && ![...sensors, ...(lanes ?? [])].includes(spec.of ?? '')) {
@@ -95,7 +85,7 @@ export const resolveOrder = async (
   }
   const { order: kind } = spec;
   const isTargeted = kind === 'stage' || (kind === 'input' && spec.on !== undefined);
-  if (isTargeted && nodesAt(state, intersectionId).length === 0) {
+  if (isTargeted && listServingNodes(state, intersectionId).length === 0) {
     // The leader cannot check the target, because it has no description of an absent intersection.
     const order = { ...spec, order: kind, intersection: intersectionId, untilMs: 0 };
     const [problem] = validateOrder(state, { kind: 'order.give', ...order }, found);

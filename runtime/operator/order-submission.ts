@@ -2,6 +2,7 @@
  * Commits an operator override for one or all intersections as a single log entry, and waits until
  * their lamps show it. A flash or dark override must also be on the disks of their nodes.
  */
+
 import { randomUUID } from 'node:crypto';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { Observation } from '../../machines/operator/command.ts';
@@ -13,13 +14,13 @@ import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orde
 import { findWait, type NodeWait } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
+import { listServingNodes } from './command-targets.ts';
 import type { DistrictSession } from './district-session.ts';
 import {
   buildOrderCommand,
   doLampsFollow,
   findEndedOrders,
   isApplied,
-  nodesAt,
   type OrderCommand,
   type OrderSpec,
   REPORT_TIMEOUT_MS,
@@ -227,7 +228,7 @@ class Effect {
     if (this.#wasInState && !isInState) return 'ended';
     if (isKnown) return 'lamps';
     const { stopped = [] } = reports.byNode.get(client.leader() ?? '')?.quorum ?? {};
-    const present = nodesAt(client.state(), id).filter((node) => !stopped.includes(node));
+    const present = listServingNodes(client.state(), id).filter((node) => !stopped.includes(node));
     const nodes = this.#session.nodesAt(id);
     return nodes.length > 0 && nodes.every((node) => present.includes(node)) ? 'silent' : 'absent';
   }

@@ -3,7 +3,7 @@
  * effect at the node's lamps.
  */
 
-import { realClock } from '../../actors/bus/clock.ts';
+import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
 import { isAutomaticPlan } from '../../machines/replicated-state/plan-ids.ts';
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -12,10 +12,11 @@ import type { Control, Group, Intersection } from '../../protocol/district/distr
 import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Dispatch } from './command-runner.ts';
-import { servingNodes } from './command-targets.ts';
+import { listServingNodes } from './command-targets.ts';
 import type { Committed, DistrictClient } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
 import type { Problems } from './plan-file.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 /**
  * Number of signal cycles to wait, plus a margin, for a new plan to take effect. The controller
@@ -89,49 +90,42 @@ export const adoptPlan = (
   const { client } = session;
   const { plan } = adoption;
   const state = client.state();
-  const knownIntersections = [...new Map(intersectionsOf(state)).values()];
+  const knownIntersections = intersectionsOf(state);
   const problems = [
     ...checkPlan(plan, knownIntersections),
     ...checkNotEmpty(knownIntersections, plan),
     ...checkIdIsNew(state, plan),
   ];
   if (problems.length > 0) throw createError(problems);
-  const planned = new Set(plan.intersections.map(({ id }) => id));
-  const nodes = servingNodes(state)
-    .filter(({ intersection }) => planned.has(intersection))
-    .map((server) => ({ ...server, onCall: isOnCall(knownIntersections, server) }));
-  const receivedAt = new Map<string, number>();
-  const firstGreens = new Map<string, { atMs: number; stage: string | undefined }>();
+  const ids = new Set(plan.intersections.map(({ id }) => id));
+  const planned = knownIntersections.filter(({ id }) => ids.has(id));
+  const nodes = planned
+    .flatMap((site) => listServingNodes(state, site.id).map((node) => ({ node, site })))
+    .sort((a, b) => (a.node < b.node ? -1 : 1));
+  const times = new Stopwatch<'taken' | 'lit'>();
+  const firstStages = new Map<string, string | undefined>();
   const modes = new Map<string, string | undefined>();
-  client.onLampStatus((status) => {
-    modes.set(status.from, status.mode);
-    if (status.plan !== plan.id || status.moment === 'asked') return;
-    const atMs = realClock.now();
-    if (status.moment === 'taken' && !receivedAt.has(status.from))
-      receivedAt.set(status.from, atMs);
-    if (status.moment === 'lit' && !firstGreens.has(status.from)) {
-      firstGreens.set(status.from, { atMs, stage: status.stage });
-    }
+  client.onLampStatus(({ from: node, mode, moment, stage, plan: id }) => {
+    modes.set(node, mode);
+    if (id !== plan.id || moment === 'asked') return;
+    times.record(moment, node);
+    if (moment === 'lit' && !firstStages.has(node)) firstStages.set(node, stage);
   });
   const findRival = watchRivals(client, plan);
-  const startMs = realClock.now();
   const ownCyclesS = [plan, state.plan].flatMap(
     (one) => one?.intersections.map(({ cycleS = one.cycleS }) => cycleS) ?? [],
   );
   const cycleS = Math.max(plan.cycleS, ...ownCyclesS);
-  const uncoordinated = listUncoordinated(knownIntersections.filter(({ id }) => planned.has(id)));
-  const elapsedUntil = (atMs: number | undefined) => (atMs === undefined ? null : atMs - startMs);
-  const resultOf = ({ node, intersection, onCall }: (typeof nodes)[number]): NodeResult => ({
+  const uncoordinated = listUncoordinated(planned);
+  const resultOf = ({ node, site }: (typeof nodes)[number]): NodeResult => ({
     node,
-    intersection,
-    takenMs: elapsedUntil(receivedAt.get(node)),
-    litMs: elapsedUntil(firstGreens.get(node)?.atMs),
-    stage: firstGreens.get(node)?.stage ?? null,
-    onCall,
-    ignoresPlan: uncoordinated.some(
-      (one) =>
-        one.intersection === intersection &&
-        (one.control !== 'adaptive' || modes.get(node) === 'adaptive'),
+    intersection: site.id,
+    takenMs: times.read('taken', node),
+    litMs: times.read('lit', node),
+    stage: firstStages.get(node) ?? null,
+    onCall: isOnCall(site, node),
+    ignoresPlan: listUncoordinated([site]).some(
+      ({ control }) => control !== 'adaptive' || modes.get(node) === 'adaptive',
     ),
   });
   let committed: Committed = { index: 0, term: 0, ms: 0 };
@@ -139,11 +133,11 @@ export const adoptPlan = (
     send: async () => {
       committed = await client.commit({ kind: 'plan.adopt', ...adoption });
     },
-    targets: [...new Set(nodes.map(({ intersection }) => intersection))],
+    targets: [...new Set(nodes.map(({ site }) => site.id))],
     limitMs: WAIT_CYCLES * cycleS * 1000 + WAIT_MARGIN_MS,
     observe: (id, elapsedMs) => {
       const open = nodes
-        .filter((one) => one.intersection === id && !isConfirmed(resultOf(one)))
+        .filter((one) => one.site.id === id && !isConfirmed(resultOf(one)))
         .map(({ node }) => node);
       if (open.length === 0 && findRival() !== plan.id) return { status: 'done' };
       const isSilent = elapsedMs >= SILENCE_TIMEOUT_MS && !open.some((node) => modes.has(node));
@@ -191,21 +185,12 @@ const watchRivals = (observer: DistrictClient, plan: Plan) => {
   return () => (isNamesake(observer.state().plan) ? plan.id : rival);
 };
 
-const intersectionsOf = ({ members }: State) =>
-  members.flatMap(({ intersection }) =>
-    intersection ? [[intersection.id, intersection] as const] : [],
-  );
-
 /**
  * Returns true if the node shows green only on demand. This is the case if all of its signal groups
  * are demand-actuated and another node at the intersection has a group that is not. (If every group
  * at an intersection is demand-actuated, the groups are served in rotation even without demand.)
  */
-const isOnCall = (
-  knownIntersections: readonly Intersection[],
-  { node, intersection }: { node: string; intersection: string },
-): boolean => {
-  const { groups = [], nodes } = knownIntersections.find(({ id }) => id === intersection) ?? {};
+const isOnCall = ({ groups, nodes }: Intersection, node: string): boolean => {
   if (!nodes) return false;
   const isGroupOnCall = ({ onCall }: Group) => onCall === true;
   return (

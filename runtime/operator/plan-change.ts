@@ -10,6 +10,7 @@ import type { Problem } from '../../protocol/assert.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import { pluralise } from '../pluralise.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictSession } from './district-session.ts';
 import { listPlanUndo } from './plan-adoption.ts';
@@ -58,9 +59,8 @@ export const planChangeError = (plan: Plan, problems: readonly Problem[]): Opera
     const location = [planned?.id, split?.stage].filter((part) => part !== undefined).join(' ');
     return `  ${location === '' ? path.join('.') : location}: ${message}`;
   });
-  const count = lines.length === 1 ? '1 problem' : `${lines.length} problems`;
   return new OperatorError(
-    `the changed plan has ${count}; nothing was proposed:\n${lines.join('\n')}`,
+    `the changed plan has ${pluralise(lines.length, 'problem')}; nothing was proposed:\n${lines.join('\n')}`,
   );
 };
 

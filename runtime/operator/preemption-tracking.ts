@@ -4,16 +4,16 @@
  * their leases expired, and when the requested lamps turned green.
  */
 
-import { realClock } from '../../actors/bus/clock.ts';
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
 import { findBlockingNodes } from '../../machines/shared-intersection/preemptions.ts';
 import type { Audit } from '../../protocol/cluster/audit.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { createPreemptCommand, type Leg } from '../../protocol/cluster/route.ts';
 import type { Dispatch } from './command-runner.ts';
-import { servingNodes } from './command-targets.ts';
+import { listServingNodes } from './command-targets.ts';
 import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
+import { Stopwatch } from './stopwatch.ts';
 
 /** Timeout for the lamps to turn green. */
 export const GREEN_TIMEOUT_MS = 120_000;
@@ -67,22 +67,16 @@ export interface CallOutcome extends Leg {
   readonly nodes: readonly NodeTimes[];
 }
 
-/**
- * The observed progress of one preemption call. The maps hold monotonic timestamps, keyed
- * by node.
- */
+/** The observed progress of one preemption call. */
 class CallRecord {
-  readonly startMs = realClock.now();
+  readonly times = new Stopwatch<'taken' | 'released' | 'lit'>();
   isCleared = false;
   ending: Pick<CallOutcome, 'hasExpired' | 'isOverdue' | 'clearedBy'> = {};
   waitedFor: readonly string[] = [];
-  readonly receivedAt = new Map<string, number>();
-  readonly releasedAt = new Map<string, number>();
-  readonly greenAt = new Map<string, number>();
   #isCommitted = false;
 
   get isOver(): boolean {
-    return this.greenAt.size > 0 || this.isCleared;
+    return this.times.read('lit') !== null || this.isCleared;
   }
 
   /** Updates the progress of a preemption request when a command is committed to the log. */
@@ -91,18 +85,17 @@ class CallRecord {
     // The expiry of an earlier call with the same id may be committed just before this one.
     this.#isCommitted ||= command.kind === 'preempt.call' && command.id === id;
     if (!this.#isCommitted) return;
-    const now = realClock.now();
     if (command.kind === 'preempt.clear' && command.id === id && !this.isOver) {
       this.isCleared = true;
       if (
         command.unlessRenewedAfter !== undefined ||
-        now - this.startMs >= (leg.afterS + leg.forS) * 1000
+        this.times.elapsedMs >= (leg.afterS + leg.forS) * 1000
       )
         this.ending = { hasExpired: true };
       else if (command.by) this.ending = { clearedBy: command.by };
     }
     if (!('intersection' in command) || command.intersection !== intersection) return;
-    if (command.kind === 'right.release') recordFirst(this.releasedAt, command.node, now);
+    if (command.kind === 'right.release') this.times.record('released', command.node);
     if (command.kind !== 'right.grant' || command.last.call !== id || this.isOver) return;
     const found = intersectionsOf(before).find((one) => one.id === intersection);
     if (!found) return;
@@ -110,10 +103,6 @@ class CallRecord {
     if (this.waitedFor.length === 0) this.waitedFor = waited;
   }
 }
-
-const recordFirst = (timestamps: Map<string, number>, node: string, now: number): void => {
-  if (!timestamps.has(node)) timestamps.set(node, now);
-};
 
 /** Commits a preemption call for every intersection on the route, and waits until each is served. */
 export const trackCalls = (
@@ -126,10 +115,8 @@ export const trackCalls = (
     for (const { leg, record } of calls) record.record(leg, command, before);
   });
   client.onLampStatus(({ moment, call, from }) => {
-    for (const { leg, record } of moment === 'asked' ? [] : calls) {
-      if (leg.id !== call) continue;
-      recordFirst(moment === 'taken' ? record.receivedAt : record.greenAt, from, realClock.now());
-    }
+    if (moment === 'asked') return;
+    for (const { leg, record } of calls) if (leg.id === call) record.times.record(moment, from);
   });
   let committed: Committed[] = [];
   // A call replaces an earlier one with its id, and clearing it would not bring that back.
@@ -153,53 +140,35 @@ export const trackCalls = (
       ) {
         for (const node of nodes) {
           if (session.reports.byNode.get(node)?.lamps?.[group] === 'green')
-            recordFirst(record.greenAt, node, realClock.now());
+            record.times.record('lit', node);
         }
       }
-      const greenAgeMs = realClock.now() - Math.min(...record.greenAt.values());
-      if (record.greenAt.size > 0)
-        return { status: nodes.length === 1 || greenAgeMs >= SETTLE_MS ? 'done' : 'waiting' };
+      const greenMs = record.times.read('lit');
+      const settleMs = nodes.length === 1 ? 0 : SETTLE_MS;
+      if (greenMs !== null)
+        return { status: record.times.elapsedMs - greenMs >= settleMs ? 'done' : 'waiting' };
       const isOverdue = !record.isCleared && elapsedMs >= (afterS + forS) * 1000 + EXPIRY_MARGIN_MS;
       if (isOverdue) record.ending = { isOverdue };
       const obstacle = session.findObstacleToGreen(intersection, group, id);
       return { status: record.isCleared || isOverdue ? 'failed' : 'waiting', obstacle };
     },
-    result: () => {
-      const servers = servingNodes(client.state());
-      return calls.map(({ leg, record }, k) => {
-        const { index = 0, ms = 0 } = committed[k] ?? {};
-        const nodes = servers.flatMap((one) =>
-          one.intersection === leg.intersection ? one.node : [],
-        );
-        return buildOutcome(leg, { index, commitMs: ms }, record, nodes);
-      });
-    },
+    result: () =>
+      calls.map(({ leg, record: { times, isCleared, ending, waitedFor } }, k) => ({
+        ...leg,
+        index: committed[k]?.index ?? 0,
+        commitMs: committed[k]?.ms ?? 0,
+        takenMs: times.read('taken'),
+        greenMs: times.read('lit'),
+        isCleared,
+        ...ending,
+        waitedFor,
+        nodes: listServingNodes(client.state(), leg.intersection).map((node) => ({
+          node,
+          takenMs: times.read('taken', node),
+          gaveMs: times.read('released', node),
+          litMs: times.read('lit', node),
+        })),
+      })),
     undo: isRenewal ? [] : [`preempt --route ${route} --clear`],
-  };
-};
-
-const buildOutcome = (
-  leg: Leg,
-  committed: Pick<CallOutcome, 'index' | 'commitMs'>,
-  record: CallRecord,
-  nodes: readonly string[],
-): CallOutcome => {
-  const elapsedUntil = (at: number | undefined) => (at === undefined ? null : at - record.startMs);
-  const first = (timestamps: Map<string, number>) =>
-    timestamps.size === 0 ? null : Math.min(...timestamps.values()) - record.startMs;
-  return {
-    ...leg,
-    ...committed,
-    takenMs: first(record.receivedAt),
-    greenMs: first(record.greenAt),
-    isCleared: record.isCleared,
-    ...record.ending,
-    waitedFor: record.waitedFor,
-    nodes: nodes.map((node) => ({
-      node,
-      takenMs: elapsedUntil(record.receivedAt.get(node)),
-      gaveMs: elapsedUntil(record.releasedAt.get(node)),
-      litMs: elapsedUntil(record.greenAt.get(node)),
-    })),
   };
 };

@@ -7,6 +7,10 @@ import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/ev
  */
 const NODES_MAX = 2_000;
 
+export const remember = <V>(map: Map<string, V>, node: string, value: V): void => {
+  if (map.size < NODES_MAX || map.has(node)) map.set(node, value);
+};
+
 export interface ReceivedStatus {
   announce?: InboundMessageOf<'membership.announce'>;
   beat?: InboundMessageOf<'detector.beat'>;
@@ -36,18 +40,11 @@ export class ReceivedStatuses {
     if (timestampS !== undefined && this.nodes.has(message.from)) {
       this.clockOffsetsMs.set(message.from, timestampS * 1000 - Date.now());
     }
-    if (message.type === 'node.alarms') {
-      if (this.alarms.size < NODES_MAX) this.alarms.set(message.from, message);
-      return;
-    }
-    if (message.type === 'node.forecast') {
-      if (this.forecasts.size < NODES_MAX) this.forecasts.set(message.from, message);
-      return;
-    }
+    if (message.type === 'node.alarms') remember(this.alarms, message.from, message);
+    if (message.type === 'node.forecast') remember(this.forecasts, message.from, message);
     if (message.type !== 'detector.beat' && message.type !== 'membership.announce') return;
     if (message.type === 'membership.announce' && message.phase === 'observer') return;
     const { from, at } = message;
-    if (!this.nodes.has(from) && this.nodes.size >= NODES_MAX) return;
     const status = this.nodes.get(from) ?? { lastAt: at, intervalsMs: [] };
     if (message.type === 'membership.announce') status.announce = message;
     else {
@@ -55,6 +52,6 @@ export class ReceivedStatuses {
       status.beat = message;
       status.lastAt = at;
     }
-    this.nodes.set(from, status);
+    remember(this.nodes, from, status);
   }
 }

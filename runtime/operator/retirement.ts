@@ -114,7 +114,6 @@ export const waitUntilInformed = async (
   session: DistrictSession,
   nodes: readonly string[],
 ): Promise<void> => {
-  const isInformed = (node: string) =>
-    session.reports.byNode.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired') === true;
+  const isInformed = (node: string) => session.reports.findAlarm(node, 'nodeRetired');
   await session.waitUntil(() => nodes.every(isInformed), INFORMED_TIMEOUT_MS);
 };

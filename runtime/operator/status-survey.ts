@@ -8,7 +8,6 @@ import type { Message, Only } from '../../protocol/cluster/event.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
-import type { Address } from '../../transport/transport.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import {
@@ -45,21 +44,32 @@ export interface SurveyOptions extends KeyOptions, NetworkOptions {
   readonly forMs: number;
 }
 
-/** Starts listening. The caller sends the request and closes the port. */
+/**
+ * Starts listening. The caller sends the request and closes the port. The request makes all nodes
+ * announce themselves. It comes from an `observer`, so that they do not add it to their member lists.
+ */
 export const openSurvey = async (district: District, options: KeyOptions & NetworkOptions) => {
-  const { discovery } = district;
-  const keyring = loadKeyring(district.name, options.interface, options);
-  const listener = new StatusListener(district.name, keyring);
-  const transport = udpTcp({
-    discovery,
-    interface: options.interface,
-    peers: options.peers,
-    keys: keyring,
-  });
+  const { name, timing, discovery } = district;
+  const { interface: address, peers } = options;
+  const keyring = loadKeyring(name, address, options);
+  const listener = new StatusListener(name, keyring);
+  const transport = udpTcp({ discovery, interface: address, peers, keys: keyring });
   const port = await transport.open(listener).catch((error: Error) => {
     throw new OperatorError(error.message);
   });
-  return { listener, port, keyring, request: announcementRequest(district, port.address) };
+  const request: Only<Message, 'membership.announce'> = {
+    type: 'membership.announce',
+    district: name,
+    ...port.address,
+    store: `status-${process.pid}`,
+    phase: 'observer',
+    asks: true,
+    versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
+    contract: contractDigest({ timing, discovery }),
+    term: 0,
+    alarms: true,
+  };
+  return { listener, port, keyring, request };
 };
 
 /**
@@ -111,30 +121,5 @@ export const surveyNodes = async (
     ...findSurveyWarnings(received, options.asksAll ? undefined : district.name),
   ];
   const silenceAdvice = formatSilenceAdvice(keyring).trim();
-  return {
-    received: listener.received,
-    warnings,
-    rejections: listener.rejections(),
-    silenceAdvice,
-  };
+  return { received, warnings, rejections: listener.rejections(), silenceAdvice };
 };
-
-/**
- * Builds a request for all nodes to announce themselves immediately. The sender identifies itself
- * as an `observer`, so that nodes do not add it to their member lists.
- */
-const announcementRequest = (
-  { name, timing, discovery }: District,
-  address: Address,
-): Only<Message, 'membership.announce'> => ({
-  type: 'membership.announce',
-  district: name,
-  ...address,
-  store: `status-${process.pid}`,
-  phase: 'observer',
-  asks: true,
-  versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
-  contract: contractDigest({ timing, discovery }),
-  term: 0,
-  alarms: true,
-});
