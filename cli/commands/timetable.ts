@@ -84,20 +84,18 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     const command = { kind: 'timetable.set' as const, ...(timetable && { timetable }) };
     const { result, finish } = await runInDistrict(district, options, {
       file,
-      prepare: ({ client }) => {
-        const former = client.state().timetable;
+      prepare: (session) => {
+        const former = session.state().timetable;
         const rows = former && formatTimetableRows(former).map((row) => `--set "${row.join(' ')}"`);
-        let committed = { index: 0, ms: 0 };
-        const send = async () => {
-          committed = await client.commit(command);
-        };
+        const { send, readCommit } = session.prepareEntries(command);
         return {
           send,
-          result: () => committed,
+          result: readCommit,
           undo: [`timetable ${rows?.join(' ') ?? '--from-file'}`],
         };
       },
-      committed: ({ index, ms }) => `committed as entry ${index} after ${formatDuration(ms)}`,
+      committed: ({ index, commitMs }) =>
+        `committed as entry ${index} after ${formatDuration(commitMs)}`,
     });
-    finish(0, { timetable: timetable ?? null, index: result.index, commitMs: result.ms });
+    finish(0, { timetable: timetable ?? null, index: result.index, commitMs: result.commitMs });
   });

@@ -180,7 +180,7 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
    * Commits independent commands. Throws a plain `OperatorError` only if none takes effect. If only
    * some are refused, throws an `UnknownOutcomeError` that names the others.
    */
-  async commitEach(commands: readonly Command[]): Promise<Committed[]> {
+  async #commitEach(commands: readonly Command[]): Promise<Committed[]> {
     for (const command of commands) this.client.assertAllowed?.(command);
     const results = await Promise.allSettled(commands.map((one) => this.client.commit(one)));
     const errors = results.flatMap((one) =>
@@ -192,6 +192,19 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     if (committed.length === 0) throw error;
     const list = committed.map((command) => `  ${formatLogCommand(command)}`).join('\n');
     throw new UnknownOutcomeError(`${error.message}\nThese parts were committed:\n${list}`);
+  }
+
+  /** Returns a `send` that commits some entries, and a function that reads the commit of each. */
+  prepareEntries(...commands: Command[]) {
+    let committed: Committed[] = [];
+    const send = async () => {
+      committed = await this.#commitEach(commands);
+    };
+    const readCommit = (k = 0) => {
+      const { index = 0, term = 0, ms: commitMs = 0 } = committed[k] ?? {};
+      return { index, term, commitMs };
+    };
+    return { send, readCommit };
   }
 
   /** Resolves to false on timeout. Rejects once the command has ended, so that nothing follows. */

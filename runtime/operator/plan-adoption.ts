@@ -13,7 +13,7 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
-import type { Committed, DistrictClient } from './district-client.ts';
+import type { DistrictClient } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
 import type { Problems } from './plan-file.ts';
 import { Stopwatch } from './stopwatch.ts';
@@ -128,11 +128,9 @@ export const adoptPlan = (
       ({ control }) => control !== 'adaptive' || modes.get(node) === 'adaptive',
     ),
   });
-  let committed: Committed = { index: 0, term: 0, ms: 0 };
+  const { send, readCommit } = session.prepareEntries({ kind: 'plan.adopt', ...adoption });
   return {
-    send: async () => {
-      committed = await client.commit({ kind: 'plan.adopt', ...adoption });
-    },
+    send,
     targets: [...new Set(nodes.map(({ site }) => site.id))],
     limitMs: WAIT_CYCLES * cycleS * 1000 + WAIT_MARGIN_MS,
     observe: (id, elapsedMs) => {
@@ -145,16 +143,8 @@ export const adoptPlan = (
       return { status, obstacle: session.findObstacle(id) };
     },
     result: () => {
-      const { index, term, ms: commitMs } = committed;
       const replacedBy = findRival();
-      const result = {
-        plan: plan.id,
-        index,
-        term,
-        commitMs,
-        nodes: nodes.map(resultOf),
-        uncoordinated,
-      };
+      const result = { plan: plan.id, ...readCommit(), nodes: nodes.map(resultOf), uncoordinated };
       return { ...result, ...(replacedBy !== undefined && { replacedBy }) };
     },
     undo: listPlanUndo(session, state.plan),

@@ -88,20 +88,15 @@ export const releasePlan = (session: DistrictSession): Dispatch<PlanReleaseResul
   }
   const released = markPlanReleased(plan);
   const readActiveId = () => client.state().plan?.id ?? plan.id;
-  let committed = { index: 0, term: 0, ms: 0 };
+  const { send, readCommit } = session.prepareEntries({ kind: 'plan.adopt', plan: released });
   return {
-    send: async () => {
-      committed = await client.commit({ kind: 'plan.adopt', plan: released });
-    },
+    send,
     targets: ['leader'],
     limitMs: SELECTION_TIMEOUT_MS,
     observe: () => ({
       status: [plan.id, released.id].includes(readActiveId()) ? 'waiting' : 'done',
     }),
-    result: () => {
-      const { index, term, ms: commitMs } = committed;
-      return { released: plan.id, index, term, commitMs, plan: readActiveId() };
-    },
+    result: () => ({ released: plan.id, ...readCommit(), plan: readActiveId() }),
     undo: listPlanUndo(session, plan),
   };
 };

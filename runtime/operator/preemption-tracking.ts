@@ -11,7 +11,6 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { createPreemptCommand, type Leg } from '../../protocol/cluster/route.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
-import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
 import { Stopwatch } from './stopwatch.ts';
 
@@ -118,15 +117,13 @@ export const trackCalls = (
     if (moment === 'asked') return;
     for (const { leg, record } of calls) if (leg.id === call) record.times.record(moment, from);
   });
-  let committed: Committed[] = [];
+  const { send, readCommit } = session.prepareEntries(...legs.map(createPreemptCommand));
   // A call replaces an earlier one with its id, and clearing it would not bring that back.
   const { preemptions = [] } = client.state();
   const isRenewal = legs.some((leg) => preemptions.some(({ id }) => id === leg.id));
   const route = legs.map(({ intersection, group }) => `${intersection}:${group}`).join(',');
   return {
-    send: async () => {
-      committed = await session.commitEach(legs.map(createPreemptCommand));
-    },
+    send,
     targets: legs.map((_, k) => String(k)),
     limitMs: Math.max(...legs.map(({ afterS }) => afterS)) * 1000 + GREEN_TIMEOUT_MS,
     observe: (k, elapsedMs) => {
@@ -155,8 +152,8 @@ export const trackCalls = (
     result: () =>
       calls.map(({ leg, record: { times, isCleared, ending, waitedFor } }, k) => ({
         ...leg,
-        index: committed[k]?.index ?? 0,
-        commitMs: committed[k]?.ms ?? 0,
+        index: readCommit(k).index,
+        commitMs: readCommit(k).commitMs,
         takenMs: times.read('taken'),
         greenMs: times.read('lit'),
         isCleared,

@@ -3,7 +3,6 @@ import { createPreemptCommand, type Leg, type Stop } from '../../protocol/cluste
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Dispatch, runCommand } from './command-runner.ts';
 import { resolveLegs } from './command-targets.ts';
-import type { Committed } from './district-client.ts';
 import { connectDirectly, type DistrictSession } from './district-session.ts';
 import type { JoinOptions } from './observer.ts';
 
@@ -26,15 +25,14 @@ export const clearCalls = async (
   const { preemptions = [] } = client.tentativeState?.() ?? client.state();
   const active = route.filter((leg) => preemptions.some(({ id }) => id === leg.id));
   const legs = active.length > 0 ? active : route;
-  let committed: Committed[] = [];
+  const entries = legs.map(({ id }) => ({ kind: 'preempt.clear', id }) as const);
+  const { send, readCommit } = session.prepareEntries(...entries);
   return {
-    send: async () => {
-      committed = await session.commitEach(legs.map(({ id }) => ({ kind: 'preempt.clear', id })));
-    },
+    send,
     result: () =>
       legs.map(({ intersection, group, id }, k) => {
-        const { index = 0, ms = 0 } = committed[k] ?? {};
-        return { intersection, group, id, index, commitMs: ms };
+        const { index, commitMs } = readCommit(k);
+        return { intersection, group, id, index, commitMs };
       }),
     undo: legs.map(({ intersection, group }) => `preempt ${intersection} ${group}`),
   };
@@ -50,7 +48,7 @@ export const preemptRoute = async (
     connect: connectDirectly(district, joinOptions),
     prepare: (session) => {
       const commands = resolveLegs(session.state(), route, forS).map(createPreemptCommand);
-      return { send: () => session.commitEach(commands), result: () => undefined };
+      return { send: session.prepareEntries(...commands).send, result: () => undefined };
     },
   });
 };

@@ -87,21 +87,20 @@ export const commitRetirement = async (
   const { client } = session;
   const command = buildRetireCommand(client.state(), retirement);
   refuseIfAny(await listRunningOutdated(session, command));
-  let index = 0;
+  const { send, readCommit } = session.prepareEntries(command);
   const listVoting = () => {
     const state = client.state();
     return state.voters.filter((voter) => isRetired(state, voter)).map(({ node }) => node);
   };
   return {
-    send: async () => {
-      ({ index } = await client.commit(command));
-    },
+    send,
     targets: ['voters'],
     limitMs: VOTERS_TIMEOUT_MS,
     observe: () => ({ status: listVoting().length === 0 ? 'done' : 'waiting' }),
     result: () => {
       const voting = listVoting();
-      return { outcome: voting.length === 0 ? 'done' : 'pending', index, voting };
+      const outcome = voting.length === 0 ? 'done' : 'pending';
+      return { outcome, index: readCommit().index, voting };
     },
   };
 };
