@@ -6,6 +6,7 @@
  * `lamp-events.ts` produces the signal changes, because the lamp driver knows the lamp states even
  * when no node is running. The termination reason of a green is backdated to its end.
  */
+import { type CallTiming } from '../../../machines/intersection-model/active-calls.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
@@ -23,7 +24,7 @@ import { createTerminationEvents } from './termination-events.ts';
  * The intersection being recorded, with the numbers that identify its signal groups and detectors
  * in the event log.
  */
-export interface RecordingContext {
+export interface RecordingContext extends CallTiming {
   readonly intersection: Intersection;
   readonly numbers: IntersectionNumbers;
   /** Returns the coordination pattern number to log for a plan id. */
@@ -66,14 +67,14 @@ export const createControllerEvents = (
 
 const restrictToNode = (
   node: string,
-  { intersection, numbers, planNumber }: RecordingContext,
+  { intersection, numbers, ...rest }: RecordingContext,
 ): RecordingContext => {
   const groups = intersection.groups.filter(({ id }) => intersection.nodes?.[id] === node);
   const filterOwn = (all: ReadonlyMap<string, number>) =>
     new Map([...all].filter(([group]) => groups.some(({ id }) => id === group)));
   const { groups: phases, calls, preemptions } = numbers;
   return {
-    planNumber,
+    ...rest,
     intersection: { ...intersection, groups },
     numbers: {
       ...numbers,

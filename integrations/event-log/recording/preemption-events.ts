@@ -2,6 +2,7 @@
  * Derives preemption events (emergency vehicles) and transit priority events: the calls, and when
  * the signal serves them.
  */
+import { findEffectiveCommand } from '../../../machines/intersection-model/active-calls.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
@@ -19,7 +20,7 @@ import type { LogEventSource, RecordingContext } from './controller-events.ts';
 /**
  * A preemption or priority call from the replicated log is recorded only after it has been active
  * for this many milliseconds. This filters out old calls, which start and end immediately when a
- * node replays the log to catch up.
+ * node replays the log to catch up. A journal needs that, because it lacks `calls.started`.
  */
 const CALL_ACTIVE_MS_MIN = 500;
 
@@ -39,6 +40,7 @@ const CODES = {
 export const createPreemptionEvents = ({
   intersection,
   numbers,
+...timing
 }: RecordingContext): LogEventSource => {
   /** The active preemption and priority calls, keyed by call id. */
   const calls = new Map<string, Call>();
@@ -69,15 +71,17 @@ export const createPreemptionEvents = ({
     return [{ at, code: CODES[call.kind].end, parameter: numberOf(call.group) }];
   };
 
-  const handleCommand = (command: Command, at: number): CabinetEvent[] => {
+  const handleCommand = (command: Command, sinceMs: number, at: number): CabinetEvent[] => {
     if (command.kind === 'preempt.clear') return endCall(command.id, at);
     if (command.kind !== 'preempt.call' && command.kind !== 'priority.call') return [];
     if (command.intersection !== intersection.id || !isKnown(command.group)) return [];
     const { id, group, forS } = command;
     if (command.kind === 'priority.call' && command.checksOut) return endCall(id, at);
-    const fromMs = at + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
+    const startMs = sinceMs + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
+const [fromMs, untilMs] = [Math.max(at, startMs), startMs + forS * 1000];
+if (untilMs <= at) return endCall(id, at);
     const kind = command.kind === 'preempt.call' ? 'preemption' : 'transit';
-    const times = { untilMs: fromMs + forS * 1000, logAtMs: fromMs + CALL_ACTIVE_MS_MIN };
+    const times = { untilMs, logAtMs: fromMs + CALL_ACTIVE_MS_MIN };
     calls.set(id, { group, kind, fromMs: calls.get(id)?.fromMs ?? fromMs, ...times });
     return [];
   };
@@ -124,7 +128,10 @@ export const createPreemptionEvents = ({
         case 'lamps.input':
           return fact.input === 'preempt' ? handleInput(fact, at) : [];
         case 'replica.committed':
-          return handleCommand(fact.command, at);
+case 'calls.started': {
+const effective = findEffectiveCommand({ ...fact, at }, timing);
+return effective ? handleCommand(effective.command, effective.sinceMs, at) : [];
+}
         case 'phases.changed':
           return handleStageChange(fact, at);
         default:

@@ -34,12 +34,12 @@ type Step = readonly [atS: number, fact: Fact];
  * Returns the log events that a node produces for the steps, as `time code:parameter` with times in
  * seconds.
  */
-const eventsOf = (steps: readonly Step[], { intersection = x1, node = 'n1' } = {}): string[] => {
+const eventsOf = (steps: readonly Step[], { intersection = x1, node = 'n1', awaitsCallStart = false } = {}): string[] => {
   const numbers = numbersOf({ intersections: [intersection], plans: [{ ...plan, id: 'day' }] });
   const own = numbers.intersections.get(intersection.id);
   if (!own) throw new Error('the intersection is not numbered');
   const recorded = { intersection, numbers: own, planNumber: createPlanNumberLookup(numbers) };
-  const { handle, collectDue } = createControllerEvents(node, recorded);
+  const { handle, collectDue } = createControllerEvents(node, { ...recorded, awaitsCallStart });
   return steps
     .flatMap(([atS, fact]) => [...collectDue(atS * 1000), ...handle(fact, atS * 1000)])
     .map(({ at, code, parameter }) => `${at / 1000} ${code}:${parameter}`);
@@ -175,6 +175,20 @@ test('a call that is committed together with its cancellation is not logged', ()
     [40, red],
   ];
   expect(eventsOf(steps)).toEqual(['20 112:2', '25 115:2']);
+});
+
+test.each([
+  ['priority.call', ['21 112:2', '24 115:2']],
+  ['preempt.call', ['21 102:2', '24 104:2']],
+] as const)('a node that catches up logs only the remainder of a %s', (kind, remainder) => {
+  const command = { kind, id: 'c', intersection: 'x1', group: 'EW', forS: 10 };
+  const log = (...agesMs: number[]) => {
+    const starts = agesMs.map((ageMs): Step => [21, { type: 'calls.started', command, ageMs }]);
+    return eventsOf([[20, committed(command)], ...starts, [40, red]], { awaitsCallStart: true });
+  };
+  expect(log()).toEqual([]);
+  expect(log(10_000)).toEqual([]);
+  expect(log(7_000)).toEqual(remainder);
 });
 
 test('waiting vehicles log phase calls, and button presses log pedestrian calls', () => {
