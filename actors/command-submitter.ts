@@ -15,6 +15,10 @@ import type { Clock } from './bus/clock.ts';
 const RETRY_INTERVAL_MS = 1_000;
 /** How long a command is retried. */
 export const COMMIT_TIMEOUT_MS = 20_000;
+/** Precedes the last transient rejection, which names only what one node saw at that moment. */
+const NOT_ACCEPTED =
+  `no leader accepted the command within ${COMMIT_TIMEOUT_MS / 1000} s; check the network and that ` +
+  'a majority of the voters is running, and then repeat it. The last response was';
 const OWNER = 'submitter';
 
 /**
@@ -99,7 +103,8 @@ export class CommandSubmitter {
   }
 
   #conclude(submission: Submission): void {
-    const { open, problems } = submission;
+    const { open, isRejectedForGood } = submission;
+const problems = submission.problems.map((one) => isRejectedForGood ? one : `${NOT_ACCEPTED}: ${one}`);
     this.#finish(
       submission,
       open.size > 0 ? { outcome: 'unknown' } : { outcome: 'refused', problems },

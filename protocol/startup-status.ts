@@ -59,7 +59,7 @@ export const findWait = (node: string, status = ''): NodeWait[] =>
 /** Says what ends a wait. */
 export const describeRemedy = (status: WaitingStatus, intersection = 'INTERSECTION'): string =>
   mayHaveLostOrder(status)
-    ? `${REMEDIES[status]}; if nobody works on the road, run "greenwave clear ${intersection} FILE --accept-lost-orders" at the cabinet`
+    ? `${REMEDIES[status]}; if nobody works on the road, run "greenwave clear ${intersection} --accept-lost-orders" at the cabinet, with its file`
     : REMEDIES[status];
 
 export const describeWait = ({ node, status }: NodeWait, intersection?: string): string =>

@@ -77,15 +77,22 @@ export const runOperatorCommand = async <L extends Link, R>(
         ['  greenwave', one, ...fileArgument, ...formatConnection(options)].join(' '),
       ),
     ].join('\n');
+  const named = new Set<string>();
   const { result, isPending, obstacles, undo } = await runCommand(command, {
     signal: stop.signal,
     onCommitted: (result) => print(committed?.(result)),
     onSettled: (result, target) => print(settled?.(result, target)),
     // An obstacle of the whole district may end in an error, which leaves standard output empty.
-    onObstacle: (one) => (one.intersection ? print : warn)(formatObstacle(withAdvice(one))),
+    onObstacle: (one) => {
+named.add(formatObstacle(one));
+(one.intersection ? print : warn)(formatObstacle(withAdvice(one)));
+},
     formatUndo,
   }).catch((error) => {
-    if (!stop.signal.aborted || !(error instanceof OperatorError)) throw error;
+    if (!(error instanceof OperatorError)) throw error;
+    const newLines = error.message.split('\n').filter((line) => !named.has(line));
+error.message = newLines.join('\n');
+    if (!stop.signal.aborted) throw error;
     // A connection that is still opening, or a handshake, must not go on.
     warn(error.message);
     return process.exit(error instanceof UnknownOutcomeError ? 5 : 2);

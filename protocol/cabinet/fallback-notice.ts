@@ -13,4 +13,4 @@ export const hasFallbackCycle = (
 
 export const describeFallback = (intersection: string): string =>
   'signals still cycle, unless the lamp driver is down or latched, or an order or preemption was in force; ' +
-  `to make them flash, run "greenwave flash ${intersection} FILE" at the cabinet`;
+  `to make them flash, run "greenwave flash ${intersection}" at the cabinet, with its file`;

@@ -112,14 +112,14 @@ export const assertKeyIsUsable = (keyring: Keyring | undefined): void => {
   if (problem !== undefined) throw new OperatorError(problem);
 };
 
-/** Returns a further line for the message that a district has not responded, or an empty string. */
+/** Returns a sentence to follow the network advice for a silent district, or an empty string. */
 export const formatSilenceAdvice = (keyring: Keyring | undefined): string => {
   if (!keyring) return '';
   if (keyring.holder?.isRevoked)
-    return `\nNodes do not respond, because ${findOwnKeyProblem(keyring)}.`;
+    return ` Nodes do not respond, because ${findOwnKeyProblem(keyring)}.`;
   return keyring.holder
-    ? `\nNodes do not respond to a revoked key: an administrator can check the key of ${keyring.holder.name} with greenwave key list.`
-    : '\nNodes do not respond to a shared key once the district has disabled it (greenwave key disable-shared).';
+    ? ` If the network is in order, the key may be revoked: an administrator can check the key of ${keyring.holder.name} with greenwave key list.`
+    : ' If the network is in order, the district may have disabled its shared key (greenwave key disable-shared).';
 };
 
 /** Throws if nodes would reject every command of this keyring. */

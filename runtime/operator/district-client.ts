@@ -4,12 +4,14 @@
  * district's NATS gateway (`integrations/nats/client/remote-access.ts`). The command line selects
  * one.
  */
+
 import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
 import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 import type { DistrictReports } from './district-reports.ts';
+import type { Search } from './obstacles.ts';
 
 export type LampStatus = InboundMessageOf<'phases.tell'>;
 
@@ -30,6 +32,8 @@ export interface DistrictClient {
   readonly author: () => Audit;
   /** True if the state and the reports come from a gateway, which relays only changes. */
   readonly isRelayed?: boolean;
+  /** Says what the client has found so far, if it joins in the background. */
+  describeSearch?(): Search;
   /** Returns this client's copy of the replicated state. */
   state(): State;
   /** Returns the state that results if all known log entries are committed, if the client knows. */

@@ -257,7 +257,7 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
       reports: this.reports.byNode,
       leader: this.client.leader(),
       isSilent: this.#isSilent,
-      ...(isSearching && { search: this.reports.describeSearch(this.district.name) }),
+      ...(isSearching && { search: this.client.describeSearch?.() }),
     };
   }
 }

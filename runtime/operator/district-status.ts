@@ -3,6 +3,7 @@
  * operator overrides and signal forecasts.
  */
 
+import { isLampOrder } from '../../machines/replicated-state/orders.ts';
 import { realClock } from '../../actors/bus/clock.ts';
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
 import { type MergedAlarm, mergeAlarms } from '../../protocol/alarm-rows.ts';
@@ -68,7 +69,7 @@ export interface ClusterStatus {
   readonly leader: string | null;
   readonly term: number;
   readonly commit: number;
-  /** The voters. Absent if no node reports them, as in earlier releases. */
+  /** The voters. Absent if the leader's report is missing, and for earlier releases. */
   readonly voters?: readonly VoterStatus[];
   /** How many more voters may fail at once. Negative without a majority. */
   readonly failuresTolerated?: number;
@@ -83,7 +84,7 @@ export interface ClusterStatus {
   readonly nextContract: Readonly<Record<string, readonly string[]>>;
 }
 
-/** An override. It is pending if it is committed, but its intersection has not reported it. */
+/** An override. It is pending if it is committed, but its intersection lacks it or cannot show it. */
 export type ReportedOrder = Order & { readonly isPending?: true };
 
 export interface DistrictStatus {
@@ -229,13 +230,20 @@ const summariseClusters = (nodes: readonly NodeStatus[]): ClusterStatus[] =>
     };
   });
 
-/** Adds the voters as the leader reports them, or else any node of the cluster. */
-const withQuorum = (cluster: ClusterStatus, { alarms }: ReceivedStatuses): ClusterStatus => {
-  const reporters = [cluster.leader ?? '', ...cluster.view];
-  const [quorum] = reporters.flatMap((node) => alarms.get(node)?.quorum ?? []);
-  return quorum
-    ? { ...cluster, ...quorum, failuresTolerated: countToleratedFailures(quorum.voters) }
-    : cluster;
+/**
+ * Adds the voters as the leader reports them, or else any node of the cluster. A node counts every
+ * voter that it hears, but only the leader's alarms say whether it can also replicate to them.
+ */
+const withQuorum = (cluster: ClusterStatus, received: ReceivedStatuses): ClusterStatus => {
+  const leader = cluster.leader ?? '';
+  const [quorum] = [leader, ...cluster.view].flatMap((id) => received.alarms.get(id)?.quorum ?? []);
+  if (!quorum) return cluster;
+  const { voters: heard, ...roster } = quorum;
+  if (received.listUnreported(cluster.district ?? '').includes(leader)) return { ...cluster, ...roster };
+  const { alarms = [] } = received.alarms.get(leader) ?? {};
+  const cutOff = alarms.flatMap(({ alarm, about }) => (alarm === 'nodeUnreachable' ? about : []));
+  const voters = heard.map((one) => (cutOff.includes(one.node) ? { ...one, isLive: false } : one));
+  return { ...cluster, voters, ...roster, failuresTolerated: countToleratedFailures(voters) };
 };
 
 const withExclusions = (cluster: ClusterStatus, { alarms }: ReceivedStatuses): ClusterStatus => {
@@ -284,7 +292,18 @@ const collectOrders = (reports: readonly InboundMessageOf<'node.alarms'>[]): Rep
   for (const order of reports.flatMap(({ committedOrders = [] }) => committedOrders)) {
     if (!byKey.has(keyOf(order))) byKey.set(keyOf(order), { ...order, isPending: true });
   }
+  for (const { orders = [], alarms } of reports) {
+    for (const order of orders.filter((one) => alarms.some(({ alarm }) => hides(alarm, one))))
+      byKey.set(keyOf(order), { ...order, isPending: true });
+  }
   return [...byKey.values()];
+};
+
+/** True if an alarm of a node means that its lamps do not show an order that the node has. */
+const hides = (alarm: string, order: Order): boolean => {
+  if (!isLampOrder(order)) return false;
+  if (alarm === 'lampsLatched') return order.order !== 'flash';
+  return ['lampsLost', 'lampsMismatched', 'driverTooOld'].includes(alarm);
 };
 
 /**

@@ -13,7 +13,7 @@ import { type Replica, tentativeState } from '../../machines/consensus/replica-s
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
 import { applyEventToState } from '../../machines/replicated-state/apply-command.ts';
 import { decode } from '../../protocol/cluster/codec.ts';
-import type { BusEvent, Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
 import {
   type Command,
@@ -40,6 +40,7 @@ import {
 import { persistRegistry } from '../keys/registry-file.ts';
 import { multicastAdvice } from '../multicast-advice.ts';
 import type { NetworkOptions } from '../network-options.ts';
+import { pluralise } from '../pluralise.ts';
 import { newStoreId } from '../store/level-store.ts';
 import {
   type ClientOptions,
@@ -51,8 +52,7 @@ import {
 import { DistrictReports } from './district-reports.ts';
 import { FailureSignal } from './failure-signal.ts';
 import { createObserverNode } from './observer-node.ts';
-import { findObstacles } from './obstacles.ts';
-import { remedyFor } from './status-listener.ts';
+import { findObstacles, type Search } from './obstacles.ts';
 
 /** Timeout for finding a district and receiving its state. */
 const JOIN_TIMEOUT_MS = 15_000;
@@ -68,6 +68,7 @@ const CLOSED = new OperatorError('the observer has left the district');
 
 export interface Observer extends DistrictClient {
   readonly node: GreenwaveNode;
+  describeSearch(): Search;
   /** Returns the cluster time, or undefined until the clock is synchronised. */
   commonMs(): number | undefined;
   /** Returns the time in which the plan's offsets count, or undefined until it is known. */
@@ -88,146 +89,117 @@ export interface JoinOptions extends ClientOptions, NetworkOptions {
 /** Joins a district, runs `action`, and leaves the district even if `action` throws. */
 export const withObserver = async <T>(
   district: District,
-  joinOptions: JoinOptions,
+  options: JoinOptions,
   action: (observer: Observer) => Promise<T>,
 ): Promise<T> => {
-  const observer = await startObserver(district, joinOptions);
+  const { interface: address, onlyWatches, onJoinError } = options;
+  const keyring = options.keyring ?? loadKeyring(district.name, address, options);
+  if (!onlyWatches) assertOperator(keyring, options);
+  warnIfInsecure(address, options);
+  if (keyring) persistRegistry(keyring);
+  const observer = new JoinedObserver(district, { ...options, keyring });
   try {
+    if (onJoinError) observer.joined.catch((error) => error !== CLOSED && onJoinError(error));
+    else await observer.joined;
     return await action(observer);
   } finally {
     observer.close();
   }
 };
 
-/** Starts an observer node. Resolves when it has found the district and received its state. */
-const startObserver = async (
-  district: District,
-  { onJoinError, user, ...options }: JoinOptions,
-): Promise<Observer> => {
-  const {
-    interface: address,
-    peers,
-    onEvent,
-    onlyWatches,
-    keyring: loadedKeyring,
-    ...keys
-  } = options;
-  const keyring = loadedKeyring ?? loadKeyring(district.name, address, keys);
-  if (!onlyWatches) assertOperator(keyring, keys);
-  warnIfInsecure(address, keys);
-  if (keyring) persistRegistry(keyring);
-  const reports = new DistrictReports();
-  const watchers: ObserverDependencies['watchers'] = [
-    reports.record,
-    ...(onEvent ? [onEvent] : []),
-  ];
-  const failure = new FailureSignal();
-  const node = createObserverNode({
-    // The node drops the messages of other districts without a trace.
-    decode: (bytes) => {
-      const decoded = decode(bytes);
-      if ('message' in decoded) reports.recordOtherDistrict(decoded.message, district.name);
-      return decoded;
-    },
-    id: `operator-${newStoreId()}`,
-    // An observer node controls no intersection, and reads the district's description from the
-    // replicated log.
-    district: { ...district, intersections: [], links: [], plans: [] },
-    transport: udpTcp({ discovery: district.discovery, interface: address, peers, keys: keyring }),
-    seal: keyring,
-    failed: (reason) => failure.fail(new OperatorError(reason)),
-  });
-  let hasJoined = false;
-  let activeContract: Contract | undefined;
-  node.watch((event) => {
-    activeContract ??= extractContract(event);
-    if (event.type === 'membership.refused') {
-      const text = mismatchText(district, event);
-      const error = activeContract
-        ? new ContractMismatchError(text, activeContract)
-        : new OperatorError(text);
-      // A single rejection may come from an unrelated host on the network. Fail only if no other
-      // node admits the observer in time.
-      setTimeout(() => hasJoined || failure.fail(error), REJECTION_GRACE_MS).unref();
-    }
-    for (const watch of watchers) watch(event);
-  });
-  const observer = new JoinedObserver(node, { watchers, reports, failure, keyring, user });
-  node.start();
-  // A rejection fails the observer only during the first attempt to join.
-  observer.joined = observer.waitUntilJoined(district, address, peers).finally(() => {
-    hasJoined = true;
-  });
-  const close = (error: Error) => {
-    observer.close();
-    throw error;
-  };
-  if (onJoinError) observer.joined.catch((error) => error !== CLOSED && onJoinError(error));
-  else await observer.joined.catch(close);
-  return observer;
-};
-
-interface ObserverDependencies {
-  readonly watchers: ((event: Emitted & { at: number }) => void)[];
-  readonly reports: DistrictReports;
-  /** Signals that the observer node has failed. */
-  readonly failure: FailureSignal;
-  readonly keyring: Keyring | undefined;
-  readonly user: string | undefined;
-}
-
 class JoinedObserver implements Observer {
   readonly node: GreenwaveNode;
-  readonly reports: DistrictReports;
-  readonly author: Observer['author'];
-  joined = Promise.resolve();
-  readonly #watchers: ((event: Emitted & { at: number }) => void)[];
-  readonly #failure: FailureSignal;
-  readonly #keyring: Keyring | undefined;
-  readonly #user: string | undefined;
+  readonly reports = new DistrictReports();
+  readonly joined: Promise<void>;
+  readonly #district: District;
+  readonly #options: JoinOptions;
+  /** The bus also carries messages from other nodes. */
+  readonly #watchers = new Set<(event: BusEvent) => void>([this.reports.record]);
+  readonly #failure = new FailureSignal();
 
-  constructor(node: GreenwaveNode, dependencies: ObserverDependencies) {
-    const { watchers, reports, failure, keyring, user } = dependencies;
-    this.reports = reports;
-    this.author = () => identifyAuthor(user, keyring);
-    this.#user = user;
-    this.node = node;
-    this.#watchers = watchers;
-    this.#failure = failure;
-    this.#keyring = keyring;
+  constructor(district: District, options: JoinOptions) {
+    const { name, discovery } = district;
+    const { interface: address, peers, keyring, onEvent } = options;
+    this.#district = district;
+    this.#options = options;
+    this.node = createObserverNode({
+      // The node drops the messages of other districts without a trace.
+      decode: (bytes) => {
+        const decoded = decode(bytes);
+        if ('message' in decoded) this.reports.recordOtherDistrict(decoded.message, name);
+        return decoded;
+      },
+      id: `operator-${newStoreId()}`,
+      // An observer node controls no intersection, and reads the district's description from the
+      // replicated log.
+      district: { ...district, intersections: [], links: [], plans: [] },
+      transport: udpTcp({ discovery, interface: address, peers, keys: keyring }),
+      seal: keyring,
+      failed: (reason) => this.#failure.fail(new OperatorError(reason)),
+    });
+    this.node.watch((event) => {
+      onEvent?.(event);
+      for (const watch of this.#watchers) watch(event as BusEvent);
+    });
+    this.node.start();
+    this.joined = this.#join();
   }
 
-  async waitUntilJoined(
-    { name, discovery, fallbackCycle }: District,
-    address: string,
-    seeds?: readonly string[],
-  ): Promise<void> {
-    const hasJoined = () =>
-      (this.#replica()?.leader ?? null) !== null && this.state().voters.length > 0;
-    const rejections = new RejectionReasons();
-    this.#watchers.push(rejections.record);
-    const notFound = `no leader of the district ${name} was found within ${JOIN_TIMEOUT_MS / 1000} s`;
-    const cycling = fallbackCycle
-      ? '\nSignals without a node may still cycle; "greenwave flash" at the cabinet stops them.'
-      : '';
-    const isRevoked = () => this.#keyring?.holder?.isRevoked === true;
-    await this.#waitUntil(() => hasJoined() || isRevoked(), {
-      limitMs: JOIN_TIMEOUT_MS,
-      timeoutMessage: () => {
-        const { text } = rejections;
-        const silence = formatSilenceAdvice(this.#keyring);
-        if (text !== '') return `${notFound}${text.startsWith('\n') ? '.' : ''}${text}${silence}`;
-        const search = this.reports.describeSearch(name);
-        if (search.peers.length + search.otherDistricts.length === 0)
-          return `${notFound}. Check that the district is running. ${multicastAdvice(address, discovery, seeds)}${silence}${cycling}`;
-        const { byNode: reports } = this.reports;
-        const [obstacle] = findObstacles({ nowMs: realClock.now(), reports, leader: null, search });
-        const failure =
-          obstacle?.kind === 'noConnection' ? `could not join the district ${name}` : notFound;
-        return `${failure}: ${obstacle && formatObstacle(obstacle)}${search.peers.length > 0 ? cycling : ''}`;
-      },
+  author = () => identifyAuthor(this.#options.user, this.#options.keyring);
+
+  describeSearch(): Search {
+    const { name, discovery } = this.#district;
+    const { interface: address, peers: seeds, keyring } = this.#options;
+    const { peers, otherDistricts, rejections } = this.reports;
+    return {
+      district: name,
+      peers: [...peers.values()].sort((a, b) => (a.node < b.node ? -1 : 1)),
+      otherDistricts: [...otherDistricts.keys()],
+      keyRemedy: rejections.remedy,
+      silenceAdvice: multicastAdvice(address, discovery, seeds) + formatSilenceAdvice(keyring),
+    };
+  }
+
+  async #join(): Promise<void> {
+    const { keyring } = this.#options;
+    let isJoining = true;
+    let contract: Contract | undefined;
+    this.#watchers.add((event) => {
+      if (event.type === 'membership.contract') contract ??= event.contract;
+      if (event.type !== 'membership.refused') return;
+      const text = `${event.peer} of ${this.#district.name} has ${event.reason}; use the district file that the district is running with`;
+      const error = contract ? new ContractMismatchError(text, contract) : new OperatorError(text);
+      // A single rejection may come from an unrelated host on the network. Fail only if no other
+      // node admits the observer in time, and only during the first attempt to join.
+      setTimeout(() => isJoining && this.#failure.fail(error), REJECTION_GRACE_MS).unref();
     });
-    if (isRevoked()) assertKeyIsUsable(this.#keyring);
+    const hasState = () => this.leader() !== null && this.state().voters.length > 0;
+    const isRevoked = () => keyring?.holder?.isRevoked === true;
+    const isInTime = await this.#waitUntil(() => hasState() || isRevoked(), JOIN_TIMEOUT_MS);
+    isJoining = false;
+    if (isRevoked()) assertKeyIsUsable(keyring);
+    if (!isInTime) throw new OperatorError(this.#describeJoinTimeout());
+  }
+
+  /** The obstacle has a line of its own, which a command omits if it has already printed it. */
+  #describeJoinTimeout(): string {
+    const { name, fallbackCycle } = this.#district;
+    const { byNode: reports, rejections } = this.reports;
+    const search = this.describeSearch();
+    const [obstacle] = findObstacles({ nowMs: realClock.now(), reports, leader: null, search });
+    const failure =
+      obstacle?.kind === 'noConnection'
+        ? `could not join the district ${name}`
+        : `no leader of the district ${name} was found`;
+    const isElsewhere = search.keyRemedy !== undefined || search.otherDistricts.length > 0;
+    const mayCycle = fallbackCycle && (search.peers.length > 0 || !isElsewhere);
+    const lines = [
+      `${failure} within ${JOIN_TIMEOUT_MS / 1000} s${rejections.text}`,
+      obstacle && formatObstacle(obstacle),
+      mayCycle &&
+        'Signals without a node may still cycle; "greenwave flash" at the cabinet stops them.',
+    ];
+    return lines.filter(Boolean).join('\n');
   }
 
   state(): State {
@@ -241,13 +213,11 @@ class JoinedObserver implements Observer {
 
   async catchUp(): Promise<void> {
     let lastIndex = Number.POSITIVE_INFINITY;
-    this.#watchers.push((emitted) => {
-      const event = emitted as BusEvent;
+    this.#watchers.add((event) => {
       if (event.type === 'detector.beat' && event.leader === event.from) lastIndex = event.index;
     });
     const isCaughtUp = () => (this.#replica()?.matched ?? 0) >= lastIndex;
-    const limit = { limitMs: CATCH_UP_TIMEOUT_MS, timeoutMessage: () => '' };
-    await this.#waitUntil(isCaughtUp, limit).catch(() => {});
+    await this.#waitUntil(isCaughtUp, CATCH_UP_TIMEOUT_MS).catch(() => {});
   }
 
   leader(): string | null {
@@ -267,8 +237,8 @@ class JoinedObserver implements Observer {
   assertAllowed(command: Command): void {
     // Check the key's permissions locally, because nodes drop an unauthorised command without
     // responding.
-    assertKeyIsUsable(this.#keyring);
-    const limits = this.#keyring?.limits;
+    assertKeyIsUsable(this.#options.keyring);
+    const limits = this.#options.keyring?.limits;
     const violation =
       limits && isOperatorCommand(command) ? findLimitViolation(limits, command) : undefined;
     if (violation !== undefined) throw new OperatorError(violation);
@@ -280,7 +250,8 @@ class JoinedObserver implements Observer {
   async commit(command: Command): Promise<Committed> {
     this.assertAllowed(command);
     const startMs = performance.now();
-    const audit = this.#user !== undefined && { by: { user: this.#user } };
+    const { user } = this.#options;
+    const audit = user !== undefined && { by: { user } };
     const submitted = new Promise<CommandOutcome>((resolve) =>
       this.node.submit({ ...audit, ...command }, resolve),
     );
@@ -300,8 +271,8 @@ class JoinedObserver implements Observer {
   }
 
   acknowledge(about: string, by: string, alarm?: string): void {
-    assertKeyIsUsable(this.#keyring);
-    const limits = this.#keyring?.limits;
+    assertKeyIsUsable(this.#options.keyring);
+    const limits = this.#options.keyring?.limits;
     const violation = limits && findAcknowledgeViolation(limits);
     if (violation !== undefined) throw new OperatorError(violation);
     this.node.acknowledge(about, by, alarm);
@@ -309,7 +280,7 @@ class JoinedObserver implements Observer {
 
   onCommit(listener: (command: Command, before: State) => void): void {
     let state = this.state();
-    this.#watchers.push((event) => {
+    this.node.watch((event) => {
       const before = state;
       state = applyEventToState(before, event);
       if (event.type === 'replica.committed') listener(event.command, before);
@@ -317,10 +288,7 @@ class JoinedObserver implements Observer {
   }
 
   onLampStatus(listener: (status: LampStatus) => void): void {
-    this.#watchers.push((event) => {
-      const message = event as { type: string };
-      if (message.type === 'phases.tell') listener(message as LampStatus);
-    });
+    this.#watchers.add((event) => event.type === 'phases.tell' && listener(event));
   }
 
   survey(forMs: number, stateFrom?: string): void {
@@ -337,72 +305,31 @@ class JoinedObserver implements Observer {
     return this.node.getSnapshot('replica')?.context as Replica | undefined;
   }
 
-  /**
-   * Waits until `condition` holds, checking it after every event of the node. Rejects on timeout.
-   */
-  async #waitUntil(
-    condition: () => boolean,
-    { limitMs, timeoutMessage }: { limitMs: number; timeoutMessage: () => string },
-  ): Promise<void> {
+  /** Checks `condition` after every event of the node. Resolves to false on timeout. */
+  async #waitUntil(condition: () => boolean, limitMs: number): Promise<boolean> {
     let check: () => void = () => {};
     let timer: NodeJS.Timeout | undefined;
-    const satisfied = new Promise<void>((resolve, reject) => {
+    const satisfied = new Promise<boolean>((resolve) => {
       // Check the condition in a microtask, because the state changes only after the event bus has
       // dispatched the event.
-      check = () => queueMicrotask(() => condition() && resolve());
-      timer = setTimeout(() => reject(new OperatorError(timeoutMessage())), limitMs);
+      check = () => queueMicrotask(() => condition() && resolve(true));
+      timer = setTimeout(() => resolve(false), limitMs);
     });
-    this.#watchers.push(check);
+    this.#watchers.add(check);
     check();
     try {
-      await this.#failure.race(satisfied);
+      return await this.#failure.race(satisfied);
     } finally {
       clearTimeout(timer);
-      this.#watchers.splice(this.#watchers.indexOf(check), 1);
+      this.#watchers.delete(check);
     }
   }
 }
 
-/** Maximum number of rejection reasons in an error message. */
-const REASONS_MAX = 5;
-
-export class RejectionReasons {
-  /**
-   * The reasons why messages were rejected. Only the first reason is kept for each pair of sender
-   * and rejection code.
-   */
-  readonly #reasons = new Map<string, string>();
-  readonly #remedies = new Set<string>();
-
-  record = (event: Emitted): void => {
-    if (event.type !== 'wire.refused' || this.#reasons.size >= REASONS_MAX) return;
-    const { code = '', peer, reason } = event;
-    const key = `${peer} ${code}`;
-    const remedy = remedyFor(code);
-    if (remedy !== undefined) this.#remedies.add(`\n${remedy}`);
-    else if (!this.#reasons.has(key))
-      this.#reasons.set(key, `; rejected a message from ${peer}: ${reason}`);
-  };
-
-  /**
-   * Formats the reasons why messages were rejected, for use in an error message. Returns an empty
-   * string if there are none. If one reason has a known remedy, the others are omitted because they
-   * are only side effects. For example, an observer without a key cannot parse authenticated
-   * messages, so it also reports them as invalid JSON.
-   */
-  get text(): string {
-    return [...(this.#remedies.size > 0 ? this.#remedies : this.#reasons.values())].join('');
-  }
-}
-
-const mismatchText = ({ name }: District, { peer, reason }: { peer: string; reason: string }) =>
-  `${peer} of ${name} has ${reason}; use the district file that the district is running with`;
-
 /** Creates a single error that lists all reasons why the district rejected a command. */
 export const rejectionError = (problems: readonly string[]): OperatorError => {
-  const count = problems.length === 1 ? '1 problem' : `${problems.length} problems`;
   return new OperatorError(
-    `the district rejected the command with ${count}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
+    `the district rejected the command with ${pluralise(problems.length, 'problem')}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
   );
 };
 
@@ -418,12 +345,3 @@ export class ContractMismatchError extends OperatorError {
     this.contract = contract;
   }
 }
-
-/**
- * Returns the cluster configuration from a `membership.contract` message, or undefined for any
- * other event. The node's event subscribers receive both network messages and local events.
- */
-const extractContract = (event: { type: string }): Contract | undefined =>
-  event.type === 'membership.contract'
-    ? (event as InboundMessageOf<'membership.contract'>).contract
-    : undefined;

@@ -46,13 +46,17 @@ export interface Evidence {
   /** True if a node has been asked for long enough, and does not respond. */
   readonly isSilent?: (node: string) => boolean;
   /** Set if the district's state should have arrived by now, but has not. */
-  readonly search?: {
-    readonly district: string;
-    readonly peers: readonly Peer[];
-    readonly otherDistricts: readonly string[];
-    /** Set if messages arrive that need another key. */
-    readonly keyRemedy?: string | undefined;
-  };
+  readonly search?: Search | undefined;
+}
+
+export interface Search {
+  readonly district: string;
+  readonly peers: readonly Peer[];
+  readonly otherDistricts: readonly string[];
+  /** Set if messages arrive that need another key. */
+  readonly keyRemedy: string | undefined;
+  /** What to check if no node responds. */
+  readonly silenceAdvice: string;
 }
 
 /** An intersection, with the nodes that matter to the command. */
@@ -153,9 +157,9 @@ const findNoMajority = ({ reports }: Evidence): Obstacle[] => {
 
 const findNoState = ({ search }: Evidence): Obstacle[] => {
   if (!search) return [];
-  const { district, peers, otherDistricts, keyRemedy } = search;
+  const { district, peers, otherDistricts, keyRemedy, silenceAdvice } = search;
   const passing = (kind: Obstacle['kind'], cause: string, remedy: string): Obstacle[] => [
-    { kind, cause, remedy, needsPerson: false },
+    { kind, cause, remedy: remedy.replace(/\.$/, ''), needsPerson: false },
   ];
   if (peers.length === 0) {
     const cause = `no node of the district ${district} responds`;
@@ -166,7 +170,11 @@ const findNoState = ({ search }: Evidence): Obstacle[] => {
           `${cause}, but the district ${formatNames(otherDistricts)} is heard here`,
           'If you mean that one, pass its district file',
         )
-      : passing('noResponse', cause, 'Check the network, and that the district is running');
+      : passing(
+          'noResponse',
+          cause,
+          `Check the network, and that the district is running. ${silenceAdvice}`,
+        );
   }
   const names = formatNames(peers.map(({ node }) => node));
   const leader = peers.find((peer) => peer.leader === peer.node);
@@ -177,7 +185,7 @@ const findNoState = ({ search }: Evidence): Obstacle[] => {
     named === undefined
       ? `the nodes that are heard here (${names}) have no leader. They may be starting or electing one, or be cut off from the other voters`
       : `the nodes that are heard here (${names}) follow ${named}, which is not heard. It may be cut off from this computer, or have just failed`,
-    'If this lasts, check the network, and then that a majority of the voters is running',
+    `If this lasts, check the network, and then that a majority of the voters is running.${keyRemedy ? ` ${keyRemedy}` : ''}`,
   );
 };
 
@@ -249,7 +257,7 @@ const findDriverFaults = ({ alarms }: Report, id: string, wallMs: number): Obsta
   alarms.flatMap(({ alarm, reason, sinceMs }): Obstacle | [] => {
     const detail = reason === undefined ? '' : `: ${reason}`;
     if (alarm === 'lampsLatched') {
-      const remedy = `Inspect the signals, and then run "greenwave clear ${id} FILE" at the cabinet`;
+      const remedy = `Inspect the signals, and then run "greenwave clear ${id}" at the cabinet, with its district file`;
       const cause = `${id} is latched to flashing${detail}`;
       return { kind: 'latched', cause, remedy, needsPerson: true };
     }
@@ -280,7 +288,7 @@ const findOrders = (
       return {
         kind: 'order',
         cause: `${id} is under the order ${formatOverride(order)}${author}${end}`,
-        remedy: `${check} it with "greenwave order ${id} normal"`,
+        remedy: `${check} it with "greenwave order ${id} normal" and the district file`,
         needsPerson: leftMs > WAIT_MS_MAX || suspended.some((one) => one.untilMs === undefined),
       };
     });

@@ -21,7 +21,7 @@ export const findSurveyWarnings = (
   if (unreported.length > 0) {
     const obstacle = formatObstacle(describeNoConnection(unreported, 'any response'));
     return [
-      `No report arrived from ${formatNames(unreported.map(({ node }) => node))}, so alarms and overrides may be missing: ${obstacle}.`,
+      `No report arrived from ${formatNames(unreported.map(({ node }) => node))}, so alarms, overrides and voters may be missing: ${obstacle}.`,
     ];
   }
   if (announcements.length === 0 || announcements.some(isShown)) return [];

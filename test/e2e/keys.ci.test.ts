@@ -169,7 +169,7 @@ describe('an operator', () => {
     const { code, stderr } = await call();
     expect(code).toBe(2);
     expect(stderr).toMatch(
-      /no leader of the district keyed .*\.\nA district was found, but it requires a key: add --key-file FILE\./,
+      /no node of the district keyed responds\. A district was found, but it requires a key: add --key-file/,
     );
   });
 });

@@ -7,11 +7,10 @@ import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../files/operator-error.ts';
-import { multicastAdvice } from '../../multicast-advice.ts';
 import type { NetworkOptions } from '../../network-options.ts';
-import { type Observer, RejectionReasons, withObserver } from '../../operator/observer.ts';
+import { type Observer, withObserver } from '../../operator/observer.ts';
 import type { Keyring } from '../authentication/keyring.ts';
-import { formatSilenceAdvice, type KeyOptions } from '../keyring.ts';
+import type { KeyOptions } from '../keyring.ts';
 import {
   type Confirmation,
   computeConfirmation,
@@ -39,11 +38,9 @@ export class KeyReports {
   readonly #latest = new Map<string, KeyReport>();
   /** The store that each node has announced. */
   readonly stores = new Map<string, string>();
-  readonly rejections = new RejectionReasons();
   hasSeenLeader = false;
 
   record = (emitted: Emitted): void => {
-    this.rejections.record(emitted);
     const event = emitted as BusEvent;
     if (event.type === 'keys.report') this.#latest.set(`${event.from} ${event.key}`, event);
     if (event.type === 'membership.sighted') this.stores.set(event.peer, event.store);
@@ -145,12 +142,10 @@ export class KeySession {
 
   /** Creates the error for a district that has not responded. */
   unreachableError(remedy = ''): OperatorError {
-    const { interface: address, peers } = this.#options;
-    const { name, discovery } = this.district;
+    const { district: name, keyRemedy, silenceAdvice } = this.#observer.describeSearch();
+    const { text: rejections } = this.#observer.reports.rejections;
     const cause =
-      this.#joinError?.message ??
-      (this.#reports.rejections.text.replace(/^[;\s]+/, '') ||
-        multicastAdvice(address, discovery, peers) + formatSilenceAdvice(this.keyring));
+      this.#joinError?.message ?? keyRemedy ?? silenceAdvice + rejections.replace('; r', '\nR');
     return new OperatorError(
       `no node of the district ${name} responded within ${JOIN_TIMEOUT_MS / 1000} s, and nothing was changed. ` +
         `${cause}${remedy && `\n${remedy}`}`,

@@ -30,7 +30,7 @@ test('a command is refused if no leader was ever known to send it to', async () 
     await submit({ kind: 'order.give', intersection: intersectionOf(node), order: 'dark' }, node),
   ).toEqual({
     outcome: 'refused',
-    problems: ['no leader is known'],
+    problems: [expect.stringMatching(/check the network.*: no leader is known$/)],
   });
 });
 

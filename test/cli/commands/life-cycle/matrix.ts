@@ -257,6 +257,8 @@ const checkCell = async (scene: Scene, name: CaseName, fault: FaultName): Promis
     const early = run.writes.flatMap(({ atMs, text }) => (atMs <= limitMs ? text : []));
     expect.soft(early.join('').replace(/\s+/g, ' '), label).toMatch(FAULTS[fault].cause);
   }
+  expect.soft(run.text, label).not.toContain('FILE');
+  if (expected === 2) expect.soft(run.text.split('Check the network').length, label).toBeLessThan(3);
   if (fault === 'healthy')
     expect.soft(run.text, label).not.toMatch(/\. (Check|Start|Wait|Inspect)/);
   if (fault === 'latched' && expected === 1)
@@ -264,6 +266,10 @@ const checkCell = async (scene: Scene, name: CaseName, fault: FaultName): Promis
   if (lasts && expected === 1) expect.soft(run.text, label).toMatch(/stays in force/);
   if (hasEffect && expected === 0)
     expect.soft(await town.until(() => hasEffect(scene, startMs), 5_000), label).toBe(true);
+  if (name === 'dark' && expected !== 2) {
+    const { orders } = JSON.parse((await town.run('status FILE --json')).stdout);
+    expect.soft(orders[0].isPending, label).toBe(expected === 1 || undefined);
+  }
   if (name === 'preempt' || name === 'local')
     await town.advance(startMs + CALL_MS - performance.now());
 };

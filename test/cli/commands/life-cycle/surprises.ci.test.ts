@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { shippedDistrict } from '../../../../runtime/files/district-file.ts';
 import { FAULTS, fill, openScene, succeed } from './matrix.ts';
+import { VirtualDistrict } from './virtual-district.ts';
 
 describe('a timed order', { tags: ['posix'] }, () => {
   test('suspends the dark order of another author, also when it is renewed', async () => {
@@ -119,8 +120,37 @@ test('a leader that is heard, but cannot connect, is named with its address', {
   const scene = await openScene();
   const { town, leader } = scene;
   for (const k of [1, 2, 3]) town.network.block(`n${k}`, `room${town.rooms.length}`, 'tcp');
-  const { code, text } = await town.run('order x1 dark FILE');
-  expect(code).toBe(2);
+  const { code, text, stdout } = await town.run('order x1 dark FILE --json');
+  expect([code, stdout]).toEqual([2, '']);
+expect(text.match(/Check the firewalls/g)).toHaveLength(1);
   expect(text).toMatch(new RegExp(`hears n${leader} at \\S+:\\d+.*firewall`));
   expect(text).not.toMatch(/majority|no leader/);
+});
+
+test('status does not count on a voter whose TCP is blocked', { tags: ['posix'] }, async () => {
+  const scene = await openScene();
+  const { town, k, other, leader } = scene;
+  const isolate = (host: string) => {
+    for (const peer of [`n${other}`, `n${leader}`]) {
+      town.network.block(host, peer, 'tcp');
+      town.network.block(peer, host, 'tcp');
+    }
+  };
+  const readCluster = async () => JSON.parse((await succeed(scene, 'status FILE --json')).stdout).groups[0];
+  isolate(`n${k}`);
+  await town.advance(20_000);
+  expect(await readCluster()).toMatchObject({ failuresTolerated: 0 });
+  // In that cabinet, only its own report arrives.
+  isolate(`room${town.rooms.length}`);
+  expect(await readCluster()).not.toHaveProperty('failuresTolerated');
+});
+
+test('rejected messages do not displace the advice to check the network', { tags: ['posix'] }, async () => {
+  const town = new VirtualDistrict();
+  const stranger = await town.network.transport('stranger').open({ heard() {}, lost() {}, troubled() {} });
+  const run = await town.begin('order x1 dark FILE');
+  await town.advance(1_000);
+  stranger.sendAll(new TextEncoder().encode('no message'));
+  await town.until(() => run.code !== undefined, 20_000);
+  expect(run.text).toMatch(/Check the network.*--interface.*rejected a message/s);
 });

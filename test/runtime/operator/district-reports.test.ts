@@ -1,6 +1,6 @@
 /** Tests the list of rejected messages that is shown to an operator when no district is found. */
 import { expect, test } from 'vitest';
-import { RejectionReasons } from '../../../runtime/operator/observer.ts';
+import { RejectionReasons } from '../../../runtime/operator/district-reports.ts';
 
 const refused = (code: string, reason: string) =>
   ({ type: 'wire.refused', code, reason, peer: '10.0.0.1' }) as const;
@@ -25,7 +25,8 @@ test('at most five reasons are listed, and the text is empty if there are none',
 test('an unknown key results in advice on repairing a key file that missed a rotation', () => {
   const refusals = new RejectionReasons();
   refusals.record(refused('unknown key', 'any wording'));
-  expect(refusals.text).toMatch(
-    /^\nA district was found, but it uses different keys: .* greenwave key repair\.$/,
+  expect(refusals.text).toBe('');
+  expect(refusals.remedy).toMatch(
+    /^A district was found, but it uses different keys: .* greenwave key repair\.$/,
   );
 });
