@@ -9,6 +9,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/command-submitter.ts';
 import type { GreenwaveNode } from '../../actors/node.ts';
 import { readPlanTimeMs } from '../../actors/time-base-view.ts';
+import { termAt } from '../../machines/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
 import { applyEventToState } from '../../machines/replicated-state/apply-command.ts';
@@ -179,6 +180,11 @@ class JoinedObserver implements Observer {
     isJoining = false;
     if (isRevoked()) assertKeyIsUsable(keyring);
     if (!isInTime) throw new OperatorError(this.#describeJoinTimeout());
+    // A new leader's state may be old until it has committed an entry of its term (Raft, section 8).
+    await this.#waitUntil(() => {
+      const replica = this.#replica();
+      return replica !== undefined && termAt(replica.log, replica.commit) === replica.term;
+    }, CATCH_UP_TIMEOUT_MS);
   }
 
   /** The obstacle has a line of its own, which a command omits if it has already printed it. */

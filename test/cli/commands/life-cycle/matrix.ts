@@ -237,7 +237,10 @@ export const ROWS = {
   'flash, clear and retire': ['flash', 'clear', 'retire'],
 } satisfies Record<string, CaseName[]>;
 
-const openFaultyScene = async (names: readonly CaseName[], fault: FaultName): Promise<Scene> => {
+export const openFaultyScene = async (
+  names: readonly CaseName[],
+  fault: FaultName,
+): Promise<Scene> => {
   const scene = await openScene();
   for (const name of names) await (CASES[name] as Case).setUp?.(scene);
   await (FAULTS[fault] as Fault).inject(scene);
@@ -258,7 +261,8 @@ const checkCell = async (scene: Scene, name: CaseName, fault: FaultName): Promis
     expect.soft(early.join('').replace(/\s+/g, ' '), label).toMatch(FAULTS[fault].cause);
   }
   expect.soft(run.text, label).not.toContain('FILE');
-  if (expected === 2) expect.soft(run.text.split('Check the network').length, label).toBeLessThan(3);
+  if (expected === 2)
+    expect.soft(run.text.split('Check the network').length, label).toBeLessThan(3);
   if (fault === 'healthy')
     expect.soft(run.text, label).not.toMatch(/\. (Check|Start|Wait|Inspect)/);
   if (fault === 'latched' && expected === 1)
@@ -302,14 +306,14 @@ export const checkRow = async (row: keyof typeof ROWS, fault: FaultName): Promis
 };
 
 /** Presses Ctrl-C in one state of the statechart. Returns undefined if the command never gets there. */
-const interrupt = async (scene: Scene, name: CaseName, state: ChartState) => {
+export const interrupt = async (scene: Scene, line: string, state: ChartState) => {
   const { town } = scene;
   const interruption = town.interruptIn(state);
-  const run = await town.begin(fill(CASES[name].line, scene));
+  const run = await town.begin(fill(line, scene));
   await town.until(() => interruption.hasInterrupted || run.code !== undefined, 30_000);
   interruption.cancel();
   if (!interruption.hasInterrupted) return undefined;
-  const label = () => `${name} in ${state}: ${run.text}`;
+  const label = () => `${line} in ${state}: ${run.text}`;
   expect(await town.until(() => run.code !== undefined, 5_000), label()).toBe(true);
   if (state === 'awaitingEffect') {
     if (run.code !== 0)
@@ -344,7 +348,7 @@ export const checkInterrupts = async (fault: FaultName): Promise<void> => {
       !(fault in NO_LEADER) ||
       /--local|^(call|flash|clear)/.test(CASES[name].line);
     for (const name of names.filter(isReachable))
-      if (await interrupt(scene, name, state)) reached.push(name);
+      if (await interrupt(scene, CASES[name].line, state)) reached.push(name);
     if (fault === 'healthy' && state !== 'awaitingEffect') expect(reached).toEqual(names);
   }
 };
@@ -361,7 +365,7 @@ export const checkUndo = async (
     town.state(leader).plan?.cycleS,
   ];
   const before = summarise();
-  const run = await interrupt(scene, name, 'awaitingEffect');
+  const run = await interrupt(scene, CASES[name].line, 'awaitingEffect');
   if (fault !== 'underFlash') await (FAULTS[fault] as Fault).repair(scene);
   expect(await town.until(() => CASES[name].hasEffect(scene), 60_000), `x${k}`).toBe(true);
   const undo = [...(run?.text ?? '').matchAll(/^ {2}greenwave (.*)$/gm)].map(
