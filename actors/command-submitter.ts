@@ -104,7 +104,9 @@ export class CommandSubmitter {
 
   #conclude(submission: Submission): void {
     const { open, isRejectedForGood } = submission;
-const problems = submission.problems.map((one) => isRejectedForGood ? one : `${NOT_ACCEPTED}: ${one}`);
+    const problems = submission.problems.map((one) =>
+      isRejectedForGood ? one : `${NOT_ACCEPTED}: ${one}`,
+    );
     this.#finish(
       submission,
       open.size > 0 ? { outcome: 'unknown' } : { outcome: 'refused', problems },

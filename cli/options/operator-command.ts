@@ -84,14 +84,14 @@ export const runOperatorCommand = async <L extends Link, R>(
     onSettled: (result, target) => print(settled?.(result, target)),
     // An obstacle of the whole district may end in an error, which leaves standard output empty.
     onObstacle: (one) => {
-named.add(formatObstacle(one));
-(one.intersection ? print : warn)(formatObstacle(withAdvice(one)));
-},
+      named.add(formatObstacle(one));
+      (one.intersection ? print : warn)(formatObstacle(withAdvice(one)));
+    },
     formatUndo,
   }).catch((error) => {
     if (!(error instanceof OperatorError)) throw error;
     const newLines = error.message.split('\n').filter((line) => !named.has(line));
-error.message = newLines.join('\n');
+    error.message = newLines.join('\n');
     if (!stop.signal.aborted) throw error;
     // A connection that is still opening, or a handshake, must not go on.
     warn(error.message);

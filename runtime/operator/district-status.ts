@@ -3,9 +3,9 @@
  * operator overrides and signal forecasts.
  */
 
-import { isLampOrder } from '../../machines/replicated-state/orders.ts';
 import { realClock } from '../../actors/bus/clock.ts';
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
+import { isLampOrder } from '../../machines/replicated-state/orders.ts';
 import { type MergedAlarm, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { type CallStatus, listCalls } from '../../protocol/cluster/calls.ts';
@@ -239,7 +239,8 @@ const withQuorum = (cluster: ClusterStatus, received: ReceivedStatuses): Cluster
   const [quorum] = [leader, ...cluster.view].flatMap((id) => received.alarms.get(id)?.quorum ?? []);
   if (!quorum) return cluster;
   const { voters: heard, ...roster } = quorum;
-  if (received.listUnreported(cluster.district ?? '').includes(leader)) return { ...cluster, ...roster };
+  if (received.listUnreported(cluster.district ?? '').includes(leader))
+    return { ...cluster, ...roster };
   const { alarms = [] } = received.alarms.get(leader) ?? {};
   const cutOff = alarms.flatMap(({ alarm, about }) => (alarm === 'nodeUnreachable' ? about : []));
   const voters = heard.map((one) => (cutOff.includes(one.node) ? { ...one, isLive: false } : one));

@@ -18,5 +18,7 @@ test.each([
   const done = vi.fn();
   submitter.submit({ kind: 'timetable.set' }, done);
   vi.advanceTimersByTime(COMMIT_TIMEOUT_MS);
-  expect(done.mock.calls).toEqual([[{ outcome: 'refused', problems: [expect.stringMatching(text)] }]]);
+  expect(done.mock.calls).toEqual([
+    [{ outcome: 'refused', problems: [expect.stringMatching(text)] }],
+  ]);
 });

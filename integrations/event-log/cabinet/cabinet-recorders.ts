@@ -118,7 +118,7 @@ export const recordNode = (
     intersection,
     numbers,
     planNumber,
-awaitsCallStart: true,
+    awaitsCallStart: true,
   });
   const recorder = recordEvents({
     file: cabinetFile(folder, id, NODE_WRITER_PREFIX + node),

@@ -40,7 +40,7 @@ const CODES = {
 export const createPreemptionEvents = ({
   intersection,
   numbers,
-...timing
+  ...timing
 }: RecordingContext): LogEventSource => {
   /** The active preemption and priority calls, keyed by call id. */
   const calls = new Map<string, Call>();
@@ -78,8 +78,8 @@ export const createPreemptionEvents = ({
     const { id, group, forS } = command;
     if (command.kind === 'priority.call' && command.checksOut) return endCall(id, at);
     const startMs = sinceMs + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
-const [fromMs, untilMs] = [Math.max(at, startMs), startMs + forS * 1000];
-if (untilMs <= at) return endCall(id, at);
+    const [fromMs, untilMs] = [Math.max(at, startMs), startMs + forS * 1000];
+    if (untilMs <= at) return endCall(id, at);
     const kind = command.kind === 'preempt.call' ? 'preemption' : 'transit';
     const times = { untilMs, logAtMs: fromMs + CALL_ACTIVE_MS_MIN };
     calls.set(id, { group, kind, fromMs: calls.get(id)?.fromMs ?? fromMs, ...times });
@@ -128,10 +128,10 @@ if (untilMs <= at) return endCall(id, at);
         case 'lamps.input':
           return fact.input === 'preempt' ? handleInput(fact, at) : [];
         case 'replica.committed':
-case 'calls.started': {
-const effective = findEffectiveCommand({ ...fact, at }, timing);
-return effective ? handleCommand(effective.command, effective.sinceMs, at) : [];
-}
+        case 'calls.started': {
+          const effective = findEffectiveCommand({ ...fact, at }, timing);
+          return effective ? handleCommand(effective.command, effective.sinceMs, at) : [];
+        }
         case 'phases.changed':
           return handleStageChange(fact, at);
         default:

@@ -122,7 +122,7 @@ test('a leader that is heard, but cannot connect, is named with its address', {
   for (const k of [1, 2, 3]) town.network.block(`n${k}`, `room${town.rooms.length}`, 'tcp');
   const { code, text, stdout } = await town.run('order x1 dark FILE --json');
   expect([code, stdout]).toEqual([2, '']);
-expect(text.match(/Check the firewalls/g)).toHaveLength(1);
+  expect(text.match(/Check the firewalls/g)).toHaveLength(1);
   expect(text).toMatch(new RegExp(`hears n${leader} at \\S+:\\d+.*firewall`));
   expect(text).not.toMatch(/majority|no leader/);
 });
@@ -136,7 +136,8 @@ test('status does not count on a voter whose TCP is blocked', { tags: ['posix'] 
       town.network.block(peer, host, 'tcp');
     }
   };
-  const readCluster = async () => JSON.parse((await succeed(scene, 'status FILE --json')).stdout).groups[0];
+  const readCluster = async () =>
+    JSON.parse((await succeed(scene, 'status FILE --json')).stdout).groups[0];
   isolate(`n${k}`);
   await town.advance(20_000);
   expect(await readCluster()).toMatchObject({ failuresTolerated: 0 });
@@ -145,9 +146,13 @@ test('status does not count on a voter whose TCP is blocked', { tags: ['posix'] 
   expect(await readCluster()).not.toHaveProperty('failuresTolerated');
 });
 
-test('rejected messages do not displace the advice to check the network', { tags: ['posix'] }, async () => {
+test('rejected messages do not displace the advice to check the network', {
+  tags: ['posix'],
+}, async () => {
   const town = new VirtualDistrict();
-  const stranger = await town.network.transport('stranger').open({ heard() {}, lost() {}, troubled() {} });
+  const stranger = await town.network
+    .transport('stranger')
+    .open({ heard() {}, lost() {}, troubled() {} });
   const run = await town.begin('order x1 dark FILE');
   await town.advance(1_000);
   stranger.sendAll(new TextEncoder().encode('no message'));

@@ -34,7 +34,10 @@ type Step = readonly [atS: number, fact: Fact];
  * Returns the log events that a node produces for the steps, as `time code:parameter` with times in
  * seconds.
  */
-const eventsOf = (steps: readonly Step[], { intersection = x1, node = 'n1', awaitsCallStart = false } = {}): string[] => {
+const eventsOf = (
+  steps: readonly Step[],
+  { intersection = x1, node = 'n1', awaitsCallStart = false } = {},
+): string[] => {
   const numbers = numbersOf({ intersections: [intersection], plans: [{ ...plan, id: 'day' }] });
   const own = numbers.intersections.get(intersection.id);
   if (!own) throw new Error('the intersection is not numbered');
