@@ -9,6 +9,7 @@ import type { PlanChanges } from '../../machines/coordination/plan-changes.ts';
 import { deriveFrom } from '../../machines/replicated-state/derived-commands.ts';
 import { problemsError, readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import {
   adoptPlan,
@@ -213,9 +214,7 @@ const adoptFile = async (
   });
   if (hours) {
     const { from, to } = hours;
-    process.stderr.write(
-      `greenwave: ${plan.id} is now active at all times, not only from ${from} to ${to}\n`,
-    );
+    printError(`greenwave: ${plan.id} is now active at all times, not only from ${from} to ${to}`);
   }
   finishAdoption(completion);
 };

@@ -3,6 +3,7 @@
 import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import {
   assertAdministrator,
   listRetiredKeys,
@@ -46,9 +47,9 @@ interface Options extends JoinOptions {
 /** A retirement that was interrupted or pending has left the key of its board valid. */
 const warnOfRetiredKeys = (keyring: Keyring | undefined, state: State): void => {
   for (const label of keyring ? listRetiredKeys(keyring, state) : []) {
-    process.stderr.write(
+    printError(
       `warning: ${label} is a valid key of a retired node; unless it is the key of a replacement, ` +
-        `run greenwave key revoke ${label}\n`,
+        `run greenwave key revoke ${label}`,
     );
   }
 };

@@ -6,6 +6,7 @@
 import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
 import {
   type Link,
@@ -35,11 +36,11 @@ export interface Completion<R> {
   finish(exitCode: number, document: object, text?: string): never;
 }
 
-export const warn = (message: string): void => void process.stderr.write(`greenwave: ${message}\n`);
+export const warn = (message: string): void => printError(`greenwave: ${message}`);
 
 /** Prints a line that belongs to no JSON document. */
 export const createProgressPrinter = ({ json }: OutputOptions): ((line?: string) => void) => {
-  const print = json ? (line: string) => process.stderr.write(`${line}\n`) : createPrinter();
+  const print = json ? printError : createPrinter();
   return (line) => void (line && print(line));
 };
 
