@@ -24,7 +24,7 @@ import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { prepareDetection, type SimulatedDetection } from '../detection/simulated-detection.ts';
 import { findSumo } from '../io/executables.ts';
 import { Results } from '../results/results.ts';
-import { type RunningScenario, startScenario } from '../running-scenario.ts';
+import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import type { RunFigures } from '../summary/run-figures.ts';
 import type { SumoWarning } from '../warnings.ts';
