@@ -76,5 +76,6 @@ export const describeMissingLeader = (
   const advice = readQuorumStatus(stateOf)
     ? 'check that the network and its firewalls pass TCP and UDP in both directions'
     : 'this node does not know the voters yet: see whether the others report missing voters, then check that the network passes TCP';
-  return `datagrams arrive from ${formatAddresses(peers)}, but no leader is elected; ${advice}`;
+  const absent = missing.length > 0 ? `; missing voters: ${formatIds(missing)}` : '';
+  return `datagrams arrive from ${formatAddresses(peers)}, but no leader is elected; ${advice}${absent}`;
 };

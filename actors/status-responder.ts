@@ -13,6 +13,7 @@ import { isWaiting } from '../protocol/startup-status.ts';
 import { readCalls, watchDroppedCalls } from './call-status.ts';
 import { watchClocks } from './clock-alarms.ts';
 import { watchCommits } from './commit-alarm.ts';
+import { watchFollowerLinks } from './follower-link-alarm.ts';
 import { watchRevokedKeys } from './key-alarms.ts';
 import { watchLeaderContact } from './leader-contact-alarm.ts';
 import { watchMerges } from './merge-alarms.ts';
@@ -144,6 +145,7 @@ export const createStatusResponder = (
     watchMerges(wiring, alarms);
     watchOutsiders(wiring, options, alarms);
     watchLeaderContact(wiring, options, alarms);
+    watchFollowerLinks(wiring, options, alarms);
     watchPauses(wiring, options, alarms);
     wiring.watch((emitted) => {
       // The bus also carries messages from other nodes, although the listener's TypeScript type

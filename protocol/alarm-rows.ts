@@ -21,7 +21,7 @@ export const formatNames = (ids: readonly string[]): string => {
 const PEER_ALARM_TEXTS = {
   nodeLost: (about) => `cannot reach ${about}`,
   fallbackActive: (about) => `cannot reach the node of ${about}`,
-  nodeUnreachable: (about) => `can reach ${about} over only one of TCP and UDP`,
+  nodeUnreachable: (about) => `cannot fully reach ${about}`,
   nodeOutsideCluster: (about) => `can hear ${about}, but not form one cluster with it`,
   clockDiffers: (about) => `found that the clock of ${about} differs from the district’s time`,
   revokedKey: (about) => `saw a revoked key of ${about} in use`,

@@ -72,11 +72,7 @@ test.each<[string, DistrictAlarm[], string[]]>([
     ['n1 cannot reach n2', 'n1 cannot reach n3'],
   ],
   ['a lone fallback alarm', raise('fallbackActive', '1', '2'), ['n1 cannot reach the node of a2']],
-  [
-    'a firewall',
-    raise('nodeUnreachable', '1', '2'),
-    ['n1 can reach n2 over only one of TCP and UDP'],
-  ],
+  ['a firewall', raise('nodeUnreachable', '1', '2'), ['n1 cannot fully reach n2']],
   [
     'a wrong clock',
     raise('clockDiffers', '13', '2'),

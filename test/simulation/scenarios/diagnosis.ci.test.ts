@@ -119,6 +119,28 @@ test.each([1_500, 3_000, 60_000])('a leader that is paused for %i ms says so', a
   expect(list()).toEqual([]);
 });
 
+test('a failed link between two followers is named before and after it matters', async () => {
+  const { simulation, run, list, leader } = await startDistrict();
+  const first = leader();
+  const [about = '', node = ''] = simulation.ids.filter((id) => id !== first);
+  const cut = () => {
+    for (const protocol of ['tcp', 'udp'] as const) simulation.network.block(about, node, protocol);
+  };
+  cut();
+  await run(20_000);
+  const reason = expect.stringMatching(/^[\d.]+:6000 answers other nodes/);
+  expect(list()).toMatchObject([{ alarm: 'nodeUnreachable', node, about, reason }]);
+  simulation.heal();
+  await run(2_000);
+  expect(list()).toEqual([]);
+  cut();
+  simulation.kill(first);
+  await run(15_000);
+  expect(list('leaderless')).toMatchObject(
+    Array(2).fill({ reason: expect.stringContaining(first) }),
+  );
+});
+
 test('a leader that is cut off, or keeps the leadership, reports no pause', async () => {
   const { simulation, run, raised, leader, blockInput } = await startDistrict();
   simulation.stall(leader(), 300);
