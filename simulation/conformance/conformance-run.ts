@@ -106,7 +106,7 @@ function* runAllTests(session: Session, options: ConformanceOptions): Script {
   yield* testLeases(session);
   yield* testAnnouncementsAndChallenges(session);
   yield* testUnusualMessages(session);
-  onProgress(`sending ${randomOptions.steps} random messages (seed ${randomOptions.seed})`);
+  onProgress(`sending random messages (count ${randomOptions.steps}, seed ${randomOptions.seed})`);
   yield* testRandomMessages(session, randomOptions);
   checkAdmitted(session, committedMs);
   checkHeartbeatInterval(session);
@@ -136,6 +136,6 @@ function* testLeaving(session: Session, waitMs: number): Script {
   results.check(
     'leaves',
     hasSentTwo,
-    () => `the node sent membership.goodbye ${goodbyes().length} times`,
+    () => `membership.goodbye messages from the node: ${goodbyes().length}`,
   );
 }

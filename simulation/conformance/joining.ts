@@ -102,7 +102,7 @@ export function* testSnapshotTransfer(session: Session): Script {
     'fetches',
     requestCount() > 1,
     () =>
-      `the node requested the snapshot ${requestCount()} times; requests: ${formatFetches(fetches())}`,
+      `snapshot requests from the node: ${requestCount()}; requests: ${formatFetches(fetches())}`,
   );
   log.append(term);
   yield* checkResponse(session, ['empty', 'learner'], a, log.prepare(term, log.base.index, 1));
@@ -158,7 +158,7 @@ export function* testAdmission(session: Session): Script<number> {
   const isOwnAdmission =
     command?.kind === 'district.admit' && command.node === node && command.store === store;
   const detail = () =>
-    `the node requested admission ${count()} times; last command: ${JSON.stringify(command)}`;
+    `admission requests from the node: ${count()}; last command: ${JSON.stringify(command)}`;
   results.check('admits', count() > 1 && isOwnAdmission && lastRequest?.peer === a, detail);
   const from = log.base.index;
   log.append(term, isOwnAdmission ? command : { kind: 'district.admit', node, store, links: [] });
@@ -194,6 +194,6 @@ export const checkAdmitted = (session: Session, committedMs: number): void => {
     ({ message: { at } }) => at > committedMs + retryMs / 2,
   );
   const detail = () =>
-    `the node requested admission ${lateRequests.length} more times after it was admitted`;
+    `admission requests from the node after it was admitted: ${lateRequests.length}`;
   if (isObservable) session.results.check('admitted', lateRequests.length === 0, detail);
 };

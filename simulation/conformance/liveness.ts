@@ -103,6 +103,6 @@ export const checkHeartbeatInterval = (session: Session): void => {
     lowerQuartile <= beatMs * INTERVAL_TOLERANCE_FACTOR &&
     upperQuartile >= beatMs / INTERVAL_TOLERANCE_FACTOR;
   const detail = () =>
-    `the median interval of ${times.length} heartbeats is ${Math.round(median)} ms; expected ${beatMs} ms`;
+    `the median heartbeat interval is ${Math.round(median)} ms (n = ${times.length}); expected ${beatMs} ms`;
   session.results.check('beats', isWithinTolerance, detail);
 };

@@ -42,7 +42,7 @@ function* checkProbe(
   session.results.check(
     id,
     count === expected,
-    () => `${description}: received ${count} responses, expected ${expected}`,
+    () => `${description}: the number of responses is ${count}, expected ${expected}`,
   );
 }
 
