@@ -25,6 +25,9 @@ import { rejectWorkbooks } from './options/workbook-arguments.ts';
 /** Time for the output to be written before a failed command with `--nats` is ended. */
 const NATS_EXIT_DELAY_MS = 1_000;
 
+/** By default, Commander does not wrap a description that has fewer than 40 columns. */
+const HELP_LAYOUT = { minWidthToWrap: 10 };
+
 const AFTER_HELP = `
 Examples:
   Run six intersections with simulated traffic, live in your terminal:
@@ -48,7 +51,7 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
     .description('Decentralised traffic signal control')
     .usage('<command> [options]')
     .version(VERSION)
-    .configureHelp({ subcommandTerm: (command) => command.name() })
+    .configureHelp({ ...HELP_LAYOUT, subcommandTerm: (command) => command.name() })
     .addHelpCommand(
       new Command('help')
         .argument('[command]')
@@ -67,6 +70,7 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
       for (const subcommand of [command, ...command.commands])
         subcommand
           .exitOverride()
+          .configureHelp(HELP_LAYOUT)
           .configureOutput({ outputError: (text) => printError(text.trimEnd()) });
       program.addCommand(command.helpGroup(`${group}:`));
     }

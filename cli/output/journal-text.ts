@@ -22,12 +22,12 @@ const formatLocalEvent = (event: Fact, node: string): string | undefined => {
     case 'wire.opened':
       return `listening on ${event.host}:${event.port}`;
     case 'membership.joined':
-      return `${event.peer} joined`;
+      return `found peer ${event.peer}`;
     case 'membership.left':
       return pc.yellow(
         event.how === 'failed'
           ? `cannot reach ${event.peer}: ${event.reason}`
-          : `${event.peer} left: ${event.reason}`,
+          : `saw ${event.peer} leave: ${event.reason}`,
       );
     case 'detector.suspected':
       return pc.yellow(`suspects ${event.peer}: ${event.reason}`);

@@ -93,3 +93,17 @@ test('an admission is printed again only after a removal, or for another store',
     'n1 #5 admits n2',
   ]);
 });
+
+test.each([
+  [{ type: 'membership.joined' }, 'n1 found peer n2'],
+  [
+    { type: 'membership.left', how: 'goodbye', reason: 'graceful shutdown' },
+    'n1 saw n2 leave: graceful shutdown',
+  ],
+])('the node is the subject of its line about a peer: %j', (fields, text) => {
+  const event = { ...fields, peer: 'n2' } as Fact;
+  const line = { t: instant, node: 'n1', kind: 'fact', event } as const;
+  expect(stripVTControlCharacters(formatLogLine(line, formatJournalLine(line) ?? ''))).toContain(
+    text,
+  );
+});

@@ -1,5 +1,6 @@
 /** Tests how text and tables are fitted to a terminal. */
 import { expect, test } from 'vitest';
+import { createProgram } from '../../../cli/program.ts';
 import { formatTable } from '../../../runtime/io/fitted-table.ts';
 import { fitToTerminal, wrapLines } from '../../../runtime/io/fitted-text.ts';
 import { useTerminal } from './terminal-size.ts';
@@ -39,4 +40,14 @@ test.each([
     expect.arrayContaining([...head, ...row].join(' ').split(' ')),
   );
   expect(text.match(/│ ?n1 /g)).toHaveLength(partCount);
+});
+
+test('the lists of commands and options fit in 60 columns', async () => {
+  const program = await createProgram('definition');
+  const command = program.commands.find((one) => one.name() === 'definition');
+  command?.option('--a-long-option <value>', 'a description that needs more than one row');
+  useTerminal(60);
+  const text = program.helpInformation() + command?.helpInformation();
+  expect(text).toContain('--a-long-option');
+  expect(text.split('\n').filter(({ length }) => length > 60)).toEqual([]);
 });
