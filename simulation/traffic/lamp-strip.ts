@@ -55,6 +55,10 @@ export const buildShownStrip = (
     }),
   );
 
+/** Returns the lamp state at a time, or undefined if the strip has a gap there. */
+export const findLampAt = (strip: readonly LampInterval[], atMs: number): Lamp | undefined =>
+  strip.findLast(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs)?.lamp;
+
 export interface Timetable {
   readonly plan: Plan;
   /** The offset in milliseconds by which cluster time is ahead of the journal's timestamps. */

@@ -131,3 +131,8 @@ test.each([
 ])('a state names the nodes that fit, including the selected one (%#)', (nodes, selected, text) => {
   expect(toText(fitTokens(nodes, selected, 150))).toBe(text);
 });
+
+test('the nodes in a state are in the order of their ids, whichever started first', () => {
+  const tokens = fitTokens(['n10', 'n3', 'n2'], 'n3', 500);
+  expect(tokens.map(({ text }) => text)).toEqual(['n2', 'n3', 'n10']);
+});

@@ -13,6 +13,7 @@ import {
   buildPlannedStrip,
   buildShownStrip,
   findGreenPeriods,
+  findLampAt,
   type LampInterval,
   type TimeRange,
   type Timetable,
@@ -240,6 +241,16 @@ describe('a signal timing strip', () => {
     ]);
     const other = buildShownStrip(changes, ['EW'], { fromMs: 2, toMs: 30 });
     expect(pairsOf(findGreenPeriods(other))).toEqual([[23, 30]]);
+  });
+
+  test('has no current lamp after the lamps have become unknown', () => {
+    const changes = [
+      { atMs: 0, lamps: { NS: 'green' } },
+      { atMs: 10, lamps: undefined },
+    ] as const;
+    const findCurrent = (toMs: number) =>
+      findLampAt(buildShownStrip(changes, ['NS'], { fromMs: 0, toMs }), toMs);
+    expect([5, 20].map(findCurrent)).toEqual(['green', undefined]);
   });
 });
 

@@ -1,5 +1,6 @@
 /** Determines which nodes are in each state of a chart, and how their names fit beside the state's. */
 import type { DistrictView } from '../../model/district-view.ts';
+import { compareIds } from '../../model/wording.ts';
 import { listActiveStates } from './activity.ts';
 import { estimateTextSize } from './text-size.ts';
 
@@ -44,10 +45,8 @@ const shorten = (node: string): string =>
 export const fitTokens = (nodes: readonly string[], selected: string, widthPx: number): Token[] => {
   const ranked = nodes.toSorted((a, b) => Number(b === selected) - Number(a === selected));
   const listTokens = (count: number): Token[] => {
-    const shown = new Set(ranked.slice(0, count));
-    const named = nodes.flatMap((node) =>
-      shown.has(node) ? [{ node, ...toToken(shorten(node)) }] : [],
-    );
+    const shown = ranked.slice(0, count).sort(compareIds);
+    const named = shown.map((node) => ({ node, ...toToken(shorten(node)) }));
     return count < nodes.length ? [...named, toToken(`+${nodes.length - count}`)] : named;
   };
   const fits = (count: number) =>

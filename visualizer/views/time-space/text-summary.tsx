@@ -2,6 +2,8 @@
  * The text parts of the time-space view: a summary of the green bands, a text alternative for
  * screen readers, and the legend.
  */
+
+import { findLampAt } from '../../../simulation/traffic/lamp-strip.ts';
 import type { TimeSpaceScene, WayScene } from './scene.ts';
 
 const formatBandMs = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
@@ -75,7 +77,7 @@ export const StopText = ({ scene }: { scene: TimeSpaceScene }) => (
       stops.map(({ stop, shown }) => (
         <li key={`${way.name} ${stop.intersection.id}`}>
           {stop.intersection.id} at {Math.round(stop.distanceM)} m, {way.name}{' '}
-          {stop.groups.join(' ')}: {shown.at(-1)?.lamp ?? 'unknown'}
+          {stop.groups.join(' ')}: {findLampAt(shown, scene.observedUntilMs) ?? 'unknown'}
         </li>
       )),
     )}
