@@ -15,7 +15,7 @@ import { setCabinetInputs } from '../../runtime/operator/cabinet-input.ts';
 import { parseRoute, resolveLegs } from '../../runtime/operator/command-targets.ts';
 import { clearCalls } from '../../runtime/operator/preemption.ts';
 import { GREEN_TIMEOUT_MS, trackCalls } from '../../runtime/operator/preemption-tracking.ts';
-import { byOption, runInDistrict } from '../options/district-connection.ts';
+import { awaitRegistration, byOption, runInDistrict } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
@@ -200,7 +200,10 @@ const runCalls = async ({ district, file, route }: Request, options: Options) =>
   const { result: calls, finish } = await runInDistrict(district, options, {
     file,
     about: route.map(({ intersection }) => intersection),
-    prepare: (session) => trackCalls(session, resolveLegs(session.state(), route, options.for)),
+    prepare: async (session) => {
+      await awaitRegistration(session, route);
+      return trackCalls(session, resolveLegs(session.state(), route, options.for));
+    },
     committed: (all) => all.map(formatCallCommit).join('\n'),
     settled: (all, k) => all.map(formatPreemptionCall)[Number(k)],
     inForce: formatCallsInForce,

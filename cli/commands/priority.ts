@@ -9,7 +9,7 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
-import { byOption, runInDistrict } from '../options/district-connection.ts';
+import { awaitRegistration, byOption, runInDistrict } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
@@ -71,7 +71,10 @@ a5 W-sr: green started or extended after 14.8 s`,
     const hasExpired = () => performance.now() >= endMs;
     const { result, finish } = await runInDistrict(readDistrict(file), options, {
       about: [intersection],
-      prepare: (session) => requestPriority(session, call),
+      prepare: async (session) => {
+        await awaitRegistration(session, [call]);
+        return requestPriority(session, call);
+      },
       committed: ({ index, commitMs }) => {
         endMs = performance.now() + call.forS * 1000 - commitMs;
         return `${subject}: committed as entry ${index} after ${formatDuration(commitMs)}`;

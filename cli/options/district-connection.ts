@@ -80,6 +80,25 @@ export const runInDistrict = <R>(
   return runOperatorCommand({ connect, prepare: prepareAndExplain }, options, texts);
 };
 
+/** Short enough that the obstacle of a node that does not register is still named promptly. */
+const REGISTRATION_WAIT_MS = 4_000;
+
+/** Waits for the intersections of some calls, because a new district has a leader before it has them. */
+export const awaitRegistration = async (
+  session: DistrictSession,
+  calls: readonly { readonly intersection: string }[],
+): Promise<void> => {
+  const ids = calls
+    .map((call) => call.intersection)
+    .filter((id) => session.intersections().has(id));
+  const listMissing = () =>
+    ids.filter((id) => !session.state().members.some((one) => one.intersection?.id === id));
+  if (await session.waitUntil(() => listMissing().length === 0, REGISTRATION_WAIT_MS)) return;
+  throw new OperatorError(
+    `no node has registered ${listMissing().join(', ')} with the district, so nothing was sent`,
+  );
+};
+
 /** A refusal can only call a node that waits at start-up unknown or absent, so those are named too. */
 const warnOfObstacles = async (session: DistrictSession, about: readonly string[]) => {
   const obstacles = await session.surveyObstacles(about, { ignores: ['startUp'] });

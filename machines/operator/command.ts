@@ -60,8 +60,9 @@ export type Progress =
   | { type: 'obstacle.found'; obstacle: Obstacle; target?: string }
   | { type: 'target.settled'; target: string };
 
+/** A cause may contain a countdown, so the remedy shows whether the diagnosis has changed. */
 const isNew = (obstacle: Obstacle | null, former: Obstacle | null): obstacle is Obstacle =>
-  obstacle !== null && obstacle.kind !== former?.kind;
+  obstacle !== null && (obstacle.kind !== former?.kind || obstacle.remedy !== former.remedy);
 
 const isWaiting = ({ status }: Target): boolean => status === 'waiting';
 

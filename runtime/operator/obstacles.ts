@@ -235,14 +235,13 @@ const findLostNode = (evidence: Evidence, site: Site, node: string): Obstacle[] 
   const isStopped = report?.quorum?.stopped.includes(node) === true;
   if (!alarm && !isStopped && !isSilent?.(node)) return [];
   const subject = `${node} of ${site.id}`;
-  const needsPerson =
-    report && alarm ? readWallMs(evidence, report) - alarm.sinceMs > RECOVERY_MS : false;
+  const lostForMs = report && alarm ? readWallMs(evidence, report) - alarm.sinceMs : 0;
   const create = (cause: string, remedy: string): Obstacle[] => [
-    { kind: 'nodeLost', cause, remedy, needsPerson },
+    { kind: 'nodeLost', cause, remedy, needsPerson: lostForMs > RECOVERY_MS },
   ];
   const fallback = site.hasFallbackCycle ? `. If it is down, the ${describeFallback(site.id)}` : '';
   if (isStopped) return create(`${subject} has been stopped`, `Start it${fallback}`);
-  if (alarm && (reports.get(node)?.at ?? -Infinity) >= nowMs - CURRENT_MS) {
+  if (alarm && (reports.get(node)?.at ?? -Infinity) > nowMs - Math.min(lostForMs, CURRENT_MS)) {
     const cause = `${subject} has just responded here, but ${witness} cannot reach it`;
     return create(cause, 'Check the network between them, and then its node');
   }
@@ -266,10 +265,13 @@ const findDriverFaults = ({ alarms }: Report, id: string, wallMs: number): Obsta
     return {
       kind: 'driverLost',
       cause: `the node of ${id} ${isLost ? 'has no connection to' : 'cannot use'} its lamp driver${detail}`,
-      remedy: `${isLost ? 'Start the lamp driver' : 'Restart the lamp driver with the node’s file'} at the cabinet`,
+      remedy: `${isLost ? 'Start or restart the lamp driver' : 'Restart the lamp driver with the node’s file'} at the cabinet`,
       needsPerson: !isLost || wallMs - sinceMs > RECOVERY_MS,
     };
   });
+
+const formatOrder = (order: Pick<Order, 'order' | 'of' | 'by'>): string =>
+  `${formatOverride(order)}${order.by ? ` by ${formatAuthor(order.by)}` : ''}`;
 
 const findOrders = (
   { orders = [] }: Report,
@@ -280,26 +282,27 @@ const findOrders = (
   orders
     .filter(({ order }) => kinds.includes(order))
     .map((order) => {
-      const { untilMs = Infinity, suspended = [], by } = order;
+      const { untilMs = Infinity, suspended = [] } = order;
       const leftMs = Math.max(0, Math.ceil((untilMs - wallMs) / 1000) * 1000);
-      const author = by === undefined ? '' : ` by ${formatAuthor(by)}`;
       const end = order.untilMs === undefined ? '' : `, for another ${formatTimeSpan(leftMs)}`;
-      const check = orderedLamps([order]) ? 'If nobody relies on it, end' : 'End';
+      const hidden = suspended.map((one) => `; ${formatOrder(one)} is suspended`).join('');
+      const all = suspended.length > 0 ? 'them' : 'it';
+      const check = orderedLamps([order, ...suspended]) ? `If nobody relies on ${all}, end` : 'End';
       return {
         kind: 'order',
-        cause: `${id} is under the order ${formatOverride(order)}${author}${end}`,
-        remedy: `${check} it with "greenwave order ${id} normal" and the district file`,
+        cause: `${id} is under the order ${formatOrder(order)}${end}${hidden}`,
+        remedy: `${check} ${all} with "greenwave order ${id} normal" and the district file`,
         needsPerson: leftMs > WAIT_MS_MAX || suspended.some((one) => one.untilMs === undefined),
       };
     });
 
-const findPreemption = ({ control, preemption }: Report, site: Site): Obstacle[] => {
+const findPreemption = ({ control, preemption, orders = [] }: Report, site: Site): Obstacle[] => {
   const { id, ownCall, servedCall = preemption?.id } = site;
   const isPreempted =
     servedCall === undefined
       ? ownCall === undefined && control?.mode === 'preempted'
       : servedCall !== ownCall;
-  if (!isPreempted) return [];
+  if (!isPreempted || orderedLamps(orders)) return [];
   const source = servedCall?.replace(/^local:/, 'the cabinet’s input for ');
   const call = source === undefined ? '' : ` (${source})`;
   return [

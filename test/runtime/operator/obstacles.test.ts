@@ -22,3 +22,15 @@ test.each([
   const remedy = expect.stringMatching(/^Check the network first/);
   expect(findAfter(ms)[0]).toMatchObject({ needsPerson, remedy });
 });
+
+test.each([
+  [900, /^a cannot reach b/],
+  [1_100, /^b of s1 has just responded/],
+])('a node that is lost at 1000 ms, and has reported at %i ms, is described as %s', (at, cause) => {
+  const alarms = [{ alarm: 'nodeLost', about: 'b', sinceMs: 1_000 }];
+  const reports = new Map<string, Report>([
+    ['a', { at: 2_000, wallMs: 2_000, alarms }],
+    ['b', { at, alarms: [] }],
+  ]);
+  expect(findObstacles({ nowMs: 2_000, reports, leader: 'a' }, site)[0]?.cause).toMatch(cause);
+});

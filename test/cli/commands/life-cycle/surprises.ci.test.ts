@@ -12,7 +12,11 @@ describe('a timed order', { tags: ['posix'] }, () => {
     const darkMs = performance.now();
     const { text } = await succeed(scene, 'order --all flash FILE --for 20s --by ann');
     expect(text).toContain(`x${k}: suspends dark by crew`);
-    expect((await succeed(scene, 'order FILE')).text).toMatch(/dark \(suspended\).*crew/);
+    const call = await town.run(fill('preempt xK EW FILE --for 10', scene));
+    expect(call.text).toMatch(/dark by crew is suspended. If nobody relies on them/);
+    const list = await succeed(scene, 'order FILE');
+    expect(list.text).toMatch(/dark \(suspended\).*crew/);
+    expect(list.text).not.toContain('serves a preemption');
     await succeed(scene, 'order xK flash FILE --for 10s --by ann');
     await town.advance(45_000);
     expect(town.lamps(k)['NS']).toBe('dark');
@@ -68,6 +72,20 @@ describe('a call', { tags: ['posix'] }, () => {
     await succeed(scene, 'preempt xO EW FILE --clear');
     const cleared = await succeed(scene, 'preempt --route xK:EW,xO:EW FILE --clear');
     expect(cleared.text).toContain(`x${other} EW: no active call`);
+  });
+
+  test('waits for its intersection to register with a new district', async () => {
+    const town = new VirtualDistrict();
+    for (const k of [1, 2, 3]) await town.startDriver(k);
+    for (const k of [1, 2]) town.startNode(k);
+    await town.until(() => town.state(1).members.length === 2, 120_000);
+    const refused = await town.run('priority x3 EW FILE');
+    expect(refused.text).toMatch(/n3 of x3.*no node has registered x3/s);
+    const run = await town.begin('preempt x3 EW FILE');
+    await town.advance(1_500);
+    town.startNode(3);
+    await town.until(() => run.code !== undefined, 60_000);
+    expect(run.code, run.text).toBe(0);
   });
 
   test('is listed while it waits, and --json has its obstacle', async () => {
@@ -144,6 +162,17 @@ test('status does not count on a voter whose TCP is blocked', { tags: ['posix'] 
   // In that cabinet, only its own report arrives.
   isolate(`room${town.rooms.length}`);
   expect(await readCluster()).not.toHaveProperty('failuresTolerated');
+});
+
+test('an obstacle is named again when its remedy changes', { tags: ['posix'] }, async () => {
+  const town = new VirtualDistrict();
+  const run = await town.begin('order x1 dark');
+  await town.until(() => run.text.includes('Check the network'), 10_000);
+  town.startNode(1);
+  await town.advance(3_000);
+  const { code, text } = run;
+  await town.until(() => run.code !== undefined, 20_000);
+  expect([code, text]).toEqual([undefined, expect.stringContaining(`${town.name} is heard`)]);
 });
 
 test('rejected messages do not displace the advice to check the network', {
