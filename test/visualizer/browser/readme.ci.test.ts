@@ -161,11 +161,11 @@ test('the district gives way to a fire engine, and shows the failure of its lead
     new RegExp(`^Summary: leader (?!${former})n\\d; ${former} unreachable`, 'm'),
   );
   // A busy host may cause further alarms and warnings, which take rows of their own.
-  const shown = /cabinet\nSummary.*: nodeLost, fallbackActive\n/.test(screen) ? screen : output;
+  const shown = /file\nSummary.*: nodeLost, fallbackActive\n/.test(screen) ? screen : output;
   expect(shown).toMatch(/│ n\d +│ a\d +│ leader/);
   expect(shown).toMatch(new RegExp(`${former} +│ ${intersection} +│ unreachable`));
   expect(shown).toContain(`nodeLost ${former}, fallbackActive ${intersection}`);
-  expect(shown).toContain(`"greenwave flash ${intersection} FILE"`);
+  expect(shown).toContain(`"greenwave flash ${intersection}"`);
 
   const { page, errors } = await openPrintedUrl(up);
   await expectReplayedElection(page, { cause: 'crash', former, killedMs });
