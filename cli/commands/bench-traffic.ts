@@ -213,10 +213,10 @@ const run = async (folder: string, options: Options, command: Command): Promise<
     json: options.json,
     configurationsOf: (scenario) => listConfigurations(scenario, command),
   });
-  const means = computeMeans(rows).map(roundNumbers);
+  const means = computeMeans(rows);
   const settings = summariseSettings(command);
   const print = createPrinter();
-  if (options.json) print(JSON.stringify({ settings, means }));
+  if (options.json) print(JSON.stringify({ settings, means: means.map(roundNumbers) }));
   else print(`${formatCaption(settings)}\n${formatStudyTables(means, rows)}`);
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };

@@ -1,12 +1,16 @@
 /** Describes the configuration of a study in the words of a report. */
 import { basename } from 'node:path';
 import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
+import type { KeptProgram } from '../../integrations/sumo/import/kept-programs.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { isUnreviewed } from '../../protocol/district/review-mark.ts';
+import { formatList } from '../../protocol/list-text.ts';
 import type { ConfigurationName } from '../comparison/means.ts';
 import type { StudyOptions } from '../comparison/study-run.ts';
 import type { Condition } from './study.ts';
+
+const REASONS_SHOWN_MAX = 10;
 
 const CONTROL_NAMES: Readonly<Record<string, string>> = {
   filed: 'Existing program',
@@ -96,6 +100,19 @@ export const describeControl = (
   return Object.entries(conditions).flatMap(([name, value]) =>
     value ? [[name, value] as const] : [],
   );
+};
+
+/** Says why lights stayed with SUMO, and how to try them. */
+export const describeKeptPrograms = (kept: readonly KeptProgram[]): string[] => {
+  if (kept.length === 0) return [];
+  const others = kept.slice(REASONS_SHOWN_MAX).map(({ light }) => light);
+  return [
+    ...kept
+      .slice(0, REASONS_SHOWN_MAX)
+      .map(({ light, reason }) => `${light} keeps its program, because it ${reason}.`),
+    ...(others.length > 0 ? [`Other lights that keep their program: ${formatList(others)}.`] : []),
+    'To try Greenwave at these lights too, run greenwave drive with --lights all.',
+  ];
 };
 
 /** Says what `--trust-geometry` has changed at these intersections, or what it would change. */

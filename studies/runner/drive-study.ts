@@ -41,7 +41,7 @@ export const runDriveStudy = async ({
     sumoActuated,
   };
   const text = [
-    formatStudyTables(computeMeans([...rows, ...actuated]).map(roundNumbers), rows),
+    formatStudyTables(computeMeans([...rows, ...actuated]), rows),
     ...(sumoActuated ? formatSecondChange(control, sumoActuated) : []),
   ];
   createPrinter()(study.json ? JSON.stringify(summary) : text.join('\n'));

@@ -17,6 +17,7 @@ import { selectReportView, type ViewOptions } from '../diagrams/report-view.ts';
 import {
   describeAssumptions,
   describeControl,
+  describeKeptPrograms,
   listCaveats,
   nameConfiguration,
 } from '../report/control-text.ts';
@@ -140,9 +141,7 @@ const toStudy = (
       timeSpace: runs[0]?.timeSpace,
       conditions: describeControl(configuration, configuration.options, district),
       notes: [
-        ...(runs[0]?.keptPrograms ?? []).map(
-          ({ light, reason }) => `${light} keeps its program, because it ${reason}.`,
-        ),
+        ...describeKeptPrograms(runs[0]?.keptPrograms ?? []),
         ...listCaveats(configuration, configuration.options, district),
         ...describeAssumptions(relaxable, configuration, configuration.options),
       ],

@@ -113,9 +113,11 @@ const formatScenario = (
   const fallbacks = [...groupBy(runs, formatConfiguration)].flatMap(([name, own]) =>
     describeFallbackReasons(own).map((text) => `${name} fell back ${text}`),
   );
-  return [formatTable(head, rows, { align: 'right' }), ...refusals, ...fallbacks, ...notes].join(
-    '\n',
-  );
+  const hints = runs.some(({ keptPrograms = [] }) => keptPrograms.length > 0)
+    ? ['drive --lights all also tries the lights that kept their program']
+    : [];
+  const table = formatTable(head, rows, { align: 'right' });
+  return [table, ...refusals, ...fallbacks, ...notes, ...hints].join('\n');
 };
 
 const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {

@@ -33,7 +33,7 @@ export const findImplausibleTimes = (
     ...summarise(
       long.filter(({ key }) => !assumed.has(key)),
       'intergreen',
-      'unless it protects a crossing that the network lacks, try --red-clearance 2',
+      'unless it protects a crossing that the network lacks, shorten it in the program or try --red-clearance 2',
     ),
   ];
 };
@@ -62,11 +62,12 @@ const listLongIntergreens = (intersection: Intersection) => {
 const summarise = (findings: readonly Finding[], noun: string, remedy: string): Warning[] => {
   if (findings.length === 0) return [];
   const timesS = findings.map(({ seconds }) => seconds).sort((a, b) => a - b);
+  // The extremes are not a range, because plausible ambers may lie between them.
   const limits = [...timesS.slice(0, 1), ...timesS.slice(-1)].map((one) => formatSeconds(one));
   return [
     {
       place: formatList([...new Set(findings.map(({ id }) => id))]),
-      message: `an ${noun} of ${[...new Set(limits)].join(' to ')} is implausible, and distorts the delay; ${remedy}`,
+      message: `an ${noun} of ${[...new Set(limits)].join(' or ')} is implausible, and distorts the delay; ${remedy}`,
     },
   ];
 };

@@ -150,7 +150,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
 /** A run replaces this warning for the lights that it leaves to SUMO. */
 const describeUse = ({ control }: ConvertedLight['description']): string =>
   `Greenwave ${control === 'fixed' ? 'runs it on fixed times' : 'controls it all the same'}, ` +
-  'whereas a study with default options leaves it to SUMO';
+  'whereas a study may leave it to SUMO';
 
 const NOTHING_RELAXED: Warning = {
   place: 'network',

@@ -6,6 +6,7 @@ import {
   type StudyRow,
 } from '../../../studies/comparison/means.ts';
 import { compareRuns, compareWithExisting } from '../../../studies/comparison/single-comparison.ts';
+import { describeKeptPrograms } from '../../../studies/report/control-text.ts';
 import { formatStudyTables } from '../../../studies/runner/study-table.ts';
 
 const createRows = (scenario: string, name: Partial<StudyRow>, delaysS: readonly number[]) =>
@@ -109,4 +110,14 @@ it('the table gives the reason for a fallback, and names only a few of 300 inter
   expect(formatStudyTables(computeMeans(runs), runs)).toMatch(
     /adaptive fell back at x0, .* x11 and 288 more: the sensors miss too many vehicles$/,
   );
+});
+
+it.each([0, 1, 300])('the table and the report say briefly how to try %i kept lights', (length) => {
+  const keptPrograms = Array.from({ length }, (_, k) => ({ light: `x${k}`, reason: 'is close' }));
+  const runs = createRows('a', { control: 'adaptive', keptPrograms }, [1, 2]);
+  const table = formatStudyTables(computeMeans(runs), runs);
+  for (const text of [table, describeKeptPrograms(keptPrograms).join(' ')]) {
+    expect(text.includes('--lights all')).toBe(length > 0);
+    expect(text).not.toContain('x30');
+  }
 });

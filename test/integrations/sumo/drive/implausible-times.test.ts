@@ -24,7 +24,8 @@ const prepare = async (sketch: NetworkSketch, settings: Partial<SignalSettings>)
 test.each<[string, NetworkSketch, Partial<SignalSettings>, RegExp[]]>([
   ['a list of states', STATE_LIST, {}, [/amber of 40 s.*--amber 3/, /intergreen of 80 s/]],
   ['that list with --amber', STATE_LIST, { amber: 3 }, []],
-  ['a long red', LONG_RED, {}, [/intergreen of 23 s to 33 s.*--red-clearance 2/]],
+  ['odd ambers', { ...CROSSROADS, program: '30 Gr, 1 yr, 30 rG, 12 ry' }, {}, [/of 1 s or 12 s/]],
+  ['a long red', LONG_RED, {}, [/intergreen of 23 s or 33 s.*--red-clearance 2/]],
   ['that red with --red-clearance', LONG_RED, { redClearance: 2 }, []],
   ['that red at road works', { ...LONG_RED, links: ['W>E s A', 'E>W s B'], foes: [] }, {}, []],
 ])('the warnings for %s name only the implausible times', async (_, sketch, settings, expected) => {
