@@ -44,6 +44,7 @@ export class MissingNodes {
   #lastHealthyMs: number;
   #hasReported = false;
   #isKeyRevoked = false;
+  #hasHadPeers = false;
   #timer: unknown;
 
   constructor(options: MissingNodesOptions) {
@@ -70,6 +71,7 @@ export class MissingNodes {
     else if (event.type === 'election.lost') this.#leader = null;
     else if (event.type === 'wire.keysChanged')
       this.#isKeyRevoked = event.status.isRevoked === true;
+    this.#hasHadPeers ||= this.#peers.size > 0;
   }
 
   close(): void {
@@ -99,7 +101,7 @@ export class MissingNodes {
   }
 
   #report(): void {
-    const { district, interface: address, peers, report } = this.#options;
+    const { district, report } = this.#options;
     const missing = this.#others.filter((node) => !this.#peers.has(node));
     const expected =
       district.expect === undefined ? '' : ` of the ${district.expect} expected nodes`;
@@ -108,11 +110,16 @@ export class MissingNodes {
         ? `waiting for a majority${expected}: found ${formatNodeList([...this.#peers])}`
         : 'running alone: found no peers';
     const absent = missing.length === 0 ? '' : `, missing ${formatNodeList(missing)}`;
-    const cause = this.#isKeyRevoked
-      ? 'Its key is revoked, so no peer responds.'
-      : multicastAdvice(address, district.discovery, peers);
-    const advice = this.#peers.size === 0 ? `. ${cause}` : '';
+    const advice = this.#peers.size === 0 ? `. ${this.#explainIsolation()}` : '';
     report(`${state}${absent}${advice}`);
+  }
+
+  #explainIsolation(): string {
+    const { district, interface: address, peers } = this.#options;
+    if (this.#isKeyRevoked) return 'Its key is revoked, so no peer responds.';
+    return this.#hasHadPeers && address.startsWith('127.')
+      ? 'Check that the other nodes on this host are still running.'
+      : multicastAdvice(address, district.discovery, peers);
   }
 }
 

@@ -72,6 +72,14 @@ test('on loopback, a node warns that other hosts are unreachable', () => {
   expect(reports[0]).toContain('127.0.0.1 reaches only this host');
 });
 
+test('on loopback, a node that has lost its peers does not blame its interface', () => {
+  const { clock, reports, node, sighted } = createMonitor(2, { interface: '127.0.0.1' });
+  node.record(sighted('n2'));
+  node.record(left);
+  clock.run(20_000);
+  expect(reports).toEqual([expect.stringMatching(/n2\. Check that the other nodes on this host/)]);
+});
+
 test('the node of a single-node district logs no warning', () => {
   const { clock, reports, node } = createMonitor(1);
   node.record(elected);
