@@ -43,11 +43,10 @@ test.each([
 });
 
 test('the lists of commands and options fit in 60 columns', async () => {
-  const program = await createProgram('definition');
-  const command = program.commands.find((one) => one.name() === 'definition');
-  command?.option('--a-long-option <value>', 'a description that needs more than one row');
+  const program = await createProgram('status');
+  const command = program.commands.find((one) => one.name() === 'status');
   useTerminal(60);
   const text = program.helpInformation() + command?.helpInformation();
-  expect(text).toContain('--a-long-option');
+  expect(text).toContain('--interface <address>');
   expect(text.split('\n').filter(({ length }) => length > 60)).toEqual([]);
 });
