@@ -47,6 +47,6 @@ test('the lists of commands and options fit in 60 columns', async () => {
   const command = program.commands.find((one) => one.name() === 'status');
   useTerminal(60);
   const text = program.helpInformation() + command?.helpInformation();
-  expect(text).toContain('--interface <address>');
+  expect(text).toContain('--nats-cert-key <file>');
   expect(text.split('\n').filter(({ length }) => length > 60)).toEqual([]);
 });
