@@ -5,6 +5,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
 import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
 import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
@@ -441,7 +442,8 @@ test('a driver does not touch a socket that another driver has created at the pa
   const address = { path: join(temporaryFolder(), 's') };
   const reports: Report[] = [];
   const first = await openAt(address, reports);
-  rmSync(address.path);
+  // The driver reads its socket's inode in the thread pool. A synchronous removal would overtake that.
+  await rm(address.path);
   await openAt(address);
   await vi.waitFor(() => expect(reports).toHaveLength(1), 20_000);
   expect(reports[0]?.message).toContain(
