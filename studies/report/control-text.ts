@@ -125,10 +125,10 @@ export const describeAssumptions = (
   if (ids.length === 0) return trustGeometry ? ['--trust-geometry has changed no signal.'] : [];
   return trustGeometry
     ? [
-        `With --trust-geometry, these signals have fewer conflicts or shorter intergreens than their existing programs keep: ${ids.join(', ')}. Part of any gain is better phasing, from which a fixed plan could gain too. A traffic engineer must review the changes, which greenwave import --trust-geometry lists.`,
+        `With --trust-geometry, these signals have fewer conflicts or shorter intergreens than their existing programs keep: ${formatList(ids)}. Part of any gain is better phasing, from which a fixed plan could gain too. A traffic engineer must review the changes, which greenwave import --trust-geometry lists.`,
       ]
     : [
-        `Conflicts or intergreens that are only assumed between two junctions restrict adaptive control at: ${ids.join(', ')}. To study these signals without them, add --trust-geometry.`,
+        `Conflicts or intergreens that are only assumed between two junctions restrict adaptive control at: ${formatList(ids)}. To study these signals without them, add --trust-geometry.`,
       ];
 };
 
@@ -147,7 +147,7 @@ export const listCaveats = (
       'The district file has its own safety times. If they differ from those of the existing program, that difference is part of the result.',
       ...(ids.length > 0
         ? [
-            `The district file marks these signals as unreviewed: ${ids.join(', ')}. A traffic engineer has yet to check their conflicts and times. After an import with --trust-geometry, they have fewer conflicts or shorter intergreens than their existing programs keep.`,
+            `The district file marks these signals as unreviewed: ${formatList(ids)}. A traffic engineer has yet to check their conflicts and times. After an import with --trust-geometry, they have fewer conflicts or shorter intergreens than their existing programs keep.`,
           ]
         : []),
     ];

@@ -7,6 +7,7 @@ import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { printError } from '../../runtime/io/live-output.ts';
@@ -123,7 +124,7 @@ const describeFixedSignals = ({ intersections }: District): string[] => {
   const ids = intersections.flatMap(({ id, control }) => (control === 'fixed' ? id : []));
   return ids.length > 0
     ? [
-        `Under Greenwave’s control, these signals run their existing program on fixed times: ${ids.join(', ')}.`,
+        `Under Greenwave’s control, these signals run their existing program on fixed times: ${formatList(ids)}.`,
       ]
     : [];
 };

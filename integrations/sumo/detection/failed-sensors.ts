@@ -8,6 +8,7 @@
  */
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { startScenario } from '../running-scenario.ts';
@@ -40,7 +41,6 @@ export interface FailureSetup {
 /** The preliminary run lasts this long. It continues only while it has found too few sensors. */
 const SURVEY_S = 300;
 const SURVEY_S_MAX = 3600;
-const NAMES_SHOWN_MAX = 12;
 
 /** Returns the failed sensors. Throws `OperatorError` for an unknown name or too few sensors. */
 export const selectFailures = async (setup: FailureSetup): Promise<SimulatedFailure[]> => {
@@ -159,8 +159,7 @@ const findNamed = (
   const choices = (match ? matches : local.length > 0 ? local : targets).map(fullName);
   const problem = match ? 'several intersections have this' : 'there is no such';
   throw new OperatorError(
-    `${formatFailure(failure)}: ${problem} ${failure.scope}; use one of ` +
-      `${choices.slice(0, NAMES_SHOWN_MAX).join(', ')}${choices.length > NAMES_SHOWN_MAX ? ', …' : ''}`,
+    `${formatFailure(failure)}: ${problem} ${failure.scope}; use one of ${formatList(choices)}`,
   );
 };
 

@@ -6,7 +6,7 @@ import {
   type StudyRow,
 } from '../../../studies/comparison/means.ts';
 import { compareRuns, compareWithExisting } from '../../../studies/comparison/single-comparison.ts';
-import { describeKeptPrograms } from '../../../studies/report/control-text.ts';
+import { describeAssumptions, describeKeptPrograms } from '../../../studies/report/control-text.ts';
 import { formatStudyTables } from '../../../studies/runner/study-table.ts';
 
 const createRows = (scenario: string, name: Partial<StudyRow>, delaysS: readonly number[]) =>
@@ -121,3 +121,13 @@ it.each([0, 1, 300])('the table and the report say briefly how to try %i kept li
     expect(text).not.toContain('x30');
   }
 });
+
+it.each([true, false])(
+  'with trustGeometry %s, a report names a few of 300 signals',
+  (trustGeometry) => {
+    const ids = Array.from({ length: 300 }, (_, k) => `x${k}`);
+    expect(
+      describeAssumptions(ids, { control: 'adaptive', sense: 'loops' }, { trustGeometry }),
+    ).toEqual([expect.stringContaining('x11 and 288 more.')]);
+  },
+);
