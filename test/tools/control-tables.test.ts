@@ -116,6 +116,13 @@ test('the comparison with a release names significant losses and new jams, and o
   ]);
 });
 
+test('a run that differs from the release only by the rounding of its results is no loss', () => {
+  const create = (delayS: number[]) => createRows('networks', 'acosta', {}, { delayS });
+  expect(compareWithRelease(create([10, 30]), create([10.0004, 30.0004]))).toEqual([
+    expect.stringContaining('significantly worse: none'),
+  ]);
+});
+
 test.each<[string, Row[], RegExp]>([
   ['a corridor loses', createCorridorRows((k) => (k === 0 ? 101 : 50)), /southern-127.*delayS/],
   ['the corridors gain too little', createCorridorRows(() => 85), /mean gain is below 16 %/],

@@ -7,7 +7,7 @@ import { computeMean, estimateChangePercent } from '../../../studies/comparison/
 import { PREVIOUS_RELEASE, RELEASES } from '../../releases/releases.ts';
 import { formatChangePercent } from '../markdown.ts';
 import { type Comparison, countJams, estimateChange, rises, valuesOf } from './comparison.ts';
-import { RESULTS_FILE, type Row } from './results.ts';
+import { RESULTS_FILE, type Row, roundRows } from './results.ts';
 import { STUDY_TABLES, type Table } from './table-list.ts';
 
 const COMPARED_TABLES = ['corridors', 'networks', 'maps'] as const;
@@ -24,10 +24,11 @@ export const readReleasedRows = (): readonly Row[] => {
 
 /** Returns a line for each kind of network. Only networks with the same seeds on both sides count. */
 export const compareWithRelease = (released: readonly Row[], rows: readonly Row[]): string[] => {
+  const sides = [released, roundRows(rows)];
   const pairs = COMPARED_TABLES.flatMap((table) => {
     const { networks }: Table = STUDY_TABLES[table];
     return networks.flatMap((network) => {
-      const [before, after] = [released, rows].map((side) =>
+      const [before, after] = sides.map((side) =>
         side.findLast((row) => row.table === table && row.network === network.name),
       );
       return before && after && delaysOf(before).length === delaysOf(after).length

@@ -55,6 +55,9 @@ export const replaceTables = (stored: Results, measured: Results): Results => {
 const round = (_: string, value: unknown) =>
   typeof value === 'number' ? Number(value.toFixed(3)) : value;
 
+/** Rounds as the file does, so that an unchanged run equals its stored result. */
+export const roundRows = (rows: readonly Row[]): Row[] => JSON.parse(JSON.stringify(rows, round));
+
 /** Writes one row on each line, so that a diff shows which ones have changed. */
 export const writeResults = ({ conditions, earlier = {}, rows }: Results): void => {
   const lines = rows.map((row) => JSON.stringify(row, round)).join(',\n');
