@@ -1,11 +1,16 @@
-/** Checks docs/design/architecture.md against the source tree and the enforced import rules. */
+/** Checks the descriptions of the code against the source tree and the enforced import rules. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { LAYERS } from '../layers.ts';
 import { ROOT } from '../source-text.ts';
 
-const page = readFileSync(join(ROOT, 'docs/design/architecture.md'), 'utf8');
+const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
+const page =
+  read('docs/design/architecture.md') +
+  read('CONTRIBUTING.md')
+    .split(/^## /m)
+    .find((section) => section.startsWith('Where the code is'));
 const codeIn = (text: string): string[] =>
   [...text.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
 
@@ -19,7 +24,7 @@ test('the layer table matches the enforced import rules', () => {
   expect(Object.fromEntries(shown)).toEqual(Object.fromEntries(allowed));
 });
 
-test('every file and directory mentioned in architecture.md exists', () => {
+test('every file and directory that they mention exists', () => {
   const paths = codeIn(page).filter((code) => /^[\w-]+\/[\w./-]*$/.test(code));
   expect(paths.length).toBeGreaterThan(40);
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
