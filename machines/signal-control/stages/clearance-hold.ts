@@ -80,18 +80,21 @@ interface Change {
 /**
  * True if a vehicle of a signal group must leave the intersection before the change completes. A turn
  * that waits after its permissive green may stand in any path, and so may a vehicle of unknown group.
+ * Traffic that keeps its green and has the right of way is not awaited, because it never ends.
  */
 const isInTheWay = (
   intersection: Intersection,
   group: string,
   { times, starting, at }: Change,
 ): boolean => {
-  const timing = timingTableOf(intersection).groups.get(group);
+  const table = timingTableOf(intersection);
+  const timing = table.groups.get(group);
   if (!timing) return true;
   const conflicts = starting.some((other) => timing.intergreensMs.has(other));
   const greens = times[group] ?? [];
   const entered = greens.findLast(({ fromMs }) => fromMs <= at);
   if (!entered) return conflicts;
   const continues = entered.untilMs === null || greens.at(-1)?.fromMs === entered.untilMs;
-  return entered.lamp === 'greenPermissive' ? conflicts || !continues : conflicts && !continues;
+  if (entered.lamp !== 'greenPermissive') return conflicts && !continues;
+  return !continues || starting.some((other) => table.conflicts.yields(group, other));
 };

@@ -8,9 +8,22 @@ import { fromStages, vehicles } from './dual-ring.ts';
 import { startController } from './two-stage-intersection.ts';
 
 const intersection = fromStages(
-  ['far', 'near', 'side', 'apart', 'turn', 'slip'].map((id) => vehicles(id)),
-  { stages: ['far+near+apart+(turn)+(slip)', 'far+side+(slip)'] },
-  { conflicts: [['near', 'side']] },
+  ['far', 'near', 'side', 'apart', 'turn', 'slip', 'right', 'left', 'merge'].map((id) =>
+    vehicles(id),
+  ),
+  {
+    stages: [
+      'far+near+apart+(turn)+(slip)+(right)+(merge)',
+      'far+side+(slip)+(right)+(merge)+(left)',
+    ],
+  },
+  {
+    conflicts: [['near', 'side']],
+    yields: [
+      ['left', 'right'],
+      ['merge', 'side'],
+    ],
+  },
 );
 
 const isHeldFor = (insideGroups: string[] | undefined): boolean => {
@@ -29,6 +42,7 @@ test.each([
   ['a conflicting group', ['near']],
   ['one of two groups, of which one conflicts', ['far', 'near']],
   ['a permissive turn that has ended', ['turn']],
+  ['a permissive green that continues and yields to a starting group', ['merge']],
   ['a group that the file does not have', ['tram']],
   ['an unknown group', undefined],
 ])('the next green waits for a vehicle of %s', (_, groups) => {
@@ -38,6 +52,7 @@ test.each([
 test.each([
   ['a protected green that continues', ['far']],
   ['a permissive green that continues and yields to no starting group', ['slip']],
+  ['a permissive green that continues, and to which a starting group yields', ['right']],
   ['a green that has ended and conflicts with no starting group', ['apart']],
 ])('the next green does not wait for a vehicle of %s', (_, groups) => {
   expect(isHeldFor(groups)).toBe(false);
