@@ -7,6 +7,7 @@ import type { Clock } from '../actors/bus/clock.ts';
 import type { Emitted } from '../protocol/cluster/event.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
+import { formatList } from '../protocol/list-text.ts';
 import { multicastAdvice } from './multicast-advice.ts';
 import type { NetworkOptions } from './network-options.ts';
 
@@ -123,8 +124,5 @@ export class MissingNodes {
   }
 }
 
-const formatNodeList = (names: readonly string[]): string => {
-  if (names.length === 0) return 'no peers';
-  const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '';
-  return `${names.toSorted().slice(0, NAMES_MAX).join(', ')}${more}`;
-};
+const formatNodeList = (names: readonly string[]): string =>
+  formatList(names.toSorted(), NAMES_MAX) || 'no peers';

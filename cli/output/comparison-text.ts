@@ -1,15 +1,13 @@
 /** Formats the first lines of `greenwave drive`, which compare the run with the existing program. */
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
+import { formatList } from '../../protocol/list-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { SingleComparison } from '../../studies/comparison/single-comparison.ts';
 import { shortenId } from './breakdown-text.ts';
 
 const LIGHTS_SHOWN_MAX = 5;
 
-const formatLights = (lights: readonly string[]): string => {
-  const more = lights.length - LIGHTS_SHOWN_MAX;
-  return lights.slice(0, LIGHTS_SHOWN_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '');
-};
+const formatLights = (lights: readonly string[]): string => formatList(lights, LIGHTS_SHOWN_MAX);
 
 export const formatComparison = (
   { meanDelayS, controlledLights, lightCount, keptPrograms, teleports }: DriveOutcome,

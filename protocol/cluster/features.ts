@@ -14,6 +14,7 @@ import { stageSecondsMin } from '../district/check-intersection.ts';
 import type { Intersection } from '../district/district.ts';
 import type { Plan } from '../district/plan.ts';
 import { nodesOf } from '../district/queries.ts';
+import { formatList } from '../list-text.ts';
 import type { Command, Entry, Member, State } from './log-commands.ts';
 import { orderedLamps, targetsOf } from './orders.ts';
 import { isVacant, listRetiring } from './roster.ts';
@@ -153,10 +154,7 @@ const hasAllFeatures = (member: Member) => NODE_FEATURES.every((one) => !lacks(m
 /** Maximum number of nodes that one message names. */
 const NAMES_MAX = 20;
 
-const listNames = (names: readonly string[]): string =>
-  names.length > NAMES_MAX
-    ? `${names.slice(0, NAMES_MAX).join(', ')} and ${names.length - NAMES_MAX} more`
-    : names.join(', ');
+const listNames = (names: readonly string[]): string => formatList(names, NAMES_MAX);
 
 const listOutdated = (members: readonly Member[], needed: readonly NodeFeature[]): string[] =>
   needed.flatMap((feature) => {

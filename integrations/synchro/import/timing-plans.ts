@@ -7,6 +7,7 @@
 import { appendTo } from '../../../protocol/collections.ts';
 import { PLANS_MAX } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import { formatList } from '../../../protocol/list-text.ts';
 import { numberDuplicates } from '../../../runtime/import/group-names.ts';
 import type { Warn } from '../utdf/cells.ts';
 import { type Controller, readControllers } from '../utdf/controllers.ts';
@@ -100,10 +101,7 @@ const tryReadControllers = (tables: Tables, warn: (message: string) => void) => 
   }
 };
 
-const formatIds = (ids: readonly string[]): string => {
-  const more = ids.length > LISTED_IDS_MAX ? ` and ${ids.length - LISTED_IDS_MAX} more` : '';
-  return `${ids.slice(0, LISTED_IDS_MAX).join(', ')}${more}`;
-};
+const formatIds = (ids: readonly string[]): string => formatList(ids, LISTED_IDS_MAX);
 
 /** Returns the controller of a later plan, or the reason why its timing cannot be used. */
 const checkCompatibility = (
