@@ -4,6 +4,9 @@
 
 logs=$(mktemp -d)
 trap 'rm -rf "$logs"' EXIT
+# Vitest handles Ctrl-C itself, so Bash would go on with the next stage.
+exit_on_interrupt() { trap 'wait; exit 130' INT; }
+exit_on_interrupt
 export PATH="$PWD/node_modules/.bin:$PATH:$PWD/.ci/tools/usr/bin"
 if [ -d ../shared/field ]; then
   export GREENWAVE_TEST_DATA="${GREENWAVE_TEST_DATA:-$PWD/../shared}"
@@ -14,9 +17,16 @@ export GREENWAVE_TEST_RESULTS="$PWD/.ci/results/${0##*/}.tsv"
 mkdir -p .ci/results
 touch "$GREENWAVE_TEST_RESULTS"
 
-# The script's first argument may select test files by their recorded results.
+# An option may select test files by their recorded results. The other arguments are stages.
 selection=all
-case "${1-}" in --resume | --failed) selection=${1#--} && shift ;; esac
+named_stages=()
+for argument in "$@"; do
+  case $argument in
+    --resume | --failed) selection=${argument#--} ;;
+    *) named_stages+=("$argument") ;;
+  esac
+done
+set -- "${named_stages[@]}"
 
 # Installs the programs that CONTRIBUTING.md lists, so that no test is skipped.
 install_programs() {
@@ -76,16 +86,23 @@ list_results() {
 # Prints the test files that Vitest finds with these arguments.
 list_files() { NO_COLOR=1 vitest list --filesOnly "$@" | awk '{ print $NF }' | LC_ALL=C sort; }
 
+# Prints the test files on standard input whose last result matches a pattern. A file that has not
+# run has the result "none".
+filter_by_result() {
+  awk -v pattern="$1" '
+    FILENAME != "-" { result[$1] = $2; next }
+    ($1 in result ? result[$1] : "none") ~ pattern
+  ' "$GREENWAVE_TEST_RESULTS" -
+}
+
 # Runs the test files on standard input: with --resume those that have not passed, and with --failed
 # those that have failed.
 run_files() {
   local listed files
+  local -A patterns=([all]=. [resume]='none|skipped|FAILED' [failed]=FAILED)
   listed=$(cat)
   if [ -z "$listed" ]; then echo 'Vitest has found no test files.' && return 1; fi
-  mapfile -t files < <(awk -v selection="$selection" '
-    FILENAME != "-" { result[$1] = $2; next }
-    selection == "all" || result[$1] == "FAILED" || (selection == "resume" && !result[$1])
-  ' "$GREENWAVE_TEST_RESULTS" - <<<"$listed")
+  mapfile -t files < <(filter_by_result "${patterns[$selection]}" <<<"$listed")
   if [ ${#files[@]} -eq 0 ]; then echo 'No test files are left to run.' && return; fi
   vitest run "${files[@]}"
 }
@@ -113,7 +130,12 @@ run() {
 
 # Runs stages in the background, one after another. `await_started` waits for all such stages and
 # prints their output.
-start() { for stage in "$@"; do run "$stage"; done >"$logs/$1.background" & }
+start() {
+  (
+    exit_on_interrupt
+    for stage in "$@"; do run "$stage"; done
+  ) >"$logs/$1.background" &
+}
 await_started() {
   wait
   cat "$logs"/*.background
@@ -148,6 +170,16 @@ print_slowest() {
     awk 'NR <= 15 { printf "%6.0f s elapsed %6.0f s processor  %s\n", $4, $5, $1 }'
 }
 
+# Says what a repeated run has left of the script's `tiers`. That fails it, unless stages were named.
+check_remaining_files() {
+  local count
+  # shellcheck disable=SC2154
+  count=$(list_files "${tiers[@]}" | filter_by_result 'none|FAILED' | wc -l)
+  if [ "$count" -eq 0 ]; then return; fi
+  echo "Test files that have failed or have not run: $count. To run them: .ci/${0##*/} --resume"
+  [ ${#named_stages[@]} -gt 0 ]
+}
+
 # Lists the slowest test files, repeats the failures, prints the time of each stage, and exits.
 finish() {
   print_slowest elapsed 4
@@ -160,6 +192,7 @@ finish() {
   echo '=== Stages, some of which may have run side by side'
   cat "$logs/results"
   printf '%-17s %5d s\n' total "$SECONDS"
+  if [ "$selection" != all ] && ! check_remaining_files; then exit 1; fi
   if has_failed; then exit 1; fi
   exit 0
 }

@@ -17,7 +17,8 @@ export class ResultsReporter implements Reporter {
   }
 
   onTestModuleEnd(module: TestModule): void {
-    this.#append(module, module.ok() ? 'passed' : 'FAILED');
+    if (!module.ok()) this.#append(module, 'FAILED');
+    else this.#append(module, module.state() === 'skipped' ? 'skipped' : 'passed');
   }
 
   /** A file also fails if its worker has died, or if it has caused an unhandled error. */
@@ -29,7 +30,7 @@ export class ResultsReporter implements Reporter {
     }
   }
 
-  #append(module: TestModule, result: 'passed' | 'FAILED'): void {
+  #append(module: TestModule, result: 'passed' | 'skipped' | 'FAILED'): void {
     const { collectDuration, duration } = module.diagnostic();
     const times = [(collectDuration + duration) / 1000, module.meta().processorS ?? 0];
     const columns = [module.relativeModuleId, result, module.project.name];
