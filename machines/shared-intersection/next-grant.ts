@@ -216,7 +216,9 @@ const isStageRunning = (
 
 /**
  * Returns the command that schedules the green for a preemption, or `unserved` if no node can show
- * that green. Returns null if other nodes have not yet ended their conflicting greens, or if the
+ * that green by the deadline for releases.
+ *
+ * Returns null if other nodes have not yet ended their conflicting greens, or if the
  * green is already scheduled far enough ahead. An unresponsive node keeps its right-of-way leases,
  * so the preemption's green starts after they expire.
  */
@@ -230,7 +232,8 @@ const grantPreemption = (
     findProtectedStage(intersection, preemption.group);
   const usable = stage && withoutUnusable(input, stage);
   const isServed = preemption.stage !== undefined || usable?.green.includes(preemption.group);
-  if (!usable || !isServed) return 'unserved';
+  // Until the leader cancels the call, the nodes would release every other lease as soon as they got it.
+  if (!usable || !isServed) return preemption.isReleaseOverdue ? 'unserved' : null;
   if (right && right.last.call === preemption.id && isStageRunning(input, right)) {
     const { last } = right;
     if (last.greenUntilMs >= view.nowMs + PREEMPTION_HOLD_MS / 2) return null;

@@ -254,6 +254,14 @@ describe('a preemption', () => {
     expect(fromMs).toBeLessThan(clear + 1_000);
   });
 
+  test('that no node can serve holds back other greens only until the deadline for releases', () => {
+    const view = { ...outlook(replicatedState({}), 15_000), availableNodes: ['n1e', 'n1w'] };
+    const grant = (isReleaseOverdue: boolean) =>
+      computeNextGrant(view, crossing, { caller: { ...call, isReleaseOverdue } });
+    expect(grant(false)).toBeUndefined();
+    expect(groupsOf(grant(true))).toEqual(['E', 'W']);
+  });
+
   test('lists the nodes that block it', () => {
     const released = interval(12_000, 20_000, { group: 'W', node: 'n1w', released: true });
     const state = replicatedState({
