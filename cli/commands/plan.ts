@@ -120,8 +120,8 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
       {
         does: 'Return to automatic plan selection',
         run: 'greenwave plan --automatic',
-        prints:
-          'progression+1 released as entry 46 of term 1, after 12 ms. Active plan: progression.t1.2',
+        prints: `progression+1 released as entry 46 of term 1, after 12 ms
+Active plan: progression.t1.2`,
       },
     ],
     exits: {

@@ -32,10 +32,14 @@ const giveCommands = async (observer: Observer, total: number): Promise<void> =>
   }
 };
 
-/** A shared intersection commits its own commands only if an override lasts for a while. */
-const flashSharedIntersection = async (observer: Observer): Promise<void> => {
+/** A shared intersection commits its own commands only if a call or an override lasts for a while. */
+const interruptSharedIntersection = async (observer: Observer): Promise<void> => {
   const committed: string[] = [];
   observer.onCommit(({ kind }) => committed.push(kind));
+  const call = { id: 'engine', intersection: 'x2', group: 'NS', forS: 1 };
+  // The intersection may have no lease yet that a call could end.
+  const preempt = () => observer.commit({ kind: 'preempt.call', ...call }).then(() => committed);
+  await expect.poll(preempt, { timeout: 120_000, interval: 3_000 }).toContain('right.release');
   await observer.commit({ kind: 'order.give', intersection: 'x2', order: 'flash' });
   await expect.poll(() => committed, { timeout: 120_000 }).toContain('right.rest');
   await observer.commit({ kind: 'order.end', intersection: 'x2' });
@@ -46,7 +50,7 @@ const maintain = async (district: ServicedDistrict, round: number): Promise<void
   await district.run(`key revoke p${round} town.json --key-file admin.key`);
   await district.elect();
   if (round % 2 === 1) return district.merge();
-  await district.operate(flashSharedIntersection);
+  await district.operate(interruptSharedIntersection);
   await district.changeTiming(2_000 + 100 * round);
   await district.changeIntersection(10 + round);
   await district.replaceBoard();
