@@ -159,9 +159,6 @@ test('the published results meet every target', () => {
   expect(listMissedTargets(readResults().rows)).toEqual([]);
 });
 
-/** A table that was last measured for 0.7.0 lacks these controls and maps. */
-const ADDED_AFTER_0_7 = / (Retimed|sumo-actuated|borough-sausage|quad-intersection|st-georges)/;
-
 test('the published results have every network, control and seed', () => {
   const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
     one.networks.flatMap(({ name }) =>
@@ -173,10 +170,7 @@ test('the published results have every network, control and seed', () => {
     ({ table, network, control, figures }) =>
       `${table} ${network} ${control} ${figures.delayS?.length}`,
   );
-  const isDue = (row: string) =>
-    !ADDED_AFTER_0_7.test(row) ||
-    conditionsOf(readResults(), row.split(' ')[0] as TableName).version !== '0.7.0';
-  expect(published).toEqual(expect.arrayContaining([...expected.filter(isDue), ...retimed]));
+  expect(published).toEqual(expect.arrayContaining([...expected, ...retimed]));
 });
 
 test('a stored run is reused for equal inputs only, and a failed one is not stored', async () => {
