@@ -216,11 +216,9 @@ const isStageRunning = (
 
 /**
  * Returns the command that schedules the green for a preemption, or `unserved` if no node can show
- * that green by the deadline for releases.
- *
- * Returns null if other nodes have not yet ended their conflicting greens, or if the
- * green is already scheduled far enough ahead. An unresponsive node keeps its right-of-way leases,
- * so the preemption's green starts after they expire.
+ * that green by the deadline for releases. Returns null if other nodes have not yet ended their
+ * conflicting greens, or if the green is already scheduled far enough ahead. An unresponsive node
+ * keeps its right-of-way leases, so the preemption's green starts after they expire.
  */
 const grantPreemption = (
   input: GrantInput,
@@ -232,7 +230,7 @@ const grantPreemption = (
     findProtectedStage(intersection, preemption.group);
   const usable = stage && withoutUnusable(input, stage);
   const isServed = preemption.stage !== undefined || usable?.green.includes(preemption.group);
-  // Until the leader cancels the call, the nodes would release every other lease as soon as they got it.
+  // Until the leader cancels the call, the nodes would release any other lease at once.
   if (!usable || !isServed) return preemption.isReleaseOverdue ? 'unserved' : null;
   if (right && right.last.call === preemption.id && isStageRunning(input, right)) {
     const { last } = right;
