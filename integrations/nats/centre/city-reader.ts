@@ -174,9 +174,10 @@ export class CityReader {
     return {
       last: [follow(last, 'greenwave.>', BATCH_SIZE, all)],
       past: [
-        follow(past, events, BATCH_SIZE, all),
-        // Of the logs of earlier runs, only the last chunks are needed to detect gaps.
+        // Of the logs of earlier runs, only the last chunks are needed to detect gaps. This
+        // follower starts first, because it also skips the chunks that arrive until then.
         follow(past, logs, LOG_BATCH_SIZE, hasPast ? DeliverPolicy.LastPerSubject : all),
+        follow(past, events, BATCH_SIZE, all),
       ],
     };
   }
