@@ -13,7 +13,7 @@ import {
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, test } from 'vitest';
+import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createKeys } from '../../../runtime/compatibility/shared-key-creation.ts';
 import { type KeyFile, toKeySet } from '../../../runtime/compatibility/shared-key-file.ts';
 import { repairKeys, rotateKeys } from '../../../runtime/compatibility/shared-key-rotation.ts';
@@ -155,26 +155,25 @@ describe('a key rotation', () => {
   test('is picked up by running processes, which keep their keys if the file is rejected', {
     tags: 'posix',
   }, async () => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    onTestFinished(() => void vi.useRealTimers());
     const { node, operator } = pair();
     const ring = ringOf(node);
     const reported: string[] = [];
-    let onReport = () => {};
-    const stop = watchKeyFile(ring, node, (text) => {
-      reported.push(text);
-      onReport();
-    });
-    const next = (): Promise<void> =>
-      new Promise((resolve) => {
-        onReport = resolve;
-      });
+    const stop = watchKeyFile(ring, node, (text) => reported.push(text));
+    const pollUntilReports = (count: number) =>
+      vi.waitFor(() => {
+        vi.runOnlyPendingTimers();
+        expect(reported).toHaveLength(count);
+      }, 30_000);
     rotateKeys([node, operator]);
-    await next();
+    await pollUntilReports(1);
     expect(reported[0]).toMatch(
       /reloaded the keys from .*: [0-9a-f]{8} \(seal\), [0-9a-f]{8} \(accept\)/,
     );
     const sealed = ring.seal(message, 'node');
     chmodSync(node, 0o644);
-    await next();
+    await pollUntilReports(2);
     expect(reported[1]).toMatch(/keeping the current keys: .* is accessible to other users/);
     expect(ring.open(sealed)).toEqual({ by: 'node' });
     stop();
