@@ -186,6 +186,7 @@ const events = {
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
   'lamps.input, active false': { ...usual['lamps.input'], active: false },
   'lamps.input, group p': { ...usual['lamps.input'], group: 'p' },
+  'lamps.input, group p, input call': { ...usual['lamps.input'], input: 'call', group: 'p' },
   'lamps.input, input call': { ...usual['lamps.input'], input: 'call' },
   'lamps.ready, canOverride false': { ...usual['lamps.ready'], canOverride: false },
   'lamps.ready, no canOverride': { type: 'lamps.ready' },
@@ -443,6 +444,10 @@ given('a node', `
       keepsActuation: false}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
+  orders.changed, orders x stage Q → stays
+    says clock.wake {id: phases:call, atMs: 0}
+    calls = [{id: manual:Q, kind: manual, group: q, stage: Q, rank: 100, fromMs: 0, untilMs: null,
+      adjustedGreenStartMs: null}]; orders = [{intersection: x, order: stage, of: Q}]
 `);
 
 given('a node with fixed-time control', `
@@ -812,6 +817,10 @@ given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
 given('a node; lamps.ready, no canOverride', `
   in startUp.waiting
   wait → startUp.clearing
+  orders.changed, orders x stage Q → stays
+    says clock.wake {id: phases:call, atMs: 0}
+    calls = [{id: manual:Q, kind: manual, group: q, stage: Q, rank: 100, fromMs: 0, untilMs: null,
+      adjustedGreenStartMs: null}]; orders = [{intersection: x, order: stage, of: Q}]
 `);
 
 given('a node with fixed-time control; arrivals.expected, flows q 0.2, lanes l q 1 5', `
@@ -3827,6 +3836,52 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       11100, sinceMs: 5800, startRule: startUp, end: {reason: gapOut, rule: planner}}, {lamp: green,
       fromMs: 16100, untilMs: null, sinceMs: 16100, startRule: preemption}]; next.times.q = [];
       next.hold.rule = preemptionHold; next.hold.setsEnd = true; next.call = fire
+`);
+
+given('a node; lamps.input, group p, input call; lamps.ready, no canOverride; lamps.shown; wait', `
+  in allRed
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: free, greenS: 12, stage: P}
+    says clock.wake {id: phases:decide, atMs: 16800}
+    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
+      {rule: fixedTime, setsEnd: true}}; next = null; walks = []; walkCallsMs.p = null; lampControl
+      = running; mode.report.reason = noSensors; conditions.lampControl = running
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.shown; wait; replica.committed, command priority.call bus, index 6 (2); wait', `
+  in allRed
+  wait → green.undecided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says phases.changed {mode: free, greenS: 12, stage: P}
+    says clock.wake {id: phases:decide, atMs: 16800}
+    says lamps.show {timelines: {p: [{lamp: red, untilMs: 5800}, {lamp: green, untilMs: 14400},
+      {lamp: amber, untilMs: 17400}, {lamp: red, untilMs: 22400}], q: [{lamp: red, untilMs: 22400}],
+      r: [{lamp: red, untilMs: 22400}]}, notAfterMs: 17800}
+    says clock.wake {id: phases:decide, atMs: 13400}
+    current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
+      untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 14400, hold:
+      {rule: earlyGreen, setsEnd: true}}; next = null; calls = [{id: bus, kind: transit, group: q,
+      rank: 100, fromMs: 600, untilMs: 20600, adjustedGreenStartMs: 5800}]; lampControl = running;
+      mode.report.reason = noSensors; conditions.lampControl = running
+`);
+
+given('a node; lamps.ready, no canOverride; lamps.input, group p', `
+  in startUp.waiting
+  lamps.lost → dark
+    says clock.wake {id: phases:call, atMs: 0}
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
+      false, hasPlan: false, isSynced: false, keepsTimetable: false, keepsActuation: false}
+    calls = []; lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl =
+      lost
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `

@@ -65,6 +65,10 @@ const ordersChanged = (...orders: readonly Pick<Order, 'order' | 'of'>[]): Machi
 });
 
 const lampsReady = receive({ type: 'lamps.ready' });
+const lampsLost = receive({ type: 'lamps.lost', reason: 'a reason' });
+const inputActivated = (kind: 'call' | 'preempt') =>
+  receive({ type: 'lamps.input', input: kind, group: 'p', active: true });
+const stageOrdered = receive(ordersChanged({ order: 'stage', of: 'Q' }));
 const allRed = receive(lampsShown('red', 'red'));
 const beforeFirstGreen: readonly Move[] = [lampsReady, allRed, wait, wait];
 /** Events after which the first signal group is green. */
@@ -191,14 +195,23 @@ export const phases: EventDomain = {
     [lampsReady, receive(lampsShown('flashingAmber', 'flashingAmber')), wait],
     // Scenario: the lamp driver reports a green later than expected.
     [...beforeFirstGreen, stall(2_000), receive(lampsShown('green', 'red'))],
-    [...firstGreen, receive({ type: 'lamps.lost', reason: 'a reason' }), lampsReady, allRed, wait],
+    [...firstGreen, lampsLost, lampsReady, allRed, wait],
     // The preemption call expires before the node serves it.
     [lampsReady, receive(preempt('p')), stall(31_000), wait],
     [...firstGreen, statusRequested, receive(preempt('p')), wait],
     [...firstGreen, receive(ordersChanged({ order: 'dark' })), wait],
-    [...firstGreen, receive(ordersChanged({ order: 'stage', of: 'Q' })), wait],
+    [...firstGreen, stageOrdered, wait],
   ],
   cases: [
+    // A green begins, and serves a detector's call.
+    [inputActivated('call'), ...beforeFirstGreen],
+    // A green begins while a bus waits for another.
+    [lampsReady, allRed, wait, receive(transitPriority('q', 20)), wait, wait],
+    // A preempt input ends with the connection to the lamp driver.
+    [lampsReady, inputActivated('preempt'), lampsLost],
+    // An operator requests a stage while none is running.
+    [stageOrdered],
+    [lampsReady, stageOrdered],
     // A preemption call is repeated while its green is held.
     [
       ...firstGreen,

@@ -34,14 +34,19 @@ export const phases = {
     'No test case receives an estimate while only a priority call rules out sensor control.': [
       'isSensorControlled: without !activePriority(context.calls, event.at)',
     ],
-    'No test case runs until a stage that an operator requested earlier turns green.': [
-      'dark orders.changed: action updateCalls removed',
-      'startUp orders.changed: action updateCalls removed',
+    'No test case requests a stage while the lamps flash under an operator override.': [
       'ordered orders.changed: action updateCalls removed',
       'ordered orders.changed: action updateCalls removed (2)',
     ],
     'No test case fires a timer of another machine while the lamps flash under an operator override.':
       ['ordered clock.due: guard removed (2)'],
+    'No test case fires a timer of another machine while a lamp sequence awaits its renewal.': [
+      'isRenewalTimer: is always true',
+      'clock.due: guard removed (2)',
+    ],
+    'One test case covers this outcome of the guard, and its node has no intersection.': [
+      'hasNothingToRun: without findSequenceWarnings(intersection).leng…',
+    ],
     'No test case detects a vehicle of a group that is served only on call.': [
       'storeEstimate: ...addCalls(context, detected, event.at) is not assigned',
     ],
