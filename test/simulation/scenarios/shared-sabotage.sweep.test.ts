@@ -1,8 +1,7 @@
 /**
  * Deliberate faults in rights of way that the simulation must detect. The machines are modified as
  * in `sabotage.sweep.test.ts`, and each fault runs in a scenario that exposes it. The unchanged
- * machines
- * violate no invariant in the same scenarios.
+ * machines violate no invariant in the same scenarios.
  *
  * One fault is left to the model checker: a restarted node that relies on its stored state. That
  * fault matters only if one particular message is lost and another is delivered, which an

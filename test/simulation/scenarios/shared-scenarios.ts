@@ -18,18 +18,42 @@ type SimulationModule = Pick<typeof Cities, 'createSimulation'>;
 export const LIT_MS = computeSettlingTimeMs(lan()) + 25_000;
 const OFFSET_MS_MAX = 100_000_000;
 
+/** Creates a simulation that can run until a signal group of `x1` is green. */
+const createWatched = (
+  { createSimulation }: SimulationModule,
+  options: Parameters<typeof Cities.createSimulation>[0],
+) => {
+  let lamps: Lamps = {};
+  const city = createSimulation({
+    ...options,
+    journal: (line) => {
+      if (line.kind === 'lamps' && line.intersection === 'x1') lamps = line.lamps;
+    },
+  });
+  const runUntilGreen = async (group: string) => {
+    const limitMs = city.now() + 60_000;
+    while (lamps[group] !== 'green' && city.violations.length === 0) {
+      if (city.now() >= limitMs) throw new Error(`${group} has not turned green`);
+      await city.run(city.now() + 50);
+    }
+  };
+  return { city, runUntilGreen };
+};
+
 /**
  * Three of the four nodes of one intersection lose their disks and bootstrap their own cluster. The
  * other nodes of the district are unaware of that cluster.
  */
-export const separateClusters = async ({ createSimulation }: SimulationModule) => {
+export const separateClusters = async (module: SimulationModule) => {
   const { expect: _, ...district } = createSharedDistrict([4, 4]);
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: lan().clockDriftPpmMax };
-  const city = createSimulation({ seed: 63, district, clocks });
+  const { city, runUntilGreen } = createWatched(module, { seed: 63, district, clocks });
   city.start();
+  await city.run(2 * LIT_MS);
+  await runUntilGreen('N');
+  await runUntilGreen('E');
   // At this time, the fourth node has been granted a green that has not started yet. The other
   // three nodes are about to form a new cluster, which will grant greens of its own.
-  await city.run(2 * LIT_MS + 8_000);
   const moved = ['n1e', 'n1s', 'n1w'];
   for (const id of moved) city.kill(id);
   city.partition([moved]);
@@ -82,26 +106,16 @@ export const callsAndLeaderChanges = async ({ createSimulation }: SimulationModu
  * green late, after the start-up all-red. A preemption call for another signal group follows
  * shortly afterwards.
  */
-export const lateGreen = async ({ createSimulation }: SimulationModule) => {
-  let lamps: Lamps = {};
-  const city = createSimulation({
-    seed: 66,
-    district: createSharedDistrict([4]),
-    journal: (line) => {
-      if (line.kind === 'lamps') lamps = line.lamps;
-    },
-  });
-  const until = async (group: string) => {
-    const limitMs = city.now() + 60_000;
-    while (lamps[group] !== 'green' && city.now() < limitMs) await city.run(city.now() + 50);
-  };
+export const lateGreen = async (module: SimulationModule) => {
+  const district = createSharedDistrict([4]);
+  const { city, runUntilGreen } = createWatched(module, { seed: 66, district });
   city.start();
   await city.run(LIT_MS);
-  await until('E');
+  await runUntilGreen('E');
   await city.run(city.now() + 3_000);
   const [group, id] = leaderOf(city) === 'n1n' ? ['S', 'n1s'] : ['N', 'n1n'];
   city.suspend(id, 4_800);
-  await until(group);
+  await runUntilGreen(group);
   // Delay the preemption call, so that the node releases its right of way while the leader is still
   // waiting for that release.
   await city.run(city.now() + 2_500);
