@@ -37,6 +37,8 @@ const ONLINE = [
   'centre',
   'rsmp-supervisor',
   'event-log',
+  // It precedes the overrides and the preemption, which it would name as obstacles.
+  'call',
   'plan',
   'timetable',
   'order',
@@ -45,7 +47,6 @@ const ONLINE = [
   'contract',
   'preempt',
   'priority',
-  'call',
   'flash',
   'clear',
   'acknowledge',
