@@ -20,8 +20,9 @@ const histories = new WeakMap<Replay, History>();
 const showTransition = (replay: Replay, district: DistrictView, node: string) => {
   const history = histories.get(replay);
   const step = history && findLastStep(election, node, { district, history });
-  const lineCause = district.nodes.get(node)?.steps['election']?.cause;
-  return step && { ...step, cause: describeCause(step), lineCause };
+  const view = district.nodes.get(node);
+  const lineCause = view?.steps['election']?.cause;
+  return step && { ...step, cause: describeCause(step), lineCause, term: view?.term };
 };
 
 export const showReplay = (replay: Replay): ShownReplay => ({

@@ -8,6 +8,8 @@ export interface ShownTransition {
   readonly cause: string;
   /** The cause in the `state` line that the drawing shows. Several lines can have the same time. */
   readonly lineCause: string | undefined;
+  /** The node's term in the drawing. A node that resumes can repeat a line in successive terms. */
+  readonly term: number | undefined;
 }
 
 /** What the journal shows of one transition. */
@@ -56,7 +58,7 @@ const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(
 
 /** `own` has the lines of the node, and `stepMs` is the latest time that the step can show. */
 export const checkTransition = (
-  { atMs, from, to, cause, lineCause }: ShownTransition,
+  { atMs, from, to, cause, lineCause, term }: ShownTransition,
   own: readonly JournalLine[],
   stepMs: number,
 ): string[] => {
@@ -64,13 +66,18 @@ export const checkTransition = (
   const states = own.flatMap((line) =>
     line.kind === 'state' && line.machine === 'election' ? line : [],
   );
-  const k = states.findIndex(
+  const fitting = states.filter(
     (line, i) =>
       line.t === atMs &&
       line.cause === lineCause &&
       isSame(line.value, to) &&
       isSame(states[i - 1]?.value, from),
   );
+  const termStart = own.findIndex(
+    (l) => l.kind === 'fact' && l.event.type === 'election.advanced' && l.event.term === term,
+  );
+  const shown = fitting.find((line) => own.indexOf(line) > termStart) ?? fitting[0];
+  const k = shown ? states.indexOf(shown) : -1;
   const [previous, state, next] = [states[k - 1], states[k], states[k + 1]];
   if (!previous || !state) return ['is not in the journal at that time'];
   const facts = own
