@@ -19,6 +19,8 @@ export class NodeState {
    * the leader).
    */
   mode = '';
+  /** True once this incarnation has begun a stage at an intersection of its own. */
+  hasBegunStage = false;
   /** Event counts since the process started. */
   elections = 0;
   departures = 0;
@@ -45,6 +47,9 @@ export class NodeState {
         break;
       case 'holder.changed':
         this.mode = event.mode;
+        break;
+      case 'phases.changed':
+        this.hasBegunStage = true;
         break;
       case 'enrolment.enrolled':
         this.isEnrolled = true;
@@ -75,5 +80,6 @@ export class NodeState {
     this.group = '';
     this.isEnrolled = false;
     this.mode = '';
+    this.hasBegunStage = false;
   }
 }

@@ -155,6 +155,12 @@ export class Testbed {
         `holder mode "following" at ${cluster.nodes.filter((node) => !follows(node)).join(', ')}`,
     );
     await cluster.waitForGreen(cluster.nodes, machineMs());
+    // That green may belong to the last sequence of the node's previous process.
+    const listStarting = () => cluster.nodes.filter((node) => !cluster.watch(node).hasBegunStage);
+    await cluster.until(
+      () => cluster.kind.isShared || listStarting().length === 0,
+      () => `a first stage at ${listStarting().join(', ')}`,
+    );
     cluster.record.expectLampsOf(cluster.nodes);
   }
 
