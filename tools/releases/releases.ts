@@ -20,8 +20,9 @@ export const RELEASES = {
   '0.5.0': '9414486',
   '0.6.0': 'ca671f8',
   '0.7.0': '6a6060a',
+  '0.8.0': '030498f',
 } as const;
-export const PREVIOUS_RELEASE = '0.7.0';
+export const PREVIOUS_RELEASE = '0.8.0';
 
 /** Returns the full commit id, or undefined if the history lacks it, as a shallow clone's does. */
 export const findCommit = (revision: string): string | undefined => {
