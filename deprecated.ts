@@ -1,5 +1,5 @@
 /** The names that release 0.1 exported for what has since been renamed. They remain supported. */
-import type { SensorListener } from './actors/sensors.ts';
+import type { SensorListener } from './actors/io/sensors.ts';
 import type { SocketAddress } from './cabinet/host/local-socket.ts';
 import { concerns as machines } from './machines/node.ts';
 import {

@@ -17,12 +17,17 @@
 
 export type { Clock, Suspension, WatchSuspension } from './actors/bus/clock.ts';
 export { realClock } from './actors/bus/clock.ts';
-export type { LampHandlers, LampPort, OpenLamps } from './actors/lamps.ts';
-export type { GreenwaveNode, NodeOptions, Reading, SurveyOptions } from './actors/node-types.ts';
-export type { Answer } from './actors/request-client.ts';
-export type { OpenSensors, SensorListener, SensorPort } from './actors/sensors.ts';
-export type { Batch, Store } from './actors/storage.ts';
-export { volatileStore } from './actors/storage.ts';
+export type { LampHandlers, LampPort, OpenLamps } from './actors/io/lamps.ts';
+export type { OpenSensors, SensorListener, SensorPort } from './actors/io/sensors.ts';
+export type { Batch, Store } from './actors/io/storage.ts';
+export { volatileStore } from './actors/io/storage.ts';
+export type {
+  GreenwaveNode,
+  NodeOptions,
+  Reading,
+  SurveyOptions,
+} from './actors/node/node-types.ts';
+export type { Answer } from './actors/requests/request-client.ts';
 export type { JoinClusterOptions } from './runtime/cluster-member/join-cluster.ts';
 export { joinCluster } from './runtime/cluster-member/join-cluster.ts';
 export { createNode } from './runtime/create-node.ts';

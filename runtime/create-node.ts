@@ -2,8 +2,8 @@
  * The public `createNode`. It wraps the transport so that a node ignores echoes of its own
  * multicast messages.
  */
-import { createNode as assembleNode } from '../actors/node.ts';
-import type { GreenwaveNode, NodeOptions } from '../actors/node-types.ts';
+import { createNode as assembleNode } from '../actors/node/node.ts';
+import type { GreenwaveNode, NodeOptions } from '../actors/node/node-types.ts';
 import { withoutEchoes } from '../transport/echo-filter.ts';
 
 /**

@@ -7,7 +7,7 @@
  */
 import { lstatSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { OpenSensors } from '../actors/sensors.ts';
+import type { OpenSensors } from '../actors/io/sensors.ts';
 import { replaceFile } from '../cabinet/host/durable-file.ts';
 import type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../protocol/district/district.ts';

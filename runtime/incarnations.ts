@@ -3,13 +3,13 @@
  * `machines/incarnations.ts` decides when.
  */
 import { type Clock, realClock } from '../actors/bus/clock.ts';
+import { emptyStoredState, type Store, volatileStore } from '../actors/io/storage.ts';
 import {
   type Incarnation,
   Incarnations,
   type NodeFactory,
   type PreviousIncarnation,
-} from '../actors/incarnations.ts';
-import { emptyStoredState, type Store, volatileStore } from '../actors/storage.ts';
+} from '../actors/node/incarnations.ts';
 import type { AlarmKind } from '../protocol/alarms.ts';
 import { newIncarnation, newStoreId } from './store/level-store.ts';
 import { isRetained, retainStore } from './store/retained-store.ts';

@@ -4,8 +4,8 @@
  * computed from bus events. The counters persist across incarnations within the same process.
  */
 
-import type { GreenwaveNode } from '../actors/node.ts';
-import { readQuorumStatus } from '../actors/roster-view.ts';
+import type { GreenwaveNode } from '../actors/node/node.ts';
+import { readQuorumStatus } from '../actors/observability/roster-view.ts';
 import { readProcessMetrics, TimerLag } from '../cabinet/host/process-metrics.ts';
 import { boundAt, type Estimate } from '../machines/consensus/clock-estimate.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';

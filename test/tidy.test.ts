@@ -5,8 +5,8 @@
 import { readdirSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { lampsEvents } from '../actors/lamps.ts';
-import { storageEvents } from '../actors/storage.ts';
+import { lampsEvents } from '../actors/io/lamps.ts';
+import { storageEvents } from '../actors/io/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { concerns } from '../machines/node.ts';
 import { facts } from '../protocol/cluster/local-events.ts';

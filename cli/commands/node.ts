@@ -2,8 +2,8 @@
 
 import { Option } from 'commander';
 import pc from 'picocolors';
-import type { GreenwaveNode } from '../../actors/node.ts';
-import type { Store } from '../../actors/storage.ts';
+import type { Store } from '../../actors/io/storage.ts';
+import type { GreenwaveNode } from '../../actors/node/node.ts';
 import {
   eventLogFolder,
   recordNode,

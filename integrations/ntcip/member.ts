@@ -6,8 +6,8 @@
  */
 
 import { fromCallback } from 'xstate';
-import type { LampHandlers, OpenLamps } from '../../actors/lamps.ts';
-import type { OpenSensors, SensorListener } from '../../actors/sensors.ts';
+import type { LampHandlers, OpenLamps } from '../../actors/io/lamps.ts';
+import type { OpenSensors, SensorListener } from '../../actors/io/sensors.ts';
 import type { Events, PhasesInput } from '../../machines/signal-control/phases.ts';
 import {
   createSubscriber,

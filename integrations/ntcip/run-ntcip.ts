@@ -2,9 +2,10 @@
  * Runs `greenwave ntcip` on this host. It connects the supervisor to the event log, the journal and
  * the metrics and, for steering, to a node of the district.
  */
+
+import { AlarmTracker } from '../../actors/alarms/alarm-tracker.ts';
 import { realClock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode } from '../../actors/node-types.ts';
-import { AlarmTracker } from '../../actors/observability/alarm-tracker.ts';
+import type { GreenwaveNode } from '../../actors/node/node-types.ts';
 import type { AlarmKind } from '../../protocol/alarms.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';

@@ -4,8 +4,8 @@
  */
 import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
-import type { OpenLamps } from '../../actors/lamps.ts';
-import type { Store } from '../../actors/storage.ts';
+import type { OpenLamps } from '../../actors/io/lamps.ts';
+import type { Store } from '../../actors/io/storage.ts';
 import { replayLog } from '../../machines/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';

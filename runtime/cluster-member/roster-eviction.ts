@@ -6,7 +6,7 @@
  * room is made in advance, because a node does not retry after a refusal.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import { readRosterView } from '../../actors/roster-view.ts';
+import { readRosterView } from '../../actors/observability/roster-view.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Context as Electorate } from '../../machines/consensus/electorate.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';

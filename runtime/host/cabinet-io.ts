@@ -1,7 +1,7 @@
 /** Connects each incarnation of a cabinet's node to its lamps, its sensors and its network. */
 import { realClock } from '../../actors/bus/clock.ts';
-import type { NodeOptions } from '../../actors/node.ts';
-import type { OpenSensors } from '../../actors/sensors.ts';
+import type { OpenSensors } from '../../actors/io/sensors.ts';
+import type { NodeOptions } from '../../actors/node/node.ts';
 import { cabinetSocket, sensorSocket } from '../../cabinet/host/address.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';

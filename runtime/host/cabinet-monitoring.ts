@@ -3,7 +3,7 @@
  * and on the local sockets for its status, its forecast and its live feed.
  */
 import { realClock } from '../../actors/bus/clock.ts';
-import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
+import type { GreenwaveNode, NodeOptions } from '../../actors/node/node.ts';
 import { InspectorFeed } from '../../actors/observability/inspector-feed.ts';
 import { LiveFeed } from '../../actors/observability/live-feed.ts';
 import { statusSocket } from '../../cabinet/host/address.ts';

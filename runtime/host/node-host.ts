@@ -4,9 +4,9 @@
  * application. Whatever both need belongs here.
  */
 import { realClock } from '../../actors/bus/clock.ts';
-import type { NodeFactory, RestartOptions } from '../../actors/incarnations.ts';
-import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
-import type { Store } from '../../actors/storage.ts';
+import type { Store } from '../../actors/io/storage.ts';
+import type { NodeFactory, RestartOptions } from '../../actors/node/incarnations.ts';
+import type { GreenwaveNode, NodeOptions } from '../../actors/node/node.ts';
 import type { TimerLag } from '../../cabinet/host/process-metrics.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';

@@ -5,10 +5,10 @@
  */
 
 import { type Clock, realClock } from '../../actors/bus/clock.ts';
-import type { OpenLamps } from '../../actors/lamps.ts';
-import type { GreenwaveNode, NodeOptions } from '../../actors/node.ts';
-import type { OpenSensors } from '../../actors/sensors.ts';
-import type { Store } from '../../actors/storage.ts';
+import type { OpenLamps } from '../../actors/io/lamps.ts';
+import type { OpenSensors } from '../../actors/io/sensors.ts';
+import type { Store } from '../../actors/io/storage.ts';
+import type { GreenwaveNode, NodeOptions } from '../../actors/node/node.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

@@ -2,7 +2,7 @@
  * Connects a node to the lamp driver of its intersection, over the driver's socket. The node is
  * ready only while the driver's digest of the description equals its own.
  */
-import type { LampHandlers, OpenLamps } from '../../actors/lamps.ts';
+import type { LampHandlers, OpenLamps } from '../../actors/io/lamps.ts';
 import { connectLamps } from '../../cabinet/client.ts';
 import type { SocketAddress } from '../../cabinet/host/local-socket.ts';
 import { describeMissingFeatures } from '../../protocol/cabinet/driver-features.ts';

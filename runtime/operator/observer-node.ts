@@ -4,10 +4,10 @@
  * Its log is only a cache, so it also starts afresh if that log conflicts with the leader's.
  */
 import { realClock } from '../../actors/bus/clock.ts';
-import type { CommandOutcome } from '../../actors/command-submitter.ts';
-import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
-import type { BusListener } from '../../actors/node-types.ts';
-import { emptyStoredState, volatileStore } from '../../actors/storage.ts';
+import { emptyStoredState, volatileStore } from '../../actors/io/storage.ts';
+import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node/node.ts';
+import type { BusListener } from '../../actors/node/node-types.ts';
+import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { newIncarnation, newStoreId } from '../store/level-store.ts';
 
 export type ObserverNodeOptions = Omit<NodeOptions, 'store' | 'lamps' | 'isObserver' | 'yielded'>;

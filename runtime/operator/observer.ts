@@ -6,9 +6,9 @@
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
-import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/command-submitter.ts';
-import type { GreenwaveNode } from '../../actors/node.ts';
-import { readPlanTimeMs } from '../../actors/time-base-view.ts';
+import type { GreenwaveNode } from '../../actors/node/node.ts';
+import { readPlanTimeMs } from '../../actors/observability/time-base-view.ts';
+import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { termAt } from '../../machines/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';

@@ -10,7 +10,7 @@
  * connection periodically.
  */
 import { createServer, type Socket } from 'node:net';
-import type { OpenSensors } from '../../actors/sensors.ts';
+import type { OpenSensors } from '../../actors/io/sensors.ts';
 import { CabinetError, createSocketDirectory, sensorSocket } from '../../cabinet/host/address.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
 import { connectLocal } from '../../cabinet/host/local-socket.ts';

@@ -5,9 +5,9 @@
  */
 import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { GreenwaveNode } from '../../actors/node.ts';
-import { readRosterView } from '../../actors/roster-view.ts';
-import { readServedPreemption } from '../../actors/served-preemption.ts';
+import type { GreenwaveNode } from '../../actors/node/node.ts';
+import { readRosterView } from '../../actors/observability/roster-view.ts';
+import { readServedPreemption } from '../../actors/observability/served-preemption.ts';
 import { startupSocket } from '../../cabinet/host/address.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
 import { followsFileIfAlone } from '../../machines/description/startup-status.ts';

@@ -1,5 +1,5 @@
 /** Gives an operator's command the store of a stopped node. Reading it changes nothing. */
-import type { Batch } from '../../actors/storage.ts';
+import type { Batch } from '../../actors/io/storage.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { loadLevel } from './level-module.ts';

@@ -5,7 +5,7 @@
  * `store-opening.ts` decides what the node runs with if the store is corrupt or cannot be used.
  */
 import { randomBytes } from 'node:crypto';
-import type { Store } from '../../actors/storage.ts';
+import type { Store } from '../../actors/io/storage.ts';
 import { toStartupPuts } from '../../machines/description/startup-status.ts';
 import type { AlarmKind } from '../../protocol/alarms.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';

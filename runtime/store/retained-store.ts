@@ -3,7 +3,7 @@
  * that has no data directory would lose its vote, its log and the district's overrides whenever its
  * intersection is changed, and its own overrides in a merge.
  */
-import { type Batch, type Store, volatileStore } from '../../actors/storage.ts';
+import { type Batch, type Store, volatileStore } from '../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
 import type { StoredLog } from '../../machines/replicated-state/snapshot.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';

@@ -13,7 +13,7 @@
  * substitute, like a store whose write has failed, keeps the lock, and can try the directory again.
  */
 import { statfs } from 'node:fs/promises';
-import { emptyStoredState, type Store, volatileStore } from '../../actors/storage.ts';
+import { emptyStoredState, type Store, volatileStore } from '../../actors/io/storage.ts';
 import { createDirectory } from '../../cabinet/host/durable-file.ts';
 import { hasLog, type StoredLoss } from '../../machines/description/startup-status.ts';
 import type { Stored } from '../../machines/stored-state.ts';

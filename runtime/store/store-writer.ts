@@ -12,7 +12,7 @@
  * which is slower because both wait for the same disk.
  */
 import type { ClassicLevel } from 'classic-level';
-import type { Batch } from '../../actors/storage.ts';
+import type { Batch } from '../../actors/io/storage.ts';
 import { encodeRecord } from './checksummed-record.ts';
 import type { LastConfirmed } from './last-confirmed.ts';
 import type { RecordIndex } from './record-index.ts';

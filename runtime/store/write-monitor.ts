@@ -8,7 +8,7 @@
  * disk counts as slow, to notice its recovery.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { Store } from '../../actors/storage.ts';
+import type { Store } from '../../actors/io/storage.ts';
 import { findMount } from './store-location.ts';
 
 const TICK_MS = 50;

@@ -6,7 +6,7 @@
  */
 import { type AnyActorRef, createActor } from 'xstate';
 import { createBusQueue, createRoutingTable, type TimestampedEvent } from '../../actors/bus/bus.ts';
-import { emptyStoredState } from '../../actors/storage.ts';
+import { emptyStoredState } from '../../actors/io/storage.ts';
 import type { LogEnd } from '../../machines/consensus/quorum.ts';
 import { concerns } from '../../machines/node.ts';
 import type { BusEvent, Emitted, Message } from '../../protocol/cluster/event.ts';

@@ -7,15 +7,15 @@
  */
 
 import type { Stopwatch } from '../../actors/bus/bus.ts';
+import type { OpenLamps } from '../../actors/io/lamps.ts';
+import type { SensorListener } from '../../actors/io/sensors.ts';
+import type { Store } from '../../actors/io/storage.ts';
 import {
   Incarnations,
   type PreviousIncarnation,
   type RestartOptions,
-} from '../../actors/incarnations.ts';
-import type { OpenLamps } from '../../actors/lamps.ts';
-import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node.ts';
-import type { SensorListener } from '../../actors/sensors.ts';
-import type { Store } from '../../actors/storage.ts';
+} from '../../actors/node/incarnations.ts';
+import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node/node.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';

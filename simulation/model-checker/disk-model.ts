@@ -3,7 +3,7 @@
  * a restart, the model returns the same stored state as `runtime/store/level-store.ts` and
  * `simulation/district/simulated-disk.ts`.
  */
-import type { Batch } from '../../actors/storage.ts';
+import type { Batch } from '../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';

@@ -2,7 +2,7 @@
  * An operator's session with one cluster. Like the real commands, it joins as an observer, builds
  * each command from the observer's state, and submits it with the operator's key.
  */
-import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { tentativeState } from '../../machines/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/coordination/plan-builder.ts';
 import { descriptionOf } from '../../machines/replicated-state/intersection-change.ts';

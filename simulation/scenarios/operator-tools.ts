@@ -1,5 +1,5 @@
 /** The parts of the real operator commands that a simulation cannot import, and is given instead. */
-import type { Batch } from '../../actors/storage.ts';
+import type { Batch } from '../../actors/io/storage.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import type { Command, State, Voter } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';

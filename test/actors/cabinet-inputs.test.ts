@@ -2,7 +2,7 @@
  * Tests that an operator override replaces a cabinet input for as long as the override is active.
  */
 import { expect, test } from 'vitest';
-import { CabinetInputs } from '../../actors/cabinet-inputs.ts';
+import { CabinetInputs } from '../../actors/io/cabinet-inputs.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 
 const createInputs = () => {

@@ -1,6 +1,6 @@
 /** Tests what a cabinet follows through a sequence of states that a leader presents. */
 import { expect, test } from 'vitest';
-import { emptyStoredState } from '../../actors/storage.ts';
+import { emptyStoredState } from '../../actors/io/storage.ts';
 import {
   listFindings,
   reconsider,
@@ -8,7 +8,7 @@ import {
   stepVerifier,
 } from '../../actors/verification/command-verifier.ts';
 import { admitDescription } from '../../actors/verification/description-verification.ts';
-import { readKeys } from '../../actors/verifier-wiring.ts';
+import { readKeys } from '../../actors/verification/verifier-wiring.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
 import { findAssignment } from '../../machines/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';

@@ -1,8 +1,9 @@
 /** A test district whose stores survive restarts, and can be copied, restored, filled and frozen. */
-import type { CommandOutcome } from '../../actors/command-submitter.ts';
-import type { GreenwaveNode } from '../../actors/node.ts';
-import { readQuorumStatus } from '../../actors/roster-view.ts';
-import { type Store, volatileStore } from '../../actors/storage.ts';
+
+import { type Store, volatileStore } from '../../actors/io/storage.ts';
+import type { GreenwaveNode } from '../../actors/node/node.ts';
+import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
+import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';

@@ -1,9 +1,9 @@
 /** Tests which announcements from outside a node's cluster raise `nodeOutsideCluster`. */
 import { expect, test } from 'vitest';
-import type { BusListener } from '../../actors/node-types.ts';
-import type { ResolvedNodeOptions } from '../../actors/node-wiring.ts';
-import { AlarmTracker } from '../../actors/observability/alarm-tracker.ts';
-import { watchOutsiders } from '../../actors/outsider-alarms.ts';
+import { AlarmTracker } from '../../actors/alarms/alarm-tracker.ts';
+import { watchOutsiders } from '../../actors/alarms/outsider-alarms.ts';
+import type { BusListener } from '../../actors/node/node-types.ts';
+import type { ResolvedNodeOptions } from '../../actors/node/node-wiring.ts';
 import type { Fact, FactOf } from '../../protocol/cluster/event.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

@@ -3,11 +3,11 @@
  * a network with configurable faults.
  */
 
-import type { OpenLamps } from '../../actors/lamps.ts';
-import type { GreenwaveNode } from '../../actors/node.ts';
+import type { OpenLamps } from '../../actors/io/lamps.ts';
+import { type Store, volatileStore } from '../../actors/io/storage.ts';
+import type { GreenwaveNode } from '../../actors/node/node.ts';
 import type { InspectorFeed } from '../../actors/observability/inspector-feed.ts';
 import type { LiveFeed } from '../../actors/observability/live-feed.ts';
-import { type Store, volatileStore } from '../../actors/storage.ts';
 import { createDriver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { DRIVER_FEATURES } from '../../protocol/cabinet/driver-features.ts';

@@ -1,6 +1,6 @@
 /** Tests cabinets that may have lost an order, with real nodes and lamp drivers in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { readQuorumStatus } from '../../actors/roster-view.ts';
+import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
 import { SHARED_KEY } from '../../protocol/cluster/key-records.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';

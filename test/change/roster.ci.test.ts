@@ -1,6 +1,6 @@
 /** Tests clean stops, retirements and changes of nodes, on complete nodes in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { readQuorumStatus } from '../../actors/roster-view.ts';
+import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { descriptionOf } from '../../machines/replicated-state/intersection-change.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';

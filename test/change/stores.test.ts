@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { Batch, Store } from '../../actors/storage.ts';
+import type { Batch, Store } from '../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../machines/consensus/log.ts';
 import { createStoreOpener } from '../../runtime/incarnations.ts';
 import { readExistingStore } from '../../runtime/store/existing-store.ts';

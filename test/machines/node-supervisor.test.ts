@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
-import { emptyStoredState } from '../../actors/storage.ts';
+import { emptyStoredState } from '../../actors/io/storage.ts';
 import { concerns, type NodeInput, nodeMachine } from '../../machines/node.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

@@ -3,7 +3,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { assert, expect, onTestFinished, test, vi } from 'vitest';
-import type { OpenLamps } from '../../actors/lamps.ts';
+import type { OpenLamps } from '../../actors/io/lamps.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import { toEndpoint } from '../../cabinet/host/local-socket.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { createActor, SimulatedClock } from 'xstate';
-import type { OpenSensors } from '../../actors/sensors.ts';
+import type { OpenSensors } from '../../actors/io/sensors.ts';
 import { arrivalsMachine } from '../../machines/vehicle-detection/arrivals.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { hasWiringTable, withExpectedSensors } from '../../runtime/expected-sensors.ts';

@@ -4,7 +4,7 @@
  * timings are comparable. Rejections are logged at most once per second.
  */
 
-import { emptyStoredState } from '../../actors/storage.ts';
+import { emptyStoredState } from '../../actors/io/storage.ts';
 import { Admission } from '../../actors/wire/admission.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { RejectionLog } from '../../actors/wire/rejection-log.ts';

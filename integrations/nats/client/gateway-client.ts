@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { NatsConnection } from '@nats-io/transport-node';
-import { COMMIT_TIMEOUT_MS } from '../../../actors/command-submitter.ts';
+import { COMMIT_TIMEOUT_MS } from '../../../actors/requests/command-submitter.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { buildSignedText, type RemoteCommand } from '../order-authoriser.ts';

@@ -1,5 +1,5 @@
 /** Runs one simulation for each district of a scenario and keeps them at the same virtual time. */
-import { readRetimingExclusions } from '../../../actors/retiming-view.ts';
+import { readRetimingExclusions } from '../../../actors/observability/retiming-view.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

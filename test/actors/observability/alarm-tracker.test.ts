@@ -1,6 +1,6 @@
 /** Tests that each alarm is active from the event that raises it until the event that clears it. */
 import { expect, test } from 'vitest';
-import { AlarmTracker } from '../../../actors/observability/alarm-tracker.ts';
+import { AlarmTracker } from '../../../actors/alarms/alarm-tracker.ts';
 import { buildLossReport } from '../../../machines/consensus/lost-entries.ts';
 import { formatAlarm, mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import {

@@ -3,7 +3,7 @@
  * record messages.
  */
 import { createActor } from 'xstate';
-import { emptyStoredState } from '../../../actors/storage.ts';
+import { emptyStoredState } from '../../../actors/io/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
 import type { NodeInput } from '../../../machines/node.ts';
 import { decode, type Sender } from '../../../protocol/cluster/codec.ts';

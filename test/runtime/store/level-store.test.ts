@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { type Batch, emptyStoredState, type Store } from '../../../actors/storage.ts';
+import { type Batch, emptyStoredState, type Store } from '../../../actors/io/storage.ts';
 import { LOG_END, logKey } from '../../../machines/consensus/log.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { decodeRecord, encodeRecord } from '../../../runtime/store/checksummed-record.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { emptyStoredState, type Store } from '../../../actors/storage.ts';
+import { emptyStoredState, type Store } from '../../../actors/io/storage.ts';
 import { logKey } from '../../../machines/consensus/log.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';

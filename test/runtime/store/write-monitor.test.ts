@@ -1,6 +1,6 @@
 /** Tests the detection of a slow disk in virtual time. */
 import { expect, test } from 'vitest';
-import { volatileStore } from '../../../actors/storage.ts';
+import { volatileStore } from '../../../actors/io/storage.ts';
 import { describeSlowWrites, monitorWrites } from '../../../runtime/store/write-monitor.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 

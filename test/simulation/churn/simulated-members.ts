@@ -2,7 +2,7 @@
  * Runs the members of an application's cluster in virtual time. Each is the real `startMember`, with
  * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
  */
-import { createNode } from '../../../actors/node.ts';
+import { createNode } from '../../../actors/node/node.ts';
 import type { Replica } from '../../../machines/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';

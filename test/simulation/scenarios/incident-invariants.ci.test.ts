@@ -1,6 +1,6 @@
 /** Runs successions of incidents, and shows that they detect faults of the operator's commands. */
 import { expect, test } from 'vitest';
-import { emptyStoredState } from '../../../actors/storage.ts';
+import { emptyStoredState } from '../../../actors/io/storage.ts';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { Field, ViolationError } from '../../../simulation/scenarios/incident-field.ts';

@@ -96,7 +96,11 @@ test.each([
   [
     'refused is final',
     'a command that timed out is reported as refused',
-    { file: 'actors/command-submitter.ts', replace: 'open.size > 0 ?', by: 'open.size < 0 ?' },
+    {
+      file: 'actors/requests/command-submitter.ts',
+      replace: 'open.size > 0 ?',
+      by: 'open.size < 0 ?',
+    },
   ],
   [
     'orders last',

@@ -6,8 +6,8 @@
  * both districts.
  */
 import { readFileSync } from 'node:fs';
-import { createNode, type GreenwaveNode } from '../../../actors/node.ts';
-import { volatileStore } from '../../../actors/storage.ts';
+import { volatileStore } from '../../../actors/io/storage.ts';
+import { createNode, type GreenwaveNode } from '../../../actors/node/node.ts';
 import { BorderForecasts } from '../../../integrations/nats/border-forecasts.ts';
 import { encodeJson } from '../../../integrations/nats/messages.ts';
 import { splitCity } from '../../../integrations/nats/split/split-city.ts';

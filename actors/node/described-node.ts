@@ -1,0 +1,221 @@
+/**
+ * Connects the `description` and `startup` machines to the district file, the alarm list and the
+ * node's peers. All decisions are made in those machines.
+ */
+import type { ActorRefFrom } from 'xstate';
+import { lastIndexOf, lastTermOf } from '../../machines/consensus/log.ts';
+import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
+import type { descriptionMachine } from '../../machines/description/description.ts';
+import {
+  type AgreedDescription,
+  bindingOf,
+  recoverDescription,
+  selectDescription,
+} from '../../machines/description/description-choice.ts';
+import {
+  type StartupSnapshot,
+  statusOf,
+  storeStatusOf,
+} from '../../machines/description/startup.ts';
+import {
+  buildRollCallAnswer,
+  buildStartupAnswer,
+} from '../../machines/description/startup-answer.ts';
+import { hasLog } from '../../machines/description/startup-status.ts';
+import { pendingCarried } from '../../machines/merge/carried.ts';
+import { saveCountdowns } from '../../machines/orders/countdowns.ts';
+import type { Context as Orders } from '../../machines/orders/orders.ts';
+import { assert } from '../../protocol/assert.ts';
+import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
+import { canonicalJson, digestOf } from '../../protocol/digest.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
+import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
+import {
+  describeRemedy,
+  describeStartupStatus,
+  type LossStatus,
+  mayHaveLostOrder,
+} from '../../protocol/startup-status.ts';
+import { DriverSupport } from '../io/driver-support.ts';
+import { startVerifier, type Verifier } from '../verification/command-verifier.ts';
+import { readKeys } from '../verification/verifier-wiring.ts';
+import type { GreenwaveNode, NodeDescription } from './node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+
+/** Returns the agreed description as the previous incarnation or the store has it. */
+const findAgreed = (
+  { id, store, agreed }: ResolvedNodeOptions,
+  file: Intersection,
+): AgreedDescription => {
+  const known = agreed?.intersection.id === file.id ? agreed : undefined;
+  const carried = pendingCarried(store.recovered);
+  if (!carried)
+    return known ?? recoverDescription(store.recovered.log, file, { node: id, store: store.id });
+  const intersection = carried.intersection?.id === file.id ? carried.intersection : file;
+  // After a merge, states are outdated until they contain what the node has handed over.
+  return {
+    ...(known ?? { intersection, doubt: 'unverified' }),
+    index: carried.index,
+    term: carried.term,
+  };
+};
+
+/** Without keys, a verifier only keeps up to date what an earlier run with keys has stored. */
+const verifyStore = (
+  options: ResolvedNodeOptions,
+  file: Intersection,
+): { verifier?: Verifier; agreed: AgreedDescription } => {
+  const { id, store, seal } = options;
+  const agreed = findAgreed(options, file);
+  const stored = store.recovered;
+  if (isShared(file) || !(seal?.records ?? stored.followed)) return { agreed };
+  const cabinet = { node: id, store: store.id, intersection: file.id };
+  return startVerifier({ cabinet, stored, agreed, file }, readKeys(seal));
+};
+
+/** Replaces the file's description of the node's intersection with the one that it may run. */
+export const withRunningDescription = (options: ResolvedNodeOptions): ResolvedNodeOptions => {
+  const { district, id } = options;
+  const file = intersectionOf(district, id);
+  if (!file || options.isObserver) return options;
+  const { verifier, agreed } = verifyStore(options, file);
+  const { running } = selectDescription(file, bindingOf(agreed));
+  const intersections = district.intersections.map((one) => (one === file ? running : one));
+  const driver = new DriverSupport(file.id);
+  return {
+    ...options,
+    district: running === file ? district : { ...district, intersections },
+    agreed,
+    lamps: driver.observe(options.lamps),
+    cabinet: { file, driver, ...(verifier && { verifier }) },
+  };
+};
+
+/**
+ * Gives the node the plans of its current file when any intersection is changed. A leader would
+ * otherwise go on selecting plans that were made for the old description.
+ */
+const reloadPlansOnChange = (
+  { watch, send }: Pick<NodeWiring, 'watch' | 'send'>,
+  readPlans: () => readonly ConfiguredPlan[],
+): void => {
+  let active = readPlans();
+  watch((event) => {
+    if (event.type !== 'replica.committed' || event.command.kind !== 'district.admit') return;
+    const plans = readPlans();
+    if (!event.command.change || canonicalJson(plans) === canonicalJson(active)) return;
+    active = plans;
+    const replanned: Emitted = { type: 'enrolment.replanned', plans: [...plans] };
+    send(replanned, 'enrolment');
+  });
+};
+
+const answerStartingPeers = (wiring: NodeWiring, { seal, store }: ResolvedNodeOptions): void =>
+  wiring.watch((emitted) => {
+    // The bus also carries messages from other nodes.
+    const event = emitted as BusEvent;
+    if (event.type !== 'startup.ask') return;
+    const snapshot = wiring.stateOf('replica');
+    const startup = wiring.stateOf('startup') as StartupSnapshot | undefined;
+    if (!snapshot || !startup) return;
+    const status = storeStatusOf(startup);
+    if (snapshot.value === 'alone') {
+      // The replica resumes a stored cluster only after the duplicate id check.
+      const isNew = !store.recovered.group && !hasLog(store.recovered);
+      if (isNew && event.nonce !== undefined)
+        wiring.sendMessage(buildRollCallAnswer(event, status));
+      return;
+    }
+    const replica = snapshot.context as Replica;
+    const state = tentativeState(replica);
+    // A node that has joined but has no log yet would report every intersection as unknown.
+    if (state.voters.length === 0) return;
+    const log = { state, index: lastIndexOf(replica.log), term: lastTermOf(replica.log) };
+    const { running = {} } = (wiring.stateOf('orders')?.context ?? {}) as Partial<Orders>;
+    const hasCommands = seal?.records?.isSharedKeyDisabled === true;
+    const countdowns = saveCountdowns(running, event.at);
+    wiring.sendMessage(buildStartupAnswer(event, log, countdowns, { status, hasCommands }));
+  });
+
+/** Returns the node's `description` property, or undefined for an observer. */
+export const connectDescription = (
+  wiring: NodeWiring,
+  options: ResolvedNodeOptions,
+): NodeDescription | undefined => {
+  if (!options.cabinet) return undefined;
+  const { file, driver } = options.cabinet;
+  let { plans } = options.district;
+  reloadPlansOnChange(wiring, () => plans);
+  answerStartingPeers(wiring, options);
+  // The reference is kept, because the next incarnation reads `agreed` after this one has stopped.
+  const actor: ActorRefFrom<typeof descriptionMachine> =
+    wiring.supervisor.system.get('description');
+  const startup = wiring.supervisor.system.get('startup');
+  const read = () => {
+    const { descriptions, hasDriver } = actor.getSnapshot().context;
+    assert(descriptions !== null, 'a node with a cabinet has descriptions');
+    return { ...descriptions, hasDriver };
+  };
+  return {
+    choice: read().choice,
+    get agreed() {
+      return read().agreed;
+    },
+    get status() {
+      const { choice, initial, file: current, hasDriver } = read();
+      const connected = driver.canReload ? 'ready' : 'static';
+      return {
+        running: digestOf(choice.running),
+        agreed: digestOf(initial.intersection),
+        file: digestOf(current),
+        // An external controller has no lamp driver that would have to load a description.
+        driver: options.signalControl ? 'ready' : hasDriver ? connected : 'absent',
+      };
+    },
+    get startupStatus() {
+      return statusOf(startup.getSnapshot());
+    },
+    acceptLostOrders: () => {
+      const cleared: Emitted = { type: 'node.lossAccepted' };
+      wiring.send(cleared);
+    },
+    updateFile: (district) => {
+      const intersection = intersectionOf(district, options.id);
+      if (intersection?.id !== file.id) return;
+      plans = district.plans;
+      const changed: Emitted = { type: 'node.fileChanged', intersection };
+      wiring.send(changed);
+    },
+  };
+};
+
+const describeLoss = (status: LossStatus, intersection: string): string =>
+  `${status}: ${describeStartupStatus(status)}, so it shows no green; ${describeRemedy(status, intersection)}`;
+
+/** Raises and clears the alarms about the node's description and its lamp driver. */
+export const watchCabinetAlarms = (
+  { watch }: NodeWiring,
+  { id, cabinet }: ResolvedNodeOptions,
+  alarms: GreenwaveNode['alarms'],
+): void => {
+  if (!cabinet) return;
+  const about = cabinet.file.id;
+  cabinet.driver.attach({ watch, alarms });
+  let loss: LossStatus | undefined;
+  watch((event) => {
+    if (event.type === 'description.compared') {
+      if (event.reason === undefined) alarms.end('descriptionDiffers', about);
+      else alarms.raise('descriptionDiffers', event.reason, about);
+    } else if (event.type === 'startup.changed' && event.status !== loss) {
+      loss = mayHaveLostOrder(event.status) ? event.status : undefined;
+      if (loss) alarms.raise('ordersUnknown', describeLoss(loss, about), about);
+      else alarms.end('ordersUnknown', about);
+    } else if (event.type === 'startup.held' && !loss) {
+      const reason =
+        `${id} shows no green until it has compared its file with the district; check its network ` +
+        `and key, or start it without --wait-for-district if ${about} is a new intersection`;
+      alarms.raise('descriptionUnchecked', reason, about);
+    } else if (event.type === 'orders.checked') alarms.end('descriptionUnchecked', about);
+  });
+};

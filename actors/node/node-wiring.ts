@@ -1,0 +1,222 @@
+/**
+ * Creates a node's actor system: the supervisor machine, its child machines, the I/O actors (clock,
+ * storage, lamps, sensors, network) and the event bus that connects them.
+ */
+import { type Actor, createActor } from 'xstate';
+import { lastIndexOf } from '../../machines/consensus/log.ts';
+import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
+import { assertDeliveryOrder } from '../../machines/delivery-order.ts';
+import { type StartupSnapshot, storeStatusOf } from '../../machines/description/startup.ts';
+import type { Context as Merge } from '../../machines/merge/merge.ts';
+import {
+  concerns,
+  isApplicationMember,
+  type NodeInput,
+  type NodeMachines,
+  nodeMachine,
+} from '../../machines/node.ts';
+import { decode } from '../../protocol/cluster/codec.ts';
+import type { BusEvent, Emitted, Message } from '../../protocol/cluster/event.ts';
+import { ALL, type Send } from '../../protocol/cluster/requests.ts';
+import { digestOf } from '../../protocol/digest.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { busActor, createBusQueue, createRoutingTable, type TimestampedEvent } from '../bus/bus.ts';
+import type { Trace } from '../bus/causality.ts';
+import type { Clock, Suspension } from '../bus/clock.ts';
+import { DistrictClock } from '../bus/district-clock.ts';
+import { HostTime } from '../bus/host-time.ts';
+import type { DriverSupport } from '../io/driver-support.ts';
+import { lampsActor, lampsEvents } from '../io/lamps.ts';
+import { noSensors, sensorsActor } from '../io/sensors.ts';
+import { storageActor, storageEvents } from '../io/storage.ts';
+import { clockActor } from '../io/wake-up-timers.ts';
+import { VERIFIED_MACHINES, type Verifier } from '../verification/command-verifier.ts';
+import { wireActor, wireEvents } from '../wire/wire.ts';
+import { createLogDescriber } from './log-description.ts';
+import { createNodeInput } from './node-input.ts';
+import type { BusListener, GreenwaveNode, NodeOptions } from './node-types.ts';
+
+/** A node's options, with default clocks filled in where the caller provided none. */
+export interface ResolvedNodeOptions extends NodeOptions {
+  readonly clock: Clock;
+  readonly wall: () => number;
+  /** The file's description of the node's intersection, and its driver. Absent for an observer. */
+  readonly cabinet?: {
+    readonly file: Intersection;
+    readonly driver: DriverSupport;
+    /** The initial state of the verifier. */
+    readonly verifier?: Verifier;
+  };
+}
+
+type Publish = (event: { readonly type: string; readonly at?: number }, by?: string) => void;
+
+assertDeliveryOrder(Object.keys(concerns));
+const routingTable = createRoutingTable(concerns, {
+  clock: ['clock.wake', 'clock.ask', 'clock.sampleRequested'],
+  storage: storageEvents,
+  lamps: lampsEvents,
+  wire: wireEvents,
+});
+
+/**
+ * Returns true if a message affects cluster time or a lease, and therefore depends on the local
+ * clock.
+ */
+const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
+  type.startsWith('timekeeper.') || type.startsWith('lease.');
+
+export class NodeWiring {
+  /** The root actor. It is created here and started by the node's lifecycle. */
+  readonly supervisor: Actor<typeof nodeMachine>;
+  readonly districtClock: DistrictClock;
+  /** The detector for host suspensions. Only set while the node is running. */
+  suspension: Suspension | undefined;
+  /**
+   * Returns the counts of rejected messages. The network actor provides this function when it
+   * starts.
+   */
+  rejections: GreenwaveNode['rejections'] = () => [];
+  /** For each event that the verifier has changed, what its receivers get instead. */
+  readonly verifiedEvents = new WeakMap<object, BusEvent>();
+  readonly #options: ResolvedNodeOptions;
+  readonly #hostTime: HostTime;
+  readonly #listeners: BusListener[] = [];
+  readonly #enqueue: Publish;
+  readonly #stopListeners: (() => void)[] = [];
+
+  constructor(options: ResolvedNodeOptions, machines: NodeMachines, trace: Trace | undefined) {
+    this.#options = options;
+    const { clock, inspect, signalControl } = options;
+    const replaced = signalControl && { phases: signalControl as NodeMachines['phases'] };
+    this.districtClock = new DistrictClock(options);
+    this.#hostTime = new HostTime(options, this.districtClock);
+    this.watch((event) => {
+      this.districtClock.onEvent(event as BusEvent);
+      this.#hostTime.onEvent(event as BusEvent);
+    });
+    this.#enqueue = createBusQueue({
+      routes: routingTable,
+      receiver: this.#receiverOf,
+      now: clock.now,
+      trace,
+      stopwatch: options.stopwatch,
+      observe: (event, by) => {
+        for (const listener of this.#listeners) listener(event as Emitted & TimestampedEvent, by);
+      },
+    });
+    const input = createNodeInput(options, options.cabinet);
+    this.supervisor = createActor(
+      nodeMachine.provide({ actors: { ...machines, ...replaced, ...this.#createIoActors(input) } }),
+      {
+        clock,
+        input,
+        ...(inspect && { inspect }),
+      },
+    );
+  }
+
+  /** Returns an actor, behind the cabinet's verifier if there is one. */
+  readonly #receiverOf = (name: string): { send(event: TimestampedEvent): void } | undefined => {
+    const actor = this.supervisor.system.get(name);
+    const isVerified = name === 'storage' || VERIFIED_MACHINES.includes(name);
+    if (!actor || !isVerified || !this.#options.cabinet?.verifier) return actor;
+    return { send: (event) => actor.send(this.verifiedEvents.get(event) ?? event) };
+  };
+
+  /** Publishes an event on the bus, unless the node has stopped. */
+  readonly send: Publish = (event, by) => {
+    if (this.supervisor.system.get('bus')) this.#enqueue(event, by);
+  };
+
+  /**
+   * Publishes a time-sensitive event. Checks for a host suspension first, so that the machines are
+   * notified of any clock jump before they receive the event.
+   */
+  readonly sendTimeSensitive: Publish = (event, by) => {
+    this.suspension?.look();
+    this.send(event, by);
+  };
+
+  /** Sends a message over the network, by default to all nodes. */
+  sendMessage(message: Message, to: Send['to'] = ALL): void {
+    const request: Send = { type: 'wire.send', to, message };
+    this.send(request);
+  }
+
+  readonly watch = (listener: BusListener): void => {
+    this.#listeners.push(listener);
+  };
+
+  /** Registers a function that releases a resource when the node is stopped or killed. */
+  onStop(listener: () => void): void {
+    this.#stopListeners.push(listener);
+  }
+
+  notifyStopped(): void {
+    for (const listener of this.#stopListeners) listener();
+  }
+
+  readonly stateOf: GreenwaveNode['getSnapshot'] = (name) =>
+    this.supervisor.system.get(name)?.getSnapshot();
+
+  /** True if the node has learned of its retirement from outside its own log. */
+  readonly isRetired = (): boolean =>
+    (this.stateOf('merge')?.context as Merge | undefined)?.isRetired === true;
+
+  readonly writeJournal = (line: JournalLine): void => this.#options.journal?.(line);
+
+  readonly logError = (message: string): void =>
+    this.writeJournal({ t: this.#options.wall(), node: this.#options.id, kind: 'error', message });
+
+  #createIoActors(input: NodeInput) {
+    const options = this.#options;
+    const { clock, wall } = options;
+    const { send, sendTimeSensitive } = this;
+    const getReplica = () => this.stateOf('replica')?.context as Replica | undefined;
+    return {
+      bus: busActor(concerns, send),
+      clock: clockActor(clock, this.#hostTime, (event) => sendTimeSensitive(event, 'clock')),
+      storage: storageActor(options.store, clock, (event) => send(event, 'storage')),
+      lamps: lampsActor(
+        options.lamps,
+        digestOf,
+        (event) => send(event, 'lamps'),
+        options.seal?.records,
+      ),
+      sensors: sensorsActor(options.sensors ?? noSensors, (event) => send(event, 'sensors')),
+      wire: wireActor({
+        transport: options.transport,
+        clock,
+        timestamp: () => Math.max(0, Math.floor(wall() / 1000)),
+        districtClock: this.districtClock,
+        decode: options.decode ?? decode,
+        encode: options.encode,
+        seal: options.seal,
+        getLastLogIndex: () => {
+          const replica = getReplica();
+          return replica ? lastIndexOf(replica.log) : 0;
+        },
+        hasEmptyStore: () => {
+          const startup = this.stateOf('startup') as StartupSnapshot | undefined;
+          return !!startup && storeStatusOf(startup) === 'emptyStore';
+        },
+        getState: () => {
+          const replica = getReplica();
+          return replica && tentativeState(replica);
+        },
+        isRetired: this.isRetired,
+        ...(isApplicationMember(input) && {
+          describeLog: createLogDescriber(options.store, getReplica),
+        }),
+        deliver: (event) => (isTimeSensitive(event) ? sendTimeSensitive : send)(event, 'wire'),
+        onFatalError: (reason) => this.supervisor.send({ type: 'node.failed', reason }),
+        onError: this.logError,
+        rejections: (counts) => {
+          this.rejections = counts;
+        },
+      }),
+    };
+  }
+}

@@ -1,0 +1,69 @@
+/** Reads the roster and the live nodes from a node's machines, for alarms and status reports. */
+
+import { valueAt } from '../../machines/collections/immutable-map.ts';
+import type { Context as Electorate } from '../../machines/consensus/electorate.ts';
+import { type Replica, tentativeState, votersOf } from '../../machines/consensus/replica-state.ts';
+import type { Context as Membership } from '../../machines/membership/membership.ts';
+import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
+import { listOutdatedMembers } from '../../protocol/cluster/roster.ts';
+import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
+import type { GreenwaveNode } from '../node/node-types.ts';
+
+export interface RosterView {
+  /** The state after the whole log, because a node without a leader cannot know what is committed. */
+  readonly state: State;
+  readonly voters: readonly Voter[];
+  /** Returns the store with which a node is running, or undefined if it is not in the view. */
+  readonly liveStoreOf: (node: string) => string | undefined;
+}
+
+/** Returns undefined while the node belongs to no cluster. */
+export const readRosterView = (stateOf: GreenwaveNode['getSnapshot']): RosterView | undefined => {
+  const replica = stateOf('replica')?.context as Replica | undefined;
+  const membership = stateOf('membership')?.context as Membership | undefined;
+  const voters = replica ? votersOf(replica).voters : [];
+  if (!replica || !membership || voters.length === 0) return undefined;
+  return {
+    state: tentativeState(replica),
+    voters,
+    liveStoreOf: (node) =>
+      node === replica.id ? replica.store : valueAt(membership.view, node)?.store,
+  };
+};
+
+/** Returns `HOST:PORT` of a peer, or undefined if it is not in the membership view. */
+export const readPeerAddress = (
+  stateOf: GreenwaveNode['getSnapshot'],
+  id: string,
+): string | undefined => {
+  const membership = stateOf('membership')?.context as Membership | undefined;
+  const peer = membership && valueAt(membership.view, id);
+  return peer && `${peer.host}:${peer.port}`;
+};
+
+export const readQuorumStatus = (
+  stateOf: GreenwaveNode['getSnapshot'],
+): QuorumStatus | undefined => {
+  const view = readRosterView(stateOf);
+  if (!view) return undefined;
+  const { state, voters, liveStoreOf } = view;
+  const electorate = stateOf('electorate')?.context as Electorate | undefined;
+  const peers = electorate?.peers ?? [];
+  const describeVoter = ({ node, store }: Voter): VoterStatus => {
+    const liveStore = liveStoreOf(node);
+    if (liveStore === undefined) return { node, isLive: false };
+    if (liveStore !== store) return { node, isLive: false, hasNewStore: true };
+    const cannotWrite =
+      node === electorate?.id
+        ? electorate.cannotWrite
+        : valueAt(peers, node)?.status === 'cannotWrite';
+    return cannotWrite ? { node, isLive: false, cannotWrite } : { node, isLive: true };
+  };
+  return {
+    voters: voters.map(describeVoter),
+    stopped: state.members.flatMap(({ node }) =>
+      valueAt(peers, node)?.status === 'departed' ? node : [],
+    ),
+    outdated: listOutdatedMembers(state),
+  };
+};

@@ -1,0 +1,37 @@
+/** Reads from a node's machines where its time of day comes from, for status and gateways. */
+import type { Context as Timetable } from '../../machines/coordination/timetable.ts';
+import type { Context as Timebase } from '../../machines/time-base/timebase.ts';
+import { listLacking } from '../../protocol/cluster/features.ts';
+import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
+import type { GreenwaveNode } from '../node/node-types.ts';
+
+/** Maximum number of outdated members that one report names. */
+const OUTDATED_MAX = 50;
+
+const readTimebase = (stateOf: GreenwaveNode['getSnapshot']) =>
+  stateOf('timebase')?.context as Timebase | undefined;
+
+export const readTimeBaseStatus = (
+  stateOf: GreenwaveNode['getSnapshot'],
+  nowMs: number,
+): TimeBaseStatus => {
+  const timebase = readTimebase(stateOf);
+  const { source, local } = timebase?.published ?? {};
+  const choice = (stateOf('timetable')?.context as Timetable | undefined)?.choice;
+  const outdated = timebase ? listLacking(timebase.state, 'timeBase') : [];
+  return {
+    ...(source && { source }),
+    ...(local && { localMs: Math.round(nowMs + local.aheadMs), zoneMs: local.zoneMs }),
+    ...(choice && { ownPlan: choice.id }),
+    ...(outdated.length > 0 && { outdated: outdated.slice(0, OUTDATED_MAX) }),
+  };
+};
+
+/** Returns the time in which the offsets of the district's plan count, if the node knows it. */
+export const readPlanTimeMs = (
+  stateOf: GreenwaveNode['getSnapshot'],
+  nowMs: number,
+): number | undefined => {
+  const offsetMs = readTimebase(stateOf)?.published?.planOffsetMs;
+  return offsetMs === undefined ? undefined : nowMs + offsetMs;
+};

@@ -1,0 +1,21 @@
+/**
+ * Supplies a node's replicated state to an operator command that finds no leader. The state may be
+ * old, so it bypasses the command's own replica, which follows only a leader.
+ */
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { CHUNK_CHARS_MAX } from '../../protocol/cluster/messages.ts';
+import type { NodeWiring } from '../node/node-wiring.ts';
+import { readRosterView } from '../observability/roster-view.ts';
+
+export const serveState = (wiring: NodeWiring, id: string): void =>
+  wiring.watch((emitted) => {
+    // The bus also carries messages from other nodes.
+    const event = emitted as BusEvent;
+    if (event.type !== 'phases.ask' || event.stateFrom !== id) return;
+    const view = readRosterView(wiring.stateOf);
+    const text = view ? JSON.stringify(view.state) : '';
+    for (let offset = 0; offset < text.length; offset += CHUNK_CHARS_MAX) {
+      const data = text.slice(offset, offset + CHUNK_CHARS_MAX);
+      wiring.sendMessage({ type: 'node.state', offset, total: text.length, data }, event.reply);
+    }
+  });

@@ -1,0 +1,44 @@
+/** Sends status queries and alarm acknowledgements to other nodes. See `status-responder.ts`. */
+import type { GreenwaveNode, SurveyOptions } from '../node/node-types.ts';
+import type { NodeWiring } from '../node/node-wiring.ts';
+
+export const createStatusClient = (
+  wiring: NodeWiring,
+  district: string,
+): Pick<GreenwaveNode, 'survey' | 'acknowledge' | 'askForKeyReports'> => {
+  /**
+   * The address to which other nodes send their replies. It is unknown until the transport is open,
+   * so earlier requests are dropped.
+   */
+  let reply: { host: string; port: number } | undefined;
+  wiring.watch((event) => {
+    if (event.type === 'wire.opened') reply = { host: event.host, port: event.port };
+  });
+
+  return {
+    survey: (forMs: number, optionsOrAlarms?: SurveyOptions | boolean, withForecasts?: boolean) => {
+      if (!reply) return;
+      const { alarms, alarmChanges, forecasts, stateFrom }: SurveyOptions =
+        optionsOrAlarms && typeof optionsOrAlarms === 'object'
+          ? optionsOrAlarms
+          : { alarms: optionsOrAlarms === true, forecasts: withForecasts === true };
+      wiring.sendMessage({
+        type: 'phases.ask',
+        reply,
+        forMs,
+        ...((alarms || alarmChanges) && { alarms: true }),
+        ...(alarmChanges && { alarmChanges }),
+        ...(forecasts && { forecast: true }),
+        ...(stateFrom !== undefined && { stateFrom }),
+      });
+    },
+    acknowledge: (about, by, alarm) => {
+      if (!reply) return;
+      const kind = alarm !== undefined && { alarm };
+      wiring.sendMessage({ type: 'node.acknowledge', district, about, ...kind, by, reply });
+    },
+    askForKeyReports: () => {
+      if (reply) wiring.sendMessage({ type: 'keys.ask', district });
+    },
+  };
+};

@@ -1,0 +1,165 @@
+/**
+ * Tracks a node's alarms, forecasts its signal changes, and responds to queries for alarms and
+ * forecasts. The responder is not a state machine, because no control decision depends on it.
+ */
+
+import type { Replica } from '../../machines/consensus/replica-state.ts';
+import {
+  type Subscriber,
+  withSubscriber,
+} from '../../machines/signal-control/status-subscribers.ts';
+import type { Context as Arrivals } from '../../machines/vehicle-detection/arrivals.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { REPORTED_ORDERS_MAX } from '../../protocol/cluster/messages.ts';
+import { intersectionOf } from '../../protocol/district/queries.ts';
+import { isWaiting } from '../../protocol/startup-status.ts';
+import { AlarmTracker } from '../alarms/alarm-tracker.ts';
+import { watchClocks } from '../alarms/clock-alarms.ts';
+import { watchCommits } from '../alarms/commit-alarm.ts';
+import { watchFollowerLinks } from '../alarms/follower-link-alarm.ts';
+import { watchRevokedKeys } from '../alarms/key-alarms.ts';
+import { watchLeaderContact } from '../alarms/leader-contact-alarm.ts';
+import { watchMerges } from '../alarms/merge-alarms.ts';
+import { watchOutsiders } from '../alarms/outsider-alarms.ts';
+import { watchPauses } from '../alarms/pause-alarm.ts';
+import { watchRoster } from '../alarms/roster-alarms.ts';
+import type { GreenwaveNode } from '../node/node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from '../node/node-wiring.ts';
+import { readCalls, watchDroppedCalls } from '../observability/call-status.ts';
+import { ForecastPublisher } from '../observability/forecast-publisher.ts';
+import { IntersectionStatus } from '../observability/intersection-status.ts';
+import { computeNodeForecast } from '../observability/node-forecast.ts';
+import { OrderDurability } from '../observability/order-durability.ts';
+import { readRetimingExclusions } from '../observability/retiming-view.ts';
+import { readQuorumStatus } from '../observability/roster-view.ts';
+import { readServedPreemption } from '../observability/served-preemption.ts';
+import { readTimeBaseStatus } from '../observability/time-base-view.ts';
+
+interface ReplyAddress {
+  readonly host: string;
+  readonly port: number;
+}
+
+export const createStatusResponder = (
+  wiring: NodeWiring,
+  options: ResolvedNodeOptions,
+  description: GreenwaveNode['description'],
+): Pick<GreenwaveNode, 'alarms' | 'forecast'> => {
+  const { id, clock, wall } = options;
+  const district = options.district.name;
+  const intersection = intersectionOf(options.district, id)?.id;
+
+  /** The observers that receive a report after each change of an alarm. */
+  let subscribers: readonly Subscriber[] = [];
+  const alarms = new AlarmTracker({
+    node: id,
+    intersection,
+    wall,
+    onChange: (change) => {
+      wiring.writeJournal({ t: wall(), kind: 'alarm', ...change });
+      subscribers = subscribers.filter(({ untilMs }) => untilMs > clock.now());
+      for (const subscriber of subscribers) sendAlarms(subscriber, getDetails());
+    },
+  });
+  const intersectionStatus = new IntersectionStatus();
+  const storedOrders = new OrderDurability(options.store);
+  const sendAlarms = ({ host, port }: ReplyAddress, details = {}) => {
+    const ended = alarms.ended();
+    const calls = readCalls(wiring.stateOf, clock.now());
+    const status = {
+      alarms: alarms.standing(),
+      ...(ended.length > 0 && { ended }),
+      ...(calls.length > 0 && { calls }),
+      ...intersectionStatus.getOverrides(),
+      ...storedOrders.getReport(),
+      ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
+      ...(description && { startup: description.startupStatus }),
+      wallMs: wiring.districtClock.read().wallMs,
+      timeBase: readTimeBaseStatus(wiring.stateOf, clock.now()),
+      ...getQuorum(),
+      ...details,
+    };
+    wiring.sendMessage({ type: 'node.alarms', district, ...status }, { host, port });
+  };
+  const getDetails = () => {
+    const arrivals = wiring.stateOf('arrivals')?.context as Arrivals | undefined;
+    return {
+      ...intersectionStatus.getDetails(arrivals?.sensors ?? []),
+      ...readServedPreemption(wiring.stateOf),
+      ...(description && { description: description.status }),
+    };
+  };
+  /** Learners leave this report to the voters, unless those may all be down. */
+  const getQuorum = () => {
+    const quorum = readQuorumStatus(wiring.stateOf);
+    const replica = wiring.stateOf('replica')?.context as Replica | undefined;
+    const isLeaderLive = quorum?.voters.some(
+      ({ node, isLive }) => isLive && node === replica?.leader,
+    );
+    const isVoter = quorum?.voters.some(({ node }) => node === id);
+    return quorum && (isVoter || !isLeaderLive) ? { quorum } : undefined;
+  };
+  /** The leader reports all overrides, including those whose node is absent. */
+  const getCommittedOrders = () => {
+    const replica = wiring.stateOf('replica')?.context as Replica | undefined;
+    const orders = replica?.leader === id ? replica.state.orders : undefined;
+    return orders && { committedOrders: orders.slice(0, REPORTED_ORDERS_MAX) };
+  };
+  const getNotRetimed = () => {
+    const notRetimed = readRetimingExclusions(wiring.stateOf);
+    return notRetimed && { notRetimed };
+  };
+
+  const forecast = () => computeNodeForecast(wiring.stateOf, clock.now());
+  const forecastPublisher = new ForecastPublisher({
+    clock,
+    send: ({ host, port }) => {
+      const groups = forecast();
+      if (!groups || intersection === undefined) return;
+      wiring.sendMessage({ type: 'node.forecast', district, intersection, groups }, { host, port });
+    },
+  });
+
+  const respond = (event: BusEvent) => {
+    if (event.type === 'phases.ask') {
+      if (event.forecast) forecastPublisher.subscribe(event.reply, event.forMs);
+      if (event.alarmChanges) {
+        const subscriber = { ...event.reply, untilMs: clock.now() + event.forMs };
+        subscribers = withSubscriber(subscribers, subscriber, clock.now());
+      }
+      if (event.alarms) sendAlarms(event.reply, { ...getDetails(), ...getNotRetimed() });
+    } else if (event.type === 'membership.announce') {
+      if (event.forecast) forecastPublisher.subscribe(event, 0);
+      if (event.alarms) sendAlarms(event, { ...getCommittedOrders(), ...getNotRetimed() });
+      // A waiting node may be outside the observer's cluster, where no status request reaches it.
+      else if (event.phase === 'observer' && isWaiting(description?.startupStatus ?? ''))
+        sendAlarms(event, getDetails());
+    } else if (event.type === 'node.acknowledge') {
+      if (alarms.acknowledge(event.about, event.by, event.alarm)) sendAlarms(event.reply);
+    }
+  };
+
+  if (!options.isObserver) {
+    watchClocks(wiring, options, alarms);
+    watchDroppedCalls(wiring, options, alarms);
+    watchCommits(wiring, options, alarms);
+    watchRevokedKeys(wiring, options, alarms);
+    watchRoster(wiring, options, alarms);
+    watchMerges(wiring, alarms);
+    watchOutsiders(wiring, options, alarms);
+    watchLeaderContact(wiring, options, alarms);
+    watchFollowerLinks(wiring, options, alarms);
+    watchPauses(wiring, options, alarms);
+    wiring.watch((emitted) => {
+      // The bus also carries messages from other nodes, although the listener's TypeScript type
+      // does not include them.
+      const event = emitted as BusEvent;
+      alarms.onEvent(event);
+      intersectionStatus.onEvent(event);
+      storedOrders.onEvent(event);
+      forecastPublisher.onEvent(event);
+      respond(event);
+    });
+  }
+  return { alarms, forecast };
+};
