@@ -18,8 +18,8 @@ interface WatchOptions {
 }
 
 /**
- * Calls `onChange` with the intersections, links and plans of each new version of the file. All
- * other settings stay as they were at start-up. Returns a function that stops polling.
+ * Calls `onChange` with the intersections, links, plans and timetable of each new version of the file.
+ * All other settings stay as they were at start-up. Returns a function that stops polling.
  */
 export const watchDistrictFile = (
   file: string | undefined,
@@ -64,6 +64,7 @@ const reload = (file: string, { node, district, onChange, onError }: WatchOption
     onError(`${file} no longer assigns ${id} to ${node}; restore the file, or stop the node`);
     return;
   }
-  const { intersections, links, borders = [], plans } = next;
-  onChange({ ...district, intersections, links, borders, plans });
+  const { intersections, links, borders = [], plans, timetable } = next;
+  const { timetable: _, ...settings } = district;
+  onChange({ ...settings, intersections, links, borders, plans, ...(timetable && { timetable }) });
 };

@@ -2,6 +2,7 @@
  * Connects the `description` and `startup` machines to the district file, the alarm list and the
  * node's peers. All decisions are made in those machines.
  */
+
 import type { ActorRefFrom } from 'xstate';
 import { lastIndexOf, lastTermOf } from '../../machines/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
@@ -31,6 +32,7 @@ import { canonicalJson, digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
+import { resolveSchedule } from '../../protocol/district/schedule.ts';
 import {
   describeRemedy,
   describeStartupStatus,
@@ -145,7 +147,7 @@ export const connectDescription = (
 ): NodeDescription | undefined => {
   if (!options.cabinet) return undefined;
   const { file, driver } = options.cabinet;
-  let { plans } = options.district;
+  let plans = resolveSchedule(options.district);
   reloadPlansOnChange(wiring, () => plans);
   answerStartingPeers(wiring, options);
   // The reference is kept, because the next incarnation reads `agreed` after this one has stopped.
@@ -183,7 +185,7 @@ export const connectDescription = (
     updateFile: (district) => {
       const intersection = intersectionOf(district, options.id);
       if (intersection?.id !== file.id) return;
-      plans = district.plans;
+      plans = resolveSchedule(district);
       const changed: Emitted = { type: 'node.fileChanged', intersection };
       wiring.send(changed);
     },

@@ -7,6 +7,7 @@ import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { forcedMsMax, intersectionOf, nodesOf } from '../../protocol/district/queries.ts';
+import { resolveSchedule } from '../../protocol/district/schedule.ts';
 import type { Verifier } from '../verification/command-verifier.ts';
 import { hasUnverifiedOrder } from '../verification/unverified-orders.ts';
 import type { NodeOptions } from './node-types.ts';
@@ -51,7 +52,7 @@ export const createNodeInput = (
     links: [...district.links, ...(district.borders ?? [])].filter(({ from, to }) =>
       [from, to].includes(intersection?.id ?? ''),
     ),
-    filedPlans: district.plans,
+    filedPlans: resolveSchedule(district),
     forcedMsMax: forcedMsMax(district),
     // An external controller has no lamp driver, and falls back on its own program.
     ...(district.fallbackCycle && !options.signalControl && { fallbackCycle: true }),

@@ -189,7 +189,7 @@ const findObstacles = (replica: Replica, command: Command): readonly string[] =>
   }
   if (command.kind === 'timetable.set' && command.timetable && planIds) {
     const unknown = findUnknownPlans(command.timetable, planIds);
-    const choices = planIds.length > 0 ? `has ${planIds.join(', ')}` : 'has none';
+    const choices = planIds.length > 0 ? `has ${[...new Set(planIds)].join(', ')}` : 'has none';
     if (unknown.length > 0) {
       return [`unknown plan ${unknown.join(', ')}; the district file of ${replica.id} ${choices}`];
     }

@@ -25,6 +25,7 @@
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
+import { resolveSchedule } from '../../protocol/district/schedule.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { withPair } from '../collections/immutable-map.ts';
 import { reviewAbsences, updateAbsences } from '../compatibility/short-absence.ts';
@@ -42,7 +43,6 @@ import {
   selectNextPlan,
   servesIntersection,
 } from './plan-selection.ts';
-import { applyTimetable } from './timetable-hours.ts';
 
 export interface CoordinationInput {
   readonly id: string;
@@ -171,7 +171,7 @@ export const coordinationMachine = setup({
       return {
         state,
         ...(hasTimetableChanged && {
-          filed: applyTimetable(context.configuredPlans, state.timetable),
+          filed: resolveSchedule({ plans: context.configuredPlans }, state.timetable),
         }),
         absences: updateAbsences(context.absences, context.state, event),
         ...(state.plan?.id !== context.state.plan?.id && { reviews: 0 }),
@@ -180,7 +180,7 @@ export const coordinationMachine = setup({
     replacePlans: assign(({ context, event }) => {
       assertEvent(event, 'enrolment.replanned');
       const { plans } = event;
-      return { configuredPlans: plans, filed: applyTimetable(plans, context.state.timetable) };
+      return { configuredPlans: plans, filed: resolveSchedule({ plans }, context.state.timetable) };
     }),
     recordTerm: assign(({ event }) => {
       assertEvent(event, 'election.elected');

@@ -18,6 +18,7 @@ import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { isShared } from '../../protocol/district/queries.ts';
+import { resolveSchedule } from '../../protocol/district/schedule.ts';
 import {
   applyEventToState,
   initialState,
@@ -30,7 +31,6 @@ import {
   readTimeOfDay,
   selectDesiredPlan,
 } from './plan-selection.ts';
-import { applyTimetable } from './timetable-hours.ts';
 
 const LEADERLESS_MS = 60_000;
 /** Nodes that cannot communicate change their plan at most this far apart. */
@@ -81,7 +81,7 @@ const selectOwnPlan = (context: Context, time: FactOf<'clock.told'>): Plan | und
   const state = findOwnState(context);
   const planning: PlanningState = {
     ...readTimeOfDay(time),
-    filed: applyTimetable(filed, state.timetable),
+    filed: resolveSchedule({ plans: filed }, state.timetable),
     state: choice ? { ...state, plan: choice } : state,
     term: 0,
     count: count + 1,

@@ -1,6 +1,6 @@
 /**
- * An operator timetable, which specifies when each plan starts on each day of the week. It is part
- * of the replicated state and replaces the plan schedule that the district file defines for
+ * A timetable, which specifies when each plan starts on each day of the week. A district file may
+ * have one. That of an operator is part of the replicated state, and replaces the file's schedule for
  * ordinary days. Holidays and specific dates keep the schedule from the file.
  *
  * As in conventional controllers, several days can share a daily schedule, and a plan remains in
@@ -30,6 +30,18 @@ export const switchSchema = Type.Object({
 });
 export type Switch = Static<typeof switchSchema>;
 
+const createTablesField = (switches: typeof switchSchema, options = {}) =>
+  Type.Array(
+    Type.Object(
+      {
+        number: Type.Integer({ ...tableNumberRange, minimum: 1 }),
+        switches: Type.Array(switches, { maxItems: SWITCHES_MAX }),
+      },
+      options,
+    ),
+    { maxItems: TABLE_MAX },
+  );
+
 export const timetableFields = {
   week: Type.Array(Type.Integer(tableNumberRange), {
     minItems: 7,
@@ -37,13 +49,7 @@ export const timetableFields = {
     description:
       'The number of the daily schedule for each day of the week, starting on Monday. The number 0 means that the day has no schedule.',
   }),
-  tables: Type.Array(
-    Type.Object({
-      number: Type.Integer({ ...tableNumberRange, minimum: 1 }),
-      switches: Type.Array(switchSchema, { maxItems: SWITCHES_MAX }),
-    }),
-    { maxItems: TABLE_MAX },
-  ),
+  tables: createTablesField(switchSchema),
 };
 
 export const timetableSchema = Type.Object(timetableFields, {
@@ -51,6 +57,21 @@ export const timetableSchema = Type.Object(timetableFields, {
   description: 'An operator timetable that specifies when each plan starts.',
 });
 export type Timetable = Static<typeof timetableSchema>;
+
+const CLOSED = { additionalProperties: false };
+
+/** The same schema without unknown keys, because a misspelt `plan` would mean "no plan". */
+export const filedTimetableSchema = Type.Object(
+  {
+    week: timetableFields.week,
+    tables: createTablesField(Type.Object(switchSchema.properties, CLOSED), CLOSED),
+  },
+  {
+    ...CLOSED,
+    description:
+      'The times at which plans start on each day of the week. A plan may start several times a day. With a timetable, the `hours` of a plan may name only holidays and dates.',
+  },
+);
 
 /** Returns the plans that a timetable names but that are not among `planIds`. */
 export const findUnknownPlans = ({ tables }: Timetable, planIds: readonly string[]): string[] => {

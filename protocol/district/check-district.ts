@@ -3,11 +3,13 @@
  * cannot express. All problems are reported together with their paths, so that an operator can
  * correct the file in one pass.
  */
+
 import type { Problem } from '../assert.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
 import { HOLIDAY, hoursConflict } from './calendar.ts';
 import { checkIntersection, checkPlan, type Path, type Report } from './check-intersection.ts';
 import { reportNumbers } from './check-numbers.ts';
+import { reportTimetable } from './check-schedule.ts';
 import {
   type DistrictFile,
   districtSchema,
@@ -94,6 +96,7 @@ export const findDistrictProblems = (
     if (isWellTyped('links')) reportLinks(file, report);
     if (isWellTyped('borders')) reportBorders(file, report);
     if (isWellTyped('plans')) reportPlans(file, report);
+    if (isWellTyped('plans') && isWellTyped('timetable')) reportTimetable(file, report);
     reportNumbers({ ...file, plans: isWellTyped('plans') ? (file.plans ?? []) : [] }, report);
   }
   return problems;

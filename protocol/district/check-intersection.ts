@@ -69,12 +69,14 @@ const checkIntersectionPlan = (
     return found;
   });
   for (const field of ['coordinated', 'fixedForceOffs'] as const) {
+    if (planned.free && planned[field]) report([field], 'conflicts with free; remove one of them');
     planned[field]?.forEach((id, g) => {
       if (stages.some((stage) => stage && greenGroupsOf(stage).includes(id))) return;
       const exists = intersection.groups.some((group) => group.id === id);
       report([field, g], exists ? `${id} is not green in any stage of the plan` : `no group ${id}`);
     });
   }
+  if (planned.free && intersection.nodes) report(['free'], 'a shared intersection cannot run free');
   // Most plans give every stage its stand-alone minimum, which is cached and covers every window.
   const hasShortSplit = planned.splits.some(({ splitS }, s) => {
     const stage = stages[s];

@@ -3,6 +3,7 @@
  * links between them, and the cluster configuration. The schema is public: editors use
  * `protocol/schema/district.json` for completion and validation of files that refer to it.
  */
+import { filedTimetableSchema } from '../cluster/timetable.ts';
 import { extendSchema, partialSchema, recordOf, type Static, Type } from '../schema.ts';
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
 import { INTERSECTION_NUMBER_MAX } from './numbers.ts';
@@ -702,6 +703,7 @@ export const districtSchema = Type.Object(
       }),
     ),
     plans: Type.Optional(Type.Array(numberedPlanSchema, { maxItems: PLANS_MAX })),
+    timetable: Type.Optional(filedTimetableSchema),
     timeZone: Type.Optional(
       Type.String({
         minLength: 1,

@@ -32,6 +32,12 @@ export const planSchema = Type.Object(
                 'Cycle length of this intersection, in seconds, for example half of the common cycle. Default: the common cycle.',
             }),
           ),
+          free: Type.Optional(
+            Type.Boolean({
+              description:
+                'If true, a `coordinated` intersection runs free under this plan: under actuated control, with its splits as maximum greens. Without sensors, the splits run as fixed times. An `adaptive` intersection stays adaptive. Default: false.',
+            }),
+          ),
           coordinated: Type.Optional(
             Type.Array(name, {
               minItems: 1,

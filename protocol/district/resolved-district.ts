@@ -3,6 +3,7 @@
  * `district.ts` describes the file as users write it. Generated districts also get their defaults
  * here, without validation.
  */
+import type { Timetable } from '../cluster/timetable.ts';
 import type { Border, DistrictFile, Intersection, Link } from './district.ts';
 import { isNumbered, type Numbered, stripIntersectionLabels, stripPlanLabels } from './numbers.ts';
 import type { ConfiguredPlan } from './plan.ts';
@@ -20,6 +21,8 @@ export interface District {
   /** Streets to and from other districts. */
   readonly borders?: readonly Border[];
   readonly plans: readonly ConfiguredPlan[];
+  /** The times at which plans start. `resolveSchedule` combines it with the `hours` of plans. */
+  readonly timetable?: Timetable;
   /**
    * IANA time zone for time-of-day plan schedules. If absent, the local time of the leader's host
    * applies.
@@ -53,6 +56,7 @@ export const withDefaults = (file: DistrictFile): District => {
     links = [],
     borders,
     plans = [],
+    timetable,
     timeZone,
     holidays,
     forcedHoursMax,
@@ -66,6 +70,7 @@ export const withDefaults = (file: DistrictFile): District => {
     links,
     ...(borders && { borders }),
     plans: numbered ? plans.map(stripPlanLabels) : plans,
+    ...(timetable && { timetable }),
     ...(numbered && { numbered }),
     ...(timeZone !== undefined && { timeZone }),
     ...(holidays !== undefined && { holidays }),

@@ -16,12 +16,14 @@
  * Rejected alternative: an election among districts. It would be necessary only if two concurrent
  * plans were unsafe.
  */
+
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { type Pairs, withPair } from '../../../machines/collections/immutable-map.ts';
 import { validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/replicated-state/plan-ids.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
+import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import {
   type CorridorMessage,
   type CorridorPart,
@@ -138,7 +140,7 @@ const knownPeers = ({ peerMessages, plan, filed }: Context): string[] => {
  */
 const buildCacheKey = (context: Context, { state, minute }: CorridorTick): readonly unknown[] => {
   const { members, timetable } = state;
-  const isTimed = timetable !== undefined || context.filed.plans.some(({ hours }) => hours);
+  const isTimed = resolveSchedule(context.filed, timetable).some(({ hours }) => hours);
   return [members, timetable, isTimed && minute, ...knownPeers(context)];
 };
 

@@ -9,16 +9,18 @@
  * Rejected alternative: storing the clock difference in a new field of the plan. Nodes of earlier
  * releases would reject log entries with that field.
  */
+
 import { findCorridors } from '../../../machines/coordination/corridors.ts';
 import { applyPlanChanges } from '../../../machines/coordination/plan-changes.ts';
 import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
-import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { Timetable } from '../../../protocol/cluster/timetable.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Border, Link } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import { type CorridorPart, type CorridorPlan, STOPS_MAX } from './corridor-messages.ts';
 
 /** The fields of the district file that are needed to coordinate signals with other districts. */
@@ -26,6 +28,7 @@ export interface DistrictConfig {
   readonly name: string;
   readonly links: readonly Link[];
   readonly plans: readonly ConfiguredPlan[];
+  readonly timetable?: Timetable;
   readonly borders?: readonly Border[];
 }
 
@@ -44,11 +47,11 @@ export interface PlanningInputs {
  * measured traffic.
  */
 export const computeOwnPlan = (
-  { plans }: DistrictConfig,
+  district: DistrictConfig,
   { state, minute, days }: PlanningInputs,
 ): Plan =>
   selectNextPlan({
-    filed: applyTimetable(plans, state.timetable),
+    filed: resolveSchedule(district, state.timetable),
     state,
     minute,
     days,

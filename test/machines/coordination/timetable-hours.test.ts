@@ -5,11 +5,11 @@
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
 import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
-import { applyTimetable } from '../../../machines/coordination/timetable-hours.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Timetable } from '../../../protocol/cluster/timetable.ts';
 import { computePrecedence } from '../../../protocol/district/calendar.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
+import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { MachineRunner, only } from '../machine-runner.ts';
 import { crossroads } from '../signal-control/two-stage-intersection.ts';
@@ -77,7 +77,7 @@ const referencePlanAt = (
 
 describe('an operator timetable', () => {
   test('selects the plan of the most recent switch at every minute of the week', () => {
-    const plans = applyTimetable(filed, workdays);
+    const plans = resolveSchedule({ plans: filed }, workdays);
     const wrong: string[] = [];
     for (let k = 0; k < 7 * 1440; k += 1) {
       const [day, minute] = [Math.floor(k / 1440), k % 1440];
@@ -89,7 +89,7 @@ describe('an operator timetable', () => {
   });
 
   test('keeps the hours from the district file on holidays', () => {
-    const plans = applyTimetable(filed, workdays);
+    const plans = resolveSchedule({ plans: filed }, workdays);
     expect(dueAt(plans, 1400, 'holiday', 'mon')).toBe('night');
     expect(dueAt(plans, 450, 'holiday', 'mon')).toBeUndefined();
   });

@@ -202,6 +202,41 @@ describe('validation reports the path of', () => {
     ]);
   });
 
+  test('a timetable that names what the file lacks, or that would hide the hours of a plan', () => {
+    const { hours, ...rush } = plan('rush', '07:00', '09:00');
+    const problemsWith = (switches: object[], more: object = {}) => {
+      const timetable = { week: [1, 1, 1, 1, 1, 0, 0], tables: [{ number: 1, switches }] };
+      return problemsOf({ ...file(), plans: [rush], timetable, ...more });
+    };
+    const twice = [{ minute: 420, plan: 'rush' }, { minute: 540 }, { minute: 960, plan: 'rush' }];
+    expect(problemsWith(twice)).toEqual([]);
+    expect(
+      problemsWith([
+        { minute: 0, plan: 'Rush' },
+        { minute: 0, plna: 'rush' },
+      ]),
+    ).toEqual([
+      'timetable.tables[0].switches[1].plna: unknown key',
+      'timetable.tables[0].switches[1].minute: another plan starts in the same minute',
+      'timetable.tables[0].switches[0].plan: no plan Rush; the file has rush',
+    ]);
+    expect(problemsWith([], { timetable: { week: [0, 0, 0, 0, 0, 0, 2], tables: [] } })).toEqual([
+      'timetable.week[6]: no table 2; write 0 for a day without changes',
+    ]);
+    expect(problemsWith(twice, { plans: [{ ...rush, hours }] })).toEqual([
+      expect.stringMatching(/^plans\[0\].hours: apply on ordinary days/),
+    ]);
+    const onDate = { ...rush, hours: { ...hours, days: ['12-24'] } };
+    expect(problemsWith(twice, { plans: [onDate] })).toEqual([]);
+  });
+
+  test('an intersection that is both free and coordinated', () => {
+    const intersections = [{ id: 'x', free: true, coordinated: ['a'], offsetS: 0, splits: split }];
+    expect(problemsOf({ ...file(), plans: [{ id: 'night', cycleS: 60, intersections }] })).toEqual([
+      'plans[0].intersections[0].coordinated: conflicts with free; remove one of them',
+    ]);
+  });
+
   test('plan days that are invalid or shared by two overlapping plans', () => {
     const problemsWith = (days: readonly string[][], holidays?: string[]) => {
       const hours = (some: string[]) => ({ from: '07:00', to: '09:00', days: some });

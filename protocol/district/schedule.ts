@@ -1,11 +1,11 @@
 /**
- * Converts an operator's timetable (`protocol/cluster/timetable.ts`) into time-of-day schedules in
- * the format of the district file, so that the same code selects the scheduled plan in both cases.
- * Pure helper functions for `coordination.ts`.
+ * The schedule of a district: which plan is due at which time. It has three sources: the `hours` of
+ * plans, the file's timetable and an operator's timetable. `resolveSchedule` converts all of them to
+ * `hours`, so that nodes, gateways and studies select the due plan with the same code.
  */
-import type { Switch, Timetable } from '../../protocol/cluster/timetable.ts';
-import { type Hours, WEEKDAYS } from '../../protocol/district/calendar.ts';
-import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
+import type { Switch, Timetable } from '../cluster/timetable.ts';
+import { computePrecedence, type Days, type Hours, WEEKDAYS } from './calendar.ts';
+import type { ConfiguredPlan } from './plan.ts';
 
 const MINUTES_PER_DAY = 24 * 60;
 const NOON = MINUTES_PER_DAY / 2;
@@ -47,24 +47,49 @@ const expandTimetable = ({ week, tables }: Timetable): { plan: string; hours: Ho
   });
 };
 
+/** The parts of a district, or of its file, that define the schedule. */
+export interface ScheduleSource {
+  readonly plans?: readonly ConfiguredPlan[] | undefined;
+  readonly timetable?: Timetable | undefined;
+}
+
 /**
- * Returns the plans of the district file, with the operator's timetable replacing their time-of-day
- * schedules on ordinary days. Schedules for special days are preserved.
+ * Returns the plans with the schedule in force as their `hours`. A plan appears once for each of its
+ * periods, and the entries without `hours` are the candidates for the default plan. A timetable
+ * replaces the `hours` of ordinary days, and keeps those of holidays and dates.
+ *
+ * @param timetable - An operator's timetable, which replaces that of the file.
  */
-export const applyTimetable = (
-  filed: readonly ConfiguredPlan[],
-  timetable: Timetable | undefined,
+export const resolveSchedule = (
+  { plans = [], timetable: filed }: ScheduleSource,
+  timetable: Timetable | undefined = filed,
 ): readonly ConfiguredPlan[] => {
-  if (!timetable) return filed;
-  const preserved = filed.flatMap((plan): ConfiguredPlan[] => {
+  if (!timetable) return plans;
+  const preserved = plans.flatMap((plan): ConfiguredPlan[] => {
     const { hours } = plan;
     if (!hours) return [plan];
     const days = hours.days?.filter((day) => !WEEKDAYS.includes(day)) ?? [];
     return days.length > 0 ? [{ ...plan, hours: { ...hours, days } }] : [];
   });
   const scheduled = expandTimetable(timetable).flatMap(({ plan: id, hours }): ConfiguredPlan[] => {
-    const plan = filed.find((one) => one.id === id);
+    const plan = plans.find((one) => one.id === id);
     return plan ? [{ ...plan, hours }] : [];
   });
   return [...preserved, ...scheduled];
+};
+
+/**
+ * Returns the plan of a resolved schedule that is due at `minute` after midnight, if any. Of several,
+ * the one with the most specific day takes precedence.
+ */
+export const findScheduledPlan = (
+  schedule: readonly ConfiguredPlan[],
+  minute: number,
+  days: Days,
+): ConfiguredPlan | undefined => {
+  const due = schedule.flatMap((plan) => {
+    const precedence = plan.hours && computePrecedence(plan.hours, minute, days);
+    return precedence === undefined ? [] : [{ plan, precedence }];
+  });
+  return due.sort((a, b) => b.precedence - a.precedence)[0]?.plan;
 };
