@@ -1,6 +1,6 @@
 /** Formats the timetable that `greenwave timetable` shows. */
 
-import type { Timetable } from '../../protocol/cluster/timetable.ts';
+import type { Timetable } from '../../protocol/district/plan-timetable.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';

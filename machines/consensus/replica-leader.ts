@@ -23,8 +23,8 @@ import {
 import { CHUNK_CHARS_MAX, PREPARE_ENTRIES_MAX } from '../../protocol/cluster/messages.ts';
 import type { Origin } from '../../protocol/cluster/registers.ts';
 import { ALL } from '../../protocol/cluster/requests.ts';
-import { findUnknownPlans } from '../../protocol/cluster/timetable.ts';
 import { digestOf } from '../../protocol/digest.ts';
+import { findUnknownPlans } from '../../protocol/district/plan-timetable.ts';
 import { lookUp, withKey } from '../collections/immutable-map.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../compatibility/register-upgrade.ts';
 import { findRenewal } from '../orders/call-entries.ts';

@@ -6,6 +6,7 @@
 import { decodeCommand } from '../compatibility/preempt-clear.ts';
 import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
 import { planSchema } from '../district/plan.ts';
+import { timetableSchema } from '../district/plan-timetable.ts';
 import { timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
@@ -30,7 +31,6 @@ import {
   timescaleFields,
   timescaleSchema,
 } from './right-of-way.ts';
-import { timetableSchema } from './timetable.ts';
 import { contractStateSchema } from './timing-change.ts';
 
 export const VOTERS_MAX = 7;

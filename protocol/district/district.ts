@@ -3,11 +3,12 @@
  * links between them, and the cluster configuration. The schema is public: editors use
  * `protocol/schema/district.json` for completion and validation of files that refer to it.
  */
-import { filedTimetableSchema } from '../cluster/timetable.ts';
+
 import { extendSchema, partialSchema, recordOf, type Static, Type } from '../schema.ts';
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
 import { INTERSECTION_NUMBER_MAX } from './numbers.ts';
 import { holidaysField, numberedPlanSchema } from './plan.ts';
+import { filedTimetableSchema } from './plan-timetable.ts';
 import { discoverySchema, timingSchema } from './timing.ts';
 
 export const CONTROLS = ['fixed', 'actuated', 'coordinated', 'adaptive'] as const;

@@ -3,10 +3,11 @@
  * `district.ts` describes the file as users write it. Generated districts also get their defaults
  * here, without validation.
  */
-import type { Timetable } from '../cluster/timetable.ts';
+
 import type { Border, DistrictFile, Intersection, Link } from './district.ts';
 import { isNumbered, type Numbered, stripIntersectionLabels, stripPlanLabels } from './numbers.ts';
 import type { ConfiguredPlan } from './plan.ts';
+import type { Timetable } from './plan-timetable.ts';
 import { type Discovery, discoveryDefault, lan, type Timing } from './timing.ts';
 
 /**

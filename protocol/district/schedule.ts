@@ -3,9 +3,10 @@
  * plans, the file's timetable and an operator's timetable. `resolveSchedule` converts all of them to
  * `hours`, so that nodes, gateways and studies select the due plan with the same code.
  */
-import type { Switch, Timetable } from '../cluster/timetable.ts';
+
 import { computePrecedence, type Days, type Hours, WEEKDAYS } from './calendar.ts';
 import type { ConfiguredPlan } from './plan.ts';
+import type { Switch, Timetable } from './plan-timetable.ts';
 
 const MINUTES_PER_DAY = 24 * 60;
 const NOON = MINUTES_PER_DAY / 2;

@@ -2,8 +2,8 @@
  * Converts between a timetable and its rows of days, time and plan, such as `mon-fri 07:00 rush`.
  */
 
-import type { Switch, Timetable } from '../../protocol/cluster/timetable.ts';
 import { TIME_OF_DAY_PATTERN } from '../../protocol/district/plan.ts';
+import type { Switch, Timetable } from '../../protocol/district/plan-timetable.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 

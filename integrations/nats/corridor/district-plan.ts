@@ -16,10 +16,10 @@ import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import type { Timetable } from '../../../protocol/cluster/timetable.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Border, Link } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import { type CorridorPart, type CorridorPlan, STOPS_MAX } from './corridor-messages.ts';
 
