@@ -27,6 +27,7 @@ import { pendingCarried } from '../../machines/merge/carried.ts';
 import { saveCountdowns } from '../../machines/orders/countdowns.ts';
 import type { Context as Orders } from '../../machines/orders/orders.ts';
 import { assert } from '../../protocol/assert.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import { canonicalJson, digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -104,9 +105,10 @@ const reloadPlansOnChange = (
 ): void => {
   let active = readPlans();
   watch((event) => {
-    if (event.type !== 'replica.committed' || event.command.kind !== 'district.admit') return;
+    if (event.type !== 'replica.committed') return;
+    if (decodeCommand(event.command).kind !== 'description.change') return;
     const plans = readPlans();
-    if (!event.command.change || canonicalJson(plans) === canonicalJson(active)) return;
+    if (canonicalJson(plans) === canonicalJson(active)) return;
     active = plans;
     const replanned: Emitted = { type: 'enrolment.replanned', plans: [...plans] };
     send(replanned, 'enrolment');

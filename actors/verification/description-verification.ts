@@ -15,6 +15,7 @@ import {
   keptDescriptionOf,
 } from '../../machines/replicated-state/merges.ts';
 import { hasSameNodes } from '../../protocol/change/wiring.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Command, Member, State, Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired, isSameVoter, VACANT } from '../../protocol/cluster/roster.ts';
 import { canonicalJson, digestOf } from '../../protocol/digest.ts';
@@ -35,8 +36,10 @@ export interface DescriptionVerdict {
   readonly refused: readonly ('description' | 'retirement')[];
 }
 
-const changeOf = (command: Command): Intersection | undefined =>
-  command.kind === 'district.admit' && command.change ? command.intersection : undefined;
+const changeOf = (written: Command): Intersection | undefined => {
+  const command = decodeCommand(written);
+  return command.kind === 'description.change' ? command.intersection : undefined;
+};
 
 /** Compares the texts, because a liar can find another description with the same digest. */
 const isSame = (a: Intersection | undefined, b: Intersection): boolean =>
@@ -76,8 +79,9 @@ export const admitDescription = (
 const retires = (command: Command, { node, intersection }: Cabinet): boolean => {
   const changed = changeOf(command);
   if (changed) return changed.id === intersection && !nodesOf(changed).includes(node);
-  const { nodes = [], intersections = [] } =
-    (command.kind === 'district.dismiss' && command.retire) || {};
+  const decoded = decodeCommand(command);
+  if (decoded.kind !== 'roster.retire') return false;
+  const { nodes, intersections } = decoded.retire;
   return nodes.includes(node) || intersections.includes(intersection);
 };
 

@@ -2,6 +2,8 @@
  * Says which messages a sender may send: an observer only those that count towards no quorum, and a
  * holder only those that its key speaks for.
  */
+
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import type { Holder } from '../../protocol/cluster/key-records.ts';
 import { type Command, isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
@@ -71,7 +73,9 @@ const isObserverMessage = (message: Message, { role }: Holder): boolean => {
       return message.phase === 'observer';
     case 'replica.propose':
       // The permissions for these are checked later (`admission.ts`).
-      return isOperatorCommand(message.command) || message.command.kind === 'preempt.clear';
+      return (
+        isOperatorCommand(message.command) || decodeCommand(message.command).kind === 'preempt.end'
+      );
     case 'arrivals.forecast':
       return role === 'gateway';
     default:

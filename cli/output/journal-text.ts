@@ -6,6 +6,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
@@ -124,12 +125,13 @@ export const createAdmissionFilter = (): ((line: JournalLine) => boolean) => {
   const textByNode = new Map<string, string>();
   return (line) => {
     if (line.kind !== 'fact' || line.event.type !== 'replica.committed') return true;
-    const { command } = line.event;
-    if (command.kind === 'district.dismiss')
-      for (const node of command.retire?.nodes ?? [command.node]) textByNode.delete(node);
-    if (command.kind !== 'district.admit' || command.change) return true;
+    const command = decodeCommand(line.event.command);
+    if (command.kind === 'member.dismiss') textByNode.delete(command.node);
+    if (command.kind === 'roster.retire')
+      for (const node of command.retire.nodes) textByNode.delete(node);
+    if (command.kind !== 'member.admit') return true;
     // A replacement board has another store.
-    const text = `${formatLogCommand(command)} ${command.store}`;
+    const text = `${formatLogCommand(line.event.command)} ${command.store}`;
     const isNew = textByNode.get(command.node) !== text;
     textByNode.set(command.node, text);
     return isNew;

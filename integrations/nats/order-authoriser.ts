@@ -7,6 +7,7 @@
  * clock, so wall-clock time matters only for a person's key that expires.
  */
 import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { certifiedKeyOf, findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import {
   type Command,
@@ -211,11 +212,22 @@ export class OrderAuthoriser {
  * True if an operator may send this command. All other kinds of log command can be proposed only by
  * nodes.
  */
-const isAllowedRemotely = (command: RemoteCommand): boolean =>
-  command.kind === 'alarm.acknowledge' ||
-  (command.kind === 'preempt.clear'
-    ? !command.merge
-    : isOperatorCommand(command) && command.kind !== 'merge.record');
+const isAllowedRemotely = (command: RemoteCommand): boolean => {
+  if (command.kind === 'alarm.acknowledge') return true;
+  const decoded = decodeCommand(command);
+  switch (decoded.kind) {
+    case 'preempt.end':
+      return true;
+    // With this field, the history would show the acknowledgement as a merge.
+    case 'alarm.acknowledge':
+      return !decoded.merge;
+    case 'merge.record':
+    case 'merge.step':
+      return false;
+    default:
+      return isOperatorCommand(command);
+  }
+};
 
 /** Returns the reason why a key with these permissions may not give the command. */
 export const checkKeyLimits = (
@@ -227,7 +239,7 @@ export const checkKeyLimits = (
   if (command.kind !== 'preempt.clear') return findLimitViolation(limits, command);
   // A key that may request a preemption at an intersection may also cancel it.
   const call = preemptions.find(({ id }) => id === command.id);
-  const isRecord = command.acknowledges !== undefined;
+  const isRecord = decodeCommand(command).kind === 'alarm.acknowledge';
   return (
     (call && findLimitViolation(limits, { ...call, kind: 'preempt.call' })) ??
     (isRecord ? findAcknowledgeViolation(limits) : undefined)

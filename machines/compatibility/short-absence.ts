@@ -11,6 +11,8 @@
  * for the other intersections to get an updated plan promptly. Until then, they keep the active
  * plan, because every plan change disrupts their coordination for one or two cycles.
  */
+
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
@@ -54,13 +56,13 @@ export const updateAbsences = (
 ): readonly Absence[] => {
   if (event.type === 'replica.restored') return [];
   if (event.type !== 'replica.committed') return absences;
-  const { command } = event;
+  const command = decodeCommand(event.command);
   if (command.kind === 'plan.adopt') {
     if (command.plan.id !== state.plan?.id) return [];
     const planned = new Set(command.plan.intersections.map(({ id }) => id));
     return absences.filter(({ member }) => !planned.has(member.intersection?.id ?? ''));
   }
-  if (command.kind !== 'district.dismiss' || command.retire) return absences;
+  if (command.kind !== 'member.dismiss') return absences;
   const member = state.members.find(({ node }) => node === command.node);
   if (!member?.intersection) return absences;
   const { id } = member.intersection;

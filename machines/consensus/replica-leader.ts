@@ -7,6 +7,7 @@
  */
 
 import { checkCommandFormat } from '../../protocol/cluster/command-format.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import {
   findUnreadableDescriptions,
@@ -183,9 +184,10 @@ export const validateProposal = (replica: Replica, command: Command): ProposalRe
 const findObstacles = (replica: Replica, command: Command): readonly string[] => {
   const { planIds, log } = replica;
   const state = tentativeState(replica);
-  if (command.kind === 'district.admit' && !command.change) {
-    const unreadable = findUnreadableEntries(state, command, log.entries);
-    return unreadable.length > 0 ? unreadable : findUnreadableDescriptions(state, command);
+  const decoded = decodeCommand(command);
+  if (decoded.kind === 'member.admit') {
+    const unreadable = findUnreadableEntries(state, decoded, log.entries);
+    return unreadable.length > 0 ? unreadable : findUnreadableDescriptions(state, decoded);
   }
   if (command.kind === 'timetable.set' && command.timetable && planIds) {
     const unknown = findUnknownPlans(command.timetable, planIds);

@@ -12,6 +12,7 @@
  */
 
 import { assertEvent, assign, emit, not, setup } from 'xstate';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../protocol/cluster/log-commands.ts';
 import { isRetired } from '../../protocol/cluster/roster.ts';
@@ -111,10 +112,11 @@ export const enrolmentMachine = setup({
     isDismissed: ({ context, event }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
       if (event.type === 'replica.restored') return !isMember(context, event.state);
-      const { command } = event;
-      if (command.kind === 'district.dismiss') return command.node === context.id;
+      const command = decodeCommand(event.command);
+      if (command.kind === 'member.dismiss' || command.kind === 'roster.retire')
+        return command.node === context.id;
       // A log that is replayed may hold a later registration, such as that of a spare board.
-      if (command.kind !== 'district.admit' || command.change) return false;
+      if (command.kind !== 'member.admit') return false;
       const { kind: _, ...member } = command;
       return member.node === context.id && !isSame(member, toMember(context));
     },

@@ -5,6 +5,7 @@
  */
 
 import { formatProblemPath } from '../../protocol/assert.ts';
+import { type DecodedCommand, decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import {
   type Command,
@@ -18,11 +19,7 @@ import {
 } from '../../protocol/cluster/log-commands.ts';
 import { ORDERS_MAX, targetsOf } from '../../protocol/cluster/orders.ts';
 import { isRetired, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
-import {
-  type DecodedCommand,
-  decodeCommand,
-  validateReservedId,
-} from '../../protocol/compatibility/preempt-clear.ts';
+import { validateReservedId } from '../../protocol/compatibility/preempt-clear.ts';
 import { checkIntersection, checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -106,17 +103,18 @@ interface Evaluation {
  */
 const evaluations = new WeakMap<State, WeakMap<Command, Evaluation>>();
 
-const applyAndRecord = (before: State, command: Command): State => {
-  const after = applyValidCommand(before, decodeCommand(command));
-  return recordInHistory(recordInRegisters({ before, command, after }), command);
+const applyAndRecord = (before: State, command: Command, decoded: DecodedCommand): State => {
+  const after = applyValidCommand(before, decoded);
+  return recordInHistory(recordInRegisters({ before, command, decoded, after }), command);
 };
 
 const evaluate = (state: State, command: Command): Evaluation => {
   const byCommand = evaluations.get(state) ?? new WeakMap<Command, Evaluation>();
   const cached = byCommand.get(command);
   if (cached) return cached;
-  const problems = findProblems(state, decodeCommand(command));
-  const next = problems.length > 0 ? state : applyAndRecord(state, command);
+  const decoded = decodeCommand(command);
+  const problems = findProblems(state, decoded);
+  const next = problems.length > 0 ? state : applyAndRecord(state, command, decoded);
   const evaluation = { problems, next };
   evaluations.set(state, byCommand.set(command, evaluation));
   return evaluation;
@@ -144,17 +142,21 @@ const applyValidCommand = (state: State, command: DecodedCommand): State => {
     case 'merge.record':
       return applyMerge(state, command);
     case 'merge.step':
-      return applyMergeRecord(state, command.record);
-    case 'district.admit': {
-      if (command.change) return applyChange(endDispute(state, command.intersection?.id), command);
+      return applyMergeRecord(state, command.merge);
+    case 'description.change':
+      return applyChange(endDispute(state, command.intersection?.id), command);
+    case 'member.admit': {
       const { kind: _, by: _by, requestId: _requestId, ...member } = command;
       const others = state.members.filter(({ node }) => node !== member.node);
       return { ...state, members: [...others, member].sort(byNode) };
     }
-    case 'district.dismiss':
-      return command.retire
-        ? applyRetirement(command.retire.intersections.reduce(endDispute, state), command.retire)
-        : applyDismissal(state, command.node);
+    case 'roster.retire':
+      return applyRetirement(
+        command.retire.intersections.reduce(endDispute, state),
+        command.retire,
+      );
+    case 'member.dismiss':
+      return applyDismissal(state, command.node);
     case 'voters.change':
       return { ...state, voters: [...command.voters].sort(byNode) };
     case 'plan.adopt':
@@ -178,11 +180,12 @@ const applyValidCommand = (state: State, command: DecodedCommand): State => {
         : [...preemptionsWithout(state, call.id), call];
       return withPreemptions(state, active.slice(-PREEMPTIONS_MAX));
     }
-    case 'preempt.clear':
+    case 'preempt.end':
       return withPreemptions(state, preemptionsWithout(state, command.id));
     case 'alarm.acknowledge':
-      return acknowledgeConflicts(state, command.about);
-    case 'priority.call':
+      return acknowledgeConflicts(state, command.acknowledges);
+    case 'priority.request':
+    case 'priority.checkOut':
       return state;
     case 'order.give':
       return applyOrder(state, command);
@@ -192,8 +195,10 @@ const applyValidCommand = (state: State, command: DecodedCommand): State => {
     }
     case 'order.end':
       return endOrders(state, command);
-    case 'order.ready':
-      return command.change ? applyReady(state, command) : applyOrderReady(state, command);
+    case 'flash.ready':
+      return applyOrderReady(state, command);
+    case 'changeover.ready':
+      return applyReady(state, command);
     case 'right.rest': {
       const intersection = findIntersection(state, command);
       return intersection ? applyFlashInterval(state, command, intersection) : state;
@@ -241,17 +246,20 @@ const findProblems = (state: State, command: DecodedCommand): string[] => {
     case 'term.open':
     case 'registers.begin':
     case 'timetable.set':
+    case 'changeover.ready':
       return [];
     case 'merge.record': {
       const merged = mergeIntoState(state, command);
       return 'problems' in merged ? merged.problems : [];
     }
-    case 'district.admit':
-      return command.change ? validateChange(state, command) : validateAdmission(state, command);
-    case 'district.dismiss':
-      return command.retire
-        ? validateRetirement(state, command.retire)
-        : validateDismissal(state, command.node);
+    case 'member.admit':
+      return validateAdmission(state, command);
+    case 'description.change':
+      return validateChange(state, command);
+    case 'member.dismiss':
+      return validateDismissal(state, command.node);
+    case 'roster.retire':
+      return validateRetirement(state, command.retire);
     case 'voters.change':
       return validateVoterChange(state, command.voters);
     case 'plan.adopt':
@@ -270,12 +278,13 @@ const findProblems = (state: State, command: DecodedCommand): string[] => {
     case 'right.release':
       return validateRelease(state, command);
     case 'preempt.call':
-    case 'priority.call':
+    case 'priority.request':
+    case 'priority.checkOut':
       return validateCallTarget(state, command);
     case 'alarm.acknowledge':
     case 'merge.step':
       return validateReservedId(command);
-    case 'preempt.clear':
+    case 'preempt.end':
       return state.preemptions?.some(({ id }) => id === command.id)
         ? []
         : [`no active preemption with id ${command.id}`];
@@ -283,8 +292,8 @@ const findProblems = (state: State, command: DecodedCommand): string[] => {
       return validateOrderTargets(state, command);
     case 'order.end':
       return validateOrderEnd(state, command);
-    case 'order.ready':
-      return command.change ? [] : validateOrderReady(state, command);
+    case 'flash.ready':
+      return validateOrderReady(state, command);
     case 'right.rest':
       return [
         ...validateNoChangeover(state, command.intersection),

@@ -52,7 +52,7 @@ const withDescription = (state: State, intersection: Intersection): State => {
   const present = descriptionOf(state, intersection.id);
   if (!present) return { ...state, members: [...state.members, placeholder].sort(byNode) };
   const change = { id: `merge.${mergesOf(state).records}`, from: digestDescription(present) };
-  return applyChange(state, { ...placeholder, kind: 'district.admit', change });
+  return applyChange(state, { intersection, change });
 };
 
 /** Returns the state with the description that a register's values select, or why that is invalid. */

@@ -17,6 +17,8 @@
  * Rejected alternative: a mode that each node enters when it receives the override. A partitioned
  * node would continue to show its greens.
  */
+
+import type { Decoded } from '../../protocol/cluster/decoded-command.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { orderedLamps } from '../../protocol/cluster/orders.ts';
@@ -33,7 +35,7 @@ import {
 } from './right-of-way.ts';
 
 type FlashIntervalCommand = Extract<Command, { kind: 'right.rest' }>;
-type OrderReadyCommand = Extract<Command, { kind: 'order.ready' }>;
+type OrderReadyCommand = Decoded<'flash.ready'>;
 
 /** Returns the active flashing or dark override at an intersection, if any. */
 export const findFlashOrder = ({ orders = [] }: State, intersection: string): Order | undefined =>

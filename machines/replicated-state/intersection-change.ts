@@ -2,7 +2,7 @@
  * Validates and applies changes to the description of an intersection. Pure helper functions for
  * `apply-command.ts`.
  *
- * One log entry, `district.admit` with `change`, replaces the description. It names the digest of the
+ * One log entry, `description.change`, replaces the description. It names the digest of the
  * description that it replaces, so the operator has seen and confirmed exactly this difference.
  * Overrides stay as they are, and a change that would invalidate one is rejected. If the active
  * plan no longer fits, the intersection is removed from it, and the leader selects another.
@@ -13,7 +13,7 @@
  *   pending. A partitioned node may still use its leases, but only beside other old leases.
  * - A node uses leases only while it runs the description of the state that contains them
  *   (`description/description.ts`).
- * - The changeover ends when *every* node has confirmed (`order.ready`) that its driver has
+ * - The changeover ends when *every* node has confirmed (`changeover.ready`) that its driver has
  *   loaded the new description and has then shown red for the longer of the old and the new
  *   clearance. No cabinet shows green between its confirmation and the last one, so all cabinets
  *   are red together while the last node waits. A cabinet that loses power after its confirmation
@@ -29,8 +29,9 @@
 
 import { formatProblemPath } from '../../protocol/assert.ts';
 import { hasSameNodes, hasSameWiring } from '../../protocol/change/wiring.ts';
+import type { Decoded } from '../../protocol/cluster/decoded-command.ts';
 import type { Changeover } from '../../protocol/cluster/intersection-change.ts';
-import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { checkIntersection, checkPlan } from '../../protocol/district/check-intersection.ts';
@@ -41,8 +42,8 @@ import { findFlashOrder } from './flash-intervals.ts';
 import { computeSettlingTimeMs } from './right-of-way.ts';
 import { applyNodeChange, validateNodeChange } from './roster.ts';
 
-type ChangeCommand = Extract<Command, { kind: 'district.admit' }>;
-type ReadyCommand = Extract<Command, { kind: 'order.ready' }>;
+type ChangeCommand = Pick<Decoded<'description.change'>, 'change' | 'intersection'>;
+type ReadyCommand = Decoded<'changeover.ready'>;
 
 /** Returns the description of an intersection that the district has agreed on. */
 export const descriptionOf = ({ members }: State, id: string): Intersection | undefined =>
@@ -83,7 +84,7 @@ export const validateChange = (
   if (!agreed) return [`${id} is not in the running district; start its node first`];
   // Clients retry, so a change that has already been applied is valid and has no effect.
   if (digestOf(agreed) === digestOf(to)) return [];
-  if (digestOf(agreed) !== change?.from)
+  if (digestOf(agreed) !== change.from)
     return [`${id} was changed meanwhile; run the command again`];
   const problems = checkIntersection(to).map(
     ({ path, message }) => `${id}.${formatProblemPath(path)}: ${message}`,
@@ -129,7 +130,7 @@ export const doesPlanFit = (plan: Plan, before: Intersection, after: Intersectio
 
 export const applyChange = (state: State, { change, intersection: to }: ChangeCommand): State => {
   const agreed = to && descriptionOf(state, to.id);
-  if (!change || !agreed || digestOf(agreed) === digestOf(to)) return state;
+  if (!agreed || digestOf(agreed) === digestOf(to)) return state;
   const { plan, preemptions = [], rights, ...rest } = state;
   const calls = preemptions.filter(
     ({ intersection, group }) => intersection !== to.id || to.groups.some(({ id }) => id === group),

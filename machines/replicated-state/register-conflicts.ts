@@ -1,6 +1,7 @@
 /** Finds the registers about which an operator must decide after a merge, and describes them. */
 import { readAudit } from '../../protocol/cluster/audit.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Target } from '../../protocol/cluster/registers.ts';
 import { digestOf } from '../../protocol/digest.ts';
@@ -17,9 +18,10 @@ const CONFLICT_CHARS_MAX = 180;
 const contentOf = (value: Value | undefined): object | string | true | undefined => {
   if (!value || hasEnded(value)) return undefined;
   if (value.target[0] === 'node') return isRetiring(value) || undefined;
-  const { command } = value;
+  const command = decodeCommand(value.command);
   switch (command.kind) {
-    case 'district.admit':
+    case 'member.admit':
+    case 'description.change':
       return command.intersection && digestDescription(command.intersection);
     case 'order.give':
       return [command.order, command.of, command.on, command.value, command.untilMs];
@@ -33,13 +35,18 @@ const contentOf = (value: Value | undefined): object | string | true | undefined
       return [command.intersection, command.group];
     // These end a value, or set no register.
     case 'order.end':
-    case 'order.ready':
-    case 'district.dismiss':
+    case 'flash.ready':
+    case 'changeover.ready':
+    case 'member.dismiss':
+    case 'roster.retire':
     case 'contract.withdraw':
     case 'contract.ready':
     case 'contract.switch':
-    case 'preempt.clear':
-    case 'priority.call':
+    case 'preempt.end':
+    case 'alarm.acknowledge':
+    case 'merge.step':
+    case 'priority.request':
+    case 'priority.checkOut':
     case 'right.enter':
     case 'right.grant':
     case 'right.release':

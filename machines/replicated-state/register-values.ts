@@ -11,6 +11,7 @@
  * nodes arrive, nor on how a state transfer is divided.
  */
 
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { CommandRecord, Position, Target, Write } from '../../protocol/cluster/registers.ts';
 import { appendTo } from '../../protocol/collections.ts';
@@ -27,7 +28,7 @@ export const registerKeyOf = ({ target }: { readonly target: Target }): string =
 
 /** True for a description that a node took from its district file. */
 export const isFile = ({ command }: Value): boolean =>
-  command.kind === 'district.admit' && !command.change;
+  decodeCommand(command).kind === 'member.admit';
 
 /** True if a value has expired, or was dropped because it no longer fitted. */
 export const hasEnded = ({ leftMs }: Write): boolean => leftMs === 0;

@@ -3,6 +3,7 @@
  * before it in that log, so its version follows from the state, whichever client submitted it.
  */
 
+import type { DecodedCommand } from '../../protocol/cluster/decoded-command.ts';
 import {
   type Command,
   PREEMPTIONS_MAX,
@@ -14,7 +15,6 @@ import { MERGE_SUBJECT } from '../../protocol/cluster/merge-record.ts';
 import { targetsOf } from '../../protocol/cluster/orders.ts';
 import type { KnownTarget, Registers } from '../../protocol/cluster/registers.ts';
 import { omit } from '../../protocol/collections.ts';
-import { decodeCommand } from '../../protocol/compatibility/preempt-clear.ts';
 import {
   beginRegisters,
   mayKeepRegisters,
@@ -37,6 +37,7 @@ import {
 interface Transition {
   readonly before: State;
   readonly command: Command;
+  readonly decoded: DecodedCommand;
   readonly after: State;
 }
 
@@ -55,8 +56,7 @@ const listRetiredOnlyIn = (state: State, other: State): KnownTarget[] => {
  * Returns the registers that a command sets. Only operators' commands set any. The switch has no
  * default, so a new kind of command does not compile until it says what a merge does with it.
  */
-const listTargets = ({ before, command: written, after }: Transition): KnownTarget[] => {
-  const command = decodeCommand(written);
+const listTargets = ({ before, decoded: command, after }: Transition): KnownTarget[] => {
   const { orders = [] } = before;
   switch (command.kind) {
     case 'order.give':
@@ -65,15 +65,17 @@ const listTargets = ({ before, command: written, after }: Transition): KnownTarg
       return command.untilMs === undefined
         ? orders.filter(isEndedBy(command)).map(orderTargetOf)
         : [];
-    case 'district.admit':
-      if (!command.change || !command.intersection) return [];
+    case 'description.change':
+      if (!command.intersection) return [];
       return [
         ['description', command.intersection.id],
         ...listRetiredOnlyIn(after, before),
         ...listRetiredOnlyIn(before, after),
       ];
-    case 'district.dismiss': {
-      const { intersections = [] } = command.retire ?? {};
+    case 'member.dismiss':
+      return listRetiredOnlyIn(after, before);
+    case 'roster.retire': {
+      const { intersections } = command.retire;
       return [
         ...intersections.map((id): KnownTarget => ['description', id]),
         ...orders.filter((one) => intersections.includes(one.intersection)).map(orderTargetOf),
@@ -90,10 +92,13 @@ const listTargets = ({ before, command: written, after }: Transition): KnownTarg
     case 'preempt.call':
       return command.isLocal ? [] : [['preemption', command.id]];
     // These only end a value (`findEnding`), are short-lived, or concern one cluster alone.
-    case 'preempt.clear':
+    case 'preempt.end':
     case 'alarm.acknowledge':
-    case 'priority.call':
-    case 'order.ready':
+    case 'priority.request':
+    case 'priority.checkOut':
+    case 'member.admit':
+    case 'flash.ready':
+    case 'changeover.ready':
     case 'contract.ready':
     case 'contract.switch':
     case 'right.enter':
@@ -184,13 +189,13 @@ const forgetOldest = (registers: Registers, { before, after }: Transition): Regi
 };
 
 const updateRegisters = (registers: Registers, transition: Transition): Registers => {
-  const command = decodeCommand(transition.command);
+  const command = transition.decoded;
   if (command.kind === 'term.open' || command.kind === 'registers.begin') {
     const { cluster, term } = command.origin ?? registers;
     return { ...registers, cluster, term };
   }
   if (command.kind === 'merge.record') return registers;
-  if (command.kind === 'alarm.acknowledge' && command.about === MERGE_SUBJECT) {
+  if (command.kind === 'alarm.acknowledge' && command.acknowledges === MERGE_SUBJECT) {
     return { ...registers, conflicts: [] };
   }
   return forgetOldest(write(markEnded(registers, transition), transition), transition);

@@ -7,6 +7,7 @@
  * the next leader has them. Cabinet demand is sent only to the leader, which ignores stale reports.
  */
 
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -117,10 +118,11 @@ export const updateTransitVehicles = (
   const { transits, state } = context;
   const effective = findEffectiveCommand(event, context);
   if (!effective) return transits;
-  const { command, sinceMs } = effective;
-  if (command.kind === 'priority.call') {
+  const { sinceMs } = effective;
+  const command = decodeCommand(effective.command);
+  if (command.kind === 'priority.checkOut') return transits.filter(({ id }) => id !== command.id);
+  if (command.kind === 'priority.request') {
     const { id, intersection, group, forS } = command;
-    if (command.checksOut) return transits.filter((one) => one.id !== id);
     const others = transits.filter(
       (one) =>
         one.untilMs > event.at && !(one.intersection === intersection && one.group === group),

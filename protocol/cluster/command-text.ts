@@ -1,4 +1,6 @@
 /** Formats a log command for display in journal output and at a city's control centre. */
+
+import { decodeCommand } from './decoded-command.ts';
 import type { Command } from './log-commands.ts';
 import {
   formatEndedOverride,
@@ -11,21 +13,24 @@ import { listTimingChanges } from './timing-change.ts';
 /** The text of every entry that a merge appends. */
 export const MERGE_TEXT = 'records a merge with another cluster';
 
-export const formatLogCommand = (command: Command): string => {
+export const formatLogCommand = (written: Command): string => {
+  const command = decodeCommand(written);
   switch (command.kind) {
     case 'term.open':
       return `${command.leader} starts its term as leader`;
     case 'registers.begin':
       return 'all members are upgraded, and record the origins of commands';
     case 'merge.record':
+    case 'merge.step':
       return MERGE_TEXT;
-    case 'district.admit':
-      if (command.change) return `changes the description of ${command.intersection?.id}`;
+    case 'description.change':
+      return `changes the description of ${command.intersection?.id}`;
+    case 'member.admit':
       return `admits ${command.node}${command.intersection ? ` with ${command.intersection.id}` : ''}`;
-    case 'district.dismiss':
-      return command.retire
-        ? `retires ${[...command.retire.intersections, ...command.retire.nodes].join(', ')}`
-        : `removes ${command.node}`;
+    case 'roster.retire':
+      return `retires ${[...command.retire.intersections, ...command.retire.nodes].join(', ')}`;
+    case 'member.dismiss':
+      return `removes ${command.node}`;
     case 'voters.change':
       return `voters are ${command.voters.map(({ node }) => node).join(', ')}`;
     case 'plan.adopt':
@@ -40,13 +45,15 @@ export const formatLogCommand = (command: Command): string => {
       return `${command.node} releases the rest of the right-of-way lease for ${command.group} at ${command.intersection}`;
     case 'preempt.call':
       return `green for ${command.group} at ${command.intersection}, ${command.forS} s at most`;
-    case 'preempt.clear':
-      if (command.merge) return MERGE_TEXT;
-      return command.acknowledges === undefined
-        ? `preemption ${command.id} cleared`
-        : `alarms of ${command.acknowledges} acknowledged`;
-    case 'priority.call':
-      return `priority for ${command.group} at ${command.intersection}${command.checksOut ? ' ended' : ''}`;
+    case 'preempt.end':
+      return `preemption ${command.id} cleared`;
+    case 'alarm.acknowledge':
+      // No client writes both fields, but the history must have the same text in every release.
+      return command.merge ? MERGE_TEXT : `alarms of ${command.acknowledges} acknowledged`;
+    case 'priority.request':
+      return `priority for ${command.group} at ${command.intersection}`;
+    case 'priority.checkOut':
+      return `priority for ${command.group} at ${command.intersection} ended`;
     case 'order.give':
       return `${formatTargets(command)}: override set: ${formatOverride(command)}${formatOrderDuration(command)}`;
     case 'order.end':
@@ -55,8 +62,9 @@ export const formatLogCommand = (command: Command): string => {
       return command.timetable
         ? 'plans follow an operator timetable'
         : 'plans revert to their configured hours';
-    case 'order.ready':
-      if (command.change) return `${command.node} has changed over at ${command.intersection}`;
+    case 'changeover.ready':
+      return `${command.node} has changed over at ${command.intersection}`;
+    case 'flash.ready':
       return `${command.node} has left normal signal operation at ${command.intersection}`;
     case 'right.rest':
       return `${command.intersection} may flash or go dark for an operator override`;

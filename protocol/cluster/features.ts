@@ -15,6 +15,7 @@ import type { Intersection } from '../district/district.ts';
 import type { Plan } from '../district/plan.ts';
 import { nodesOf } from '../district/queries.ts';
 import { formatList } from '../list-text.ts';
+import { decodeCommand } from './decoded-command.ts';
 import type { Command, Entry, Member, State } from './log-commands.ts';
 import { orderedLamps, targetsOf } from './orders.ts';
 import { isVacant, listRetiring } from './roster.ts';
@@ -49,7 +50,8 @@ export type NodeFeature = keyof typeof DESCRIPTIONS;
 export const NODE_FEATURES = Object.keys(DESCRIPTIONS) as readonly NodeFeature[];
 
 /** Returns the features that every member needs in order to apply `command`. */
-const findNeededFeatures = (command: Command, { members }: State): NodeFeature[] => {
+const findNeededFeatures = (written: Command, { members }: State): NodeFeature[] => {
+  const command = decodeCommand(written);
   switch (command.kind) {
     case 'order.give':
       return ['orders'];
@@ -60,29 +62,34 @@ const findNeededFeatures = (command: Command, { members }: State): NodeFeature[]
       return ['timetables'];
     case 'plan.adopt':
       return isTimedByGroup(command.plan, members) ? ['groupTiming'] : [];
-    case 'district.admit':
-      if (!command.change) return [];
+    case 'description.change':
       return [
         changesNodes(command, members) ? 'roster' : 'intersectionChanges',
         ...findDescriptionFeatures(command),
       ];
-    case 'district.dismiss':
-      return command.retire ? ['roster'] : [];
+    case 'roster.retire':
+      return ['roster'];
     case 'registers.begin':
     case 'merge.record':
       return ['registers'];
     // These commands exist in every release, or occur only during an order or a changeover.
     case 'term.open':
     case 'voters.change':
+    case 'member.admit':
+    case 'member.dismiss':
     case 'timescale.open':
     case 'right.enter':
     case 'right.grant':
     case 'right.rest':
     case 'right.release':
     case 'preempt.call':
-    case 'preempt.clear':
-    case 'priority.call':
-    case 'order.ready':
+    case 'preempt.end':
+    case 'alarm.acknowledge':
+    case 'merge.step':
+    case 'priority.request':
+    case 'priority.checkOut':
+    case 'flash.ready':
+    case 'changeover.ready':
     case 'contract.prepare':
     case 'contract.ready':
     case 'contract.switch':
@@ -116,10 +123,10 @@ const changesNodes = ({ intersection: to }: Member, members: readonly Member[]):
   members.some(({ intersection: from }) => to && from?.id === to.id && !hasSameNodes(from, to));
 
 /** Returns the members that `command` removes. They need not be able to apply it. */
-export const listRemovedMembers = (state: State, command: Command): Member[] => {
-  if (command.kind === 'district.dismiss' && command.retire)
-    return listRetiring(state, command.retire);
-  const to = command.kind === 'district.admit' && command.change && command.intersection;
+export const listRemovedMembers = (state: State, written: Command): Member[] => {
+  const command = decodeCommand(written);
+  if (command.kind === 'roster.retire') return listRetiring(state, command.retire);
+  const to = command.kind === 'description.change' && command.intersection;
   return state.members.filter(
     ({ node, intersection }) => to && intersection?.id === to.id && !nodesOf(to).includes(node),
   );

@@ -3,13 +3,13 @@
  * node id *and* its store id, so a node that has lost its disk is a different voter.
  */
 
-import { decodeCommand } from '../compatibility/preempt-clear.ts';
 import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
 import { planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
 import { timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
+import { decodeCommand } from './decoded-command.ts';
 import {
   changeIdSchema,
   changeoverSchema,
@@ -365,22 +365,25 @@ export const isOperatorCommand = (written: Command): boolean => {
     case 'plan.adopt':
     case 'timetable.set':
     case 'order.give':
-    case 'priority.call':
-    case 'district.dismiss':
+    case 'priority.request':
+    case 'priority.checkOut':
+    case 'member.dismiss':
+    case 'roster.retire':
+    case 'description.change':
     case 'contract.prepare':
     case 'contract.withdraw':
     case 'alarm.acknowledge':
     case 'merge.record':
     case 'merge.step':
       return true;
-    case 'district.admit':
-      return command.change !== undefined;
     case 'order.end':
       return command.untilMs === undefined;
     case 'preempt.call':
       return command.isLocal !== true;
-    case 'preempt.clear':
-    case 'order.ready':
+    case 'member.admit':
+    case 'preempt.end':
+    case 'flash.ready':
+    case 'changeover.ready':
     case 'contract.ready':
     case 'contract.switch':
     case 'right.enter':
@@ -401,7 +404,7 @@ export type NetworkCall = Extract<Command, { kind: 'preempt.call' | 'priority.ca
 /** True for the commands that start or renew a call whose time all nodes count down. */
 export const isNetworkCall = (command: Command): boolean =>
   (command.kind === 'preempt.call' && !command.isLocal) ||
-  (command.kind === 'priority.call' && !command.checksOut);
+  decodeCommand(command).kind === 'priority.request';
 
 /** True for the kinds of entry that only exist once all members keep registers. */
 export const needsRegisters = ({ kind }: Command): boolean =>

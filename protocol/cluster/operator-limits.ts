@@ -2,9 +2,9 @@
  * Permissions of a restricted operator key, such as the key of a gateway to a control room. A node
  * rejects any command signed with such a key unless the key's limits allow it.
  */
-import { type DecodedCommand, decodeCommand } from '../compatibility/preempt-clear.ts';
 import { idSchema } from '../district/district.ts';
 import { Type } from '../schema.ts';
+import { type DecodedCommand, decodeCommand } from './decoded-command.ts';
 import type { Command } from './log-commands.ts';
 import { targetsOf } from './orders.ts';
 
@@ -86,7 +86,8 @@ const requiredPermissionOf = (command: DecodedCommand): RequiredPermission | und
       return { command: 'acknowledge', intersections: [] };
     case 'preempt.call':
       return { command: 'preempt', intersections: [command.intersection] };
-    case 'priority.call':
+    case 'priority.request':
+    case 'priority.checkOut':
       return { command: 'priority', intersections: [command.intersection] };
     case 'plan.adopt':
       return { command: 'plan', intersections: command.plan.intersections.map(({ id }) => id) };
@@ -97,11 +98,31 @@ const requiredPermissionOf = (command: DecodedCommand): RequiredPermission | und
     case 'contract.prepare':
     case 'contract.withdraw':
       return { command: 'contract', intersections: ['the whole district'] };
-    case 'district.admit':
-      return command.change && command.intersection
-        ? { command: 'change', intersections: [command.intersection.id] }
-        : undefined;
-    default:
+    case 'description.change':
+      return (
+        command.intersection && { command: 'change', intersections: [command.intersection.id] }
+      );
+    // Only an unrestricted key may give these.
+    case 'roster.retire':
+    case 'member.dismiss':
+    case 'merge.record':
+    case 'merge.step':
+      return undefined;
+    // These are no operator commands (`isOperatorCommand`).
+    case 'preempt.end':
+    case 'term.open':
+    case 'registers.begin':
+    case 'voters.change':
+    case 'member.admit':
+    case 'flash.ready':
+    case 'changeover.ready':
+    case 'contract.ready':
+    case 'contract.switch':
+    case 'timescale.open':
+    case 'right.enter':
+    case 'right.grant':
+    case 'right.release':
+    case 'right.rest':
       return undefined;
   }
 };

@@ -7,6 +7,7 @@
  */
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { HISTORY_MAX, readAudit } from '../../protocol/cluster/audit.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
 import { orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
@@ -51,8 +52,9 @@ const listSubjects = (command: Command): string[] => {
     return targetsOf(command).map((id) => `lamps ${id}`);
   }
   if (command.kind === 'district.admit') return [`description ${command.intersection?.id}`];
-  const retired = command.kind === 'district.dismiss' ? command.retire?.intersections : [];
-  return (retired ?? []).flatMap((id) => [`lamps ${id}`, `description ${id}`, `roster ${id}`]);
+  const decoded = decodeCommand(command);
+  const retired = decoded.kind === 'roster.retire' ? decoded.retire.intersections : [];
+  return retired.flatMap((id) => [`lamps ${id}`, `description ${id}`, `roster ${id}`]);
 };
 
 export class MaintenanceChecker {

@@ -5,6 +5,7 @@
  */
 import { applyOrder, endOrders } from '../../machines/replicated-state/orders.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
@@ -384,8 +385,9 @@ const applyCommitted = (
 const applyRetirement = (district: DistrictView, command: Command): void => {
   if (command.kind === 'district.admit' && !isVacant(command))
     updateNode(district, command, () => ({ isRetired: false }));
-  if (command.kind !== 'district.dismiss' || !command.retire) return;
-  const { nodes, intersections } = command.retire;
+  const decoded = decodeCommand(command);
+  if (decoded.kind !== 'roster.retire') return;
+  const { nodes, intersections } = decoded.retire;
   for (const { node, intersection = '' } of district.nodes.values()) {
     if (nodes.includes(node) || intersections.includes(intersection))
       updateNode(district, { node }, () => ({ isRetired: true }));
@@ -399,10 +401,11 @@ const restoreRetirements = (district: DistrictView, { retired = [], members }: S
   }
 };
 
-const applyOrderCommand = (orders: readonly Order[], command: Command): readonly Order[] => {
-  if (command.kind === 'district.dismiss') {
+const applyOrderCommand = (orders: readonly Order[], written: Command): readonly Order[] => {
+  const command = decodeCommand(written);
+  if (command.kind === 'roster.retire') {
     return orders.filter(
-      ({ intersection }) => !command.retire?.intersections.includes(intersection),
+      ({ intersection }) => !command.retire.intersections.includes(intersection),
     );
   }
   const state = { voters: [], members: [], orders: [...orders] };

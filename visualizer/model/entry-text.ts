@@ -1,5 +1,6 @@
 /** The text of a log entry in the Cluster view. Unlike the history, it compares admissions. */
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { LogEntry } from './district-view.ts';
@@ -13,8 +14,12 @@ const DIFFERENCES = [
 ] as const;
 
 /** Formats an entry of `log`. A node's further admission says how it differs from the last one. */
-export const formatEntry = ({ index, command }: LogEntry, log: readonly LogEntry[]): string => {
-  if (command.kind !== 'district.admit' || command.change) return formatLogCommand(command);
+export const formatEntry = (
+  { index, command: written }: LogEntry,
+  log: readonly LogEntry[],
+): string => {
+  const command = decodeCommand(written);
+  if (command.kind !== 'member.admit') return formatLogCommand(written);
   if (command.features?.includes(LEAVING)) return `${command.node} asks to be retired`;
   const earlier = log.findLast(
     (one) =>
@@ -22,7 +27,7 @@ export const formatEntry = ({ index, command }: LogEntry, log: readonly LogEntry
       (one.command.kind === 'district.admit' || one.command.kind === 'district.dismiss') &&
       one.command.node === command.node,
   );
-  if (earlier?.command.kind !== 'district.admit') return formatLogCommand(command);
+  if (earlier?.command.kind !== 'district.admit') return formatLogCommand(written);
   const former = earlier.command;
   const differences = DIFFERENCES.flatMap(([field, text]) =>
     canonicalJson(former[field] ?? null) === canonicalJson(command[field] ?? null) ? [] : text,

@@ -5,6 +5,7 @@
  */
 
 import { formatLogCommand, MERGE_TEXT } from '../../protocol/cluster/command-text.ts';
+import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
@@ -213,14 +214,15 @@ const findEpisode = (before: DistrictView, line: JournalLine): Episode | undefin
     return undefined;
   const { command, index } = event;
   const commit = { fromMs: t, index, settledMs: t };
-  if (command.kind !== 'district.dismiss' || !command.retire?.nodes.length)
+  const decoded = decodeCommand(command);
+  if (decoded.kind !== 'roster.retire' || decoded.retire.nodes.length === 0)
     return { kind: 'command', title: formatCommandTitle(formatLogCommand(command)), ...commit };
-  const faults = command.retire.nodes.map((id): Incident => ({ kind: 'retired', node: id }));
+  const faults = decoded.retire.nodes.map((id): Incident => ({ kind: 'retired', node: id }));
   return {
     kind: 'retirement',
     title: formatTitle(faults),
     faults,
-    leaver: command.node,
+    leaver: decoded.node,
     ...commit,
   };
 };

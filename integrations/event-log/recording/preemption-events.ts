@@ -4,6 +4,7 @@
  */
 import { findEffectiveCommand } from '../../../machines/intersection-model/active-calls.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   PREEMPT_CALL,
@@ -71,12 +72,18 @@ export const createPreemptionEvents = ({
     return [{ at, code: CODES[call.kind].end, parameter: numberOf(call.group) }];
   };
 
-  const handleCommand = (command: Command, sinceMs: number, at: number): CabinetEvent[] => {
-    if (command.kind === 'preempt.clear') return endCall(command.id, at);
-    if (command.kind !== 'preempt.call' && command.kind !== 'priority.call') return [];
+  const handleCommand = (written: Command, sinceMs: number, at: number): CabinetEvent[] => {
+    const command = decodeCommand(written);
+    if (command.kind === 'preempt.end') return endCall(command.id, at);
+    if (
+      command.kind !== 'preempt.call' &&
+      command.kind !== 'priority.request' &&
+      command.kind !== 'priority.checkOut'
+    )
+      return [];
     if (command.intersection !== intersection.id || !isKnown(command.group)) return [];
     const { id, group, forS } = command;
-    if (command.kind === 'priority.call' && command.checksOut) return endCall(id, at);
+    if (command.kind === 'priority.checkOut') return endCall(id, at);
     const startMs = sinceMs + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
     const [fromMs, untilMs] = [Math.max(at, startMs), startMs + forS * 1000];
     if (untilMs <= at) return endCall(id, at);

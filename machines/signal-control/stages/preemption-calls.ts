@@ -8,8 +8,13 @@
  * input survives a node restart. A transit call adjusts a green once and does not preempt.
  */
 
+import {
+  type Decoded,
+  type DecodedCommand,
+  decodeCommand,
+} from '../../../protocol/cluster/decoded-command.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import type { Command, Preemption } from '../../../protocol/cluster/log-commands.ts';
+import type { Preemption } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   type CallTiming,
@@ -85,7 +90,10 @@ export const applyCallEvent = (
       }
       const effective = current && findEffectiveCommand(current, timing);
       if (!effective) return calls;
-      return applyCommand(calls, effective.command, { intersection, at: effective.sinceMs });
+      return applyCommand(calls, decodeCommand(effective.command), {
+        intersection,
+        at: effective.sinceMs,
+      });
     }
   }
 };
@@ -132,7 +140,7 @@ const applyInput = (
 
 const applyCommand = (
   calls: readonly Call[],
-  command: Command,
+  command: DecodedCommand,
   scope: CallScope,
 ): readonly Call[] => {
   switch (command.kind) {
@@ -141,9 +149,10 @@ const applyCommand = (
       const others = without(calls, isDistrictCall(command.id));
       return sortAndLimit([...others, createDistrictCall(command, scope)]);
     }
-    case 'preempt.clear':
+    case 'preempt.end':
       return without(calls, isDistrictCall(command.id));
-    case 'priority.call':
+    case 'priority.request':
+    case 'priority.checkOut':
       if (!isAtIntersection(command, scope.intersection)) return calls;
       return applyPriorityCall(calls, command, scope.at);
     default:
@@ -157,16 +166,16 @@ const applyCommand = (
  */
 const applyPriorityCall = (
   calls: readonly Call[],
-  { id, group, forS, etaS, checksOut }: Extract<Command, { kind: 'priority.call' }>,
+  { kind, id, group, forS, etaS }: Decoded<'priority.request' | 'priority.checkOut'>,
   at: number,
 ): readonly Call[] => {
   const isSame = (call: Call) =>
     call.kind === 'transit' &&
     (call.arrivalMs === undefined
-      ? etaS === undefined && !checksOut && call.group === group
+      ? etaS === undefined && kind === 'priority.request' && call.group === group
       : call.id === id);
   const others = without(calls, isSame);
-  if (checksOut) return others;
+  if (kind === 'priority.checkOut') return others;
   const call: Call = {
     id,
     kind: 'transit',

@@ -13,6 +13,7 @@ import {
   electorateMachine,
 } from '../../../machines/consensus/electorate.ts';
 import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
+import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import {
@@ -129,14 +130,15 @@ const findCommitted = ({ events }: Transition): Command | undefined =>
   events.find((event) => event.type === 'replica.committed')?.command;
 
 const intersectionStays = (transition: Transition): string | undefined => {
-  const command = findCommitted(transition);
-  if (!command) return undefined;
+  const committed = findCommitted(transition);
+  if (!committed) return undefined;
+  const command = decodeCommand(committed);
   const before = electorateOf(transition.before).state;
   const after = electorateOf(transition.after).state;
   const isRetirement =
-    command.kind === 'district.dismiss' && command.retire?.intersections.includes('x');
+    command.kind === 'roster.retire' && command.retire.intersections.includes('x');
   if (isRetirement || !descriptionOf(before, 'x')) return undefined;
-  const described = 'change' in command ? [command.intersection] : [];
+  const described = command.kind === 'description.change' ? [command.intersection] : [];
   const approved = [descriptionOf(before, 'x'), ...described].map((one) => canonicalJson(one));
   if (!approved.includes(canonicalJson(descriptionOf(after, 'x'))))
     return 'x loses its agreed description';

@@ -1,5 +1,6 @@
 /** Table of the entries whose commit the journal has recorded, newest first. */
 import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
+import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { listClusters, logOf } from '../../model/clusters.ts';
 import type { LogEntry } from '../../model/district-view.ts';
@@ -65,7 +66,7 @@ const describeSubject = (entry: LogEntry, log: readonly LogEntry[]): string => {
   if (command.kind === 'district.admit') return formatEntry(entry, log);
   if ('plan' in command) return `${command.plan.id}, cycle ${command.plan.cycleS} s`;
   if ('voters' in command) return command.voters.map(({ node }) => node).join(' ');
-  if ('retire' in command) return formatLogCommand(command);
+  if (decodeCommand(command).kind === 'roster.retire') return formatLogCommand(command);
   if (command.kind === 'term.open') return command.leader;
   if ('intersection' in command && typeof command.intersection === 'string') {
     return `${command.intersection}${'group' in command ? ` ${command.group}` : ''}`;
