@@ -17,7 +17,7 @@ import { electorateMachine } from './consensus/electorate.ts';
 import { leaseMachine } from './consensus/lease.ts';
 import { progressMachine } from './consensus/progress.ts';
 import { replicaMachine } from './consensus/replica.ts';
-import { replayLog } from './consensus/stored-log.ts';
+import { findLastUnappliedIndex, replayLog } from './consensus/stored-log.ts';
 import { timekeeperMachine } from './consensus/timekeeper.ts';
 import { coordinationMachine } from './coordination/coordination.ts';
 import { recoverStoredPlan } from './coordination/stored-plan.ts';
@@ -328,6 +328,7 @@ export const nodeMachine = setup({
             links: context.links.filter((link) => !('district' in link)),
             ...(context.features && { features: context.features }),
             isObserver: context.isObserver,
+            pendingIndex: findLastUnappliedIndex(context.stored.log),
           }),
         },
         { src: 'electorate', systemId: 'electorate', input: ({ context }) => memberInput(context) },

@@ -119,7 +119,7 @@ export const formatLogLine = (
 
 /**
  * Creates a function that returns false for an admission that would read like the node's previous
- * one. A node repeats its request until it has received the commit, so the log may hold several.
+ * one. A node repeats its request if the leader's response is late, so the log may hold several.
  */
 export const createAdmissionFilter = (): ((line: JournalLine) => boolean) => {
   const textByNode = new Map<string, string>();

@@ -20,6 +20,12 @@ export const replayLog = (
   };
 };
 
+/** Returns the index of the last entry that the stored snapshot does not cover, or 0 if none. */
+export const findLastUnappliedIndex = ({ base, first, entries }: StoredLog): number => {
+  const last = first + entries.length - 1;
+  return last > (base?.index ?? 0) ? last : 0;
+};
+
 const parseIndex = (key: string): number =>
   key === LOG_END ? Number.POSITIVE_INFINITY : Number(key.slice(logKey(0).indexOf('/') + 1));
 

@@ -9,9 +9,13 @@
  * vote may be needed to remove it from the voters, and an operator's change may name it later.
  * So does a node that waits for its district, until the log contains its intersection: a registration
  * would offer its file.
+ *
+ * The leader appends every proposal, also a repeated one. So the node does not propose while an entry
+ * that it has yet to apply may be its registration: an entry of its stored log, or the one that the
+ * leader has accepted. A proposal without a response is repeated, because it may have been lost.
  */
 
-import { assertEvent, assign, emit, not, setup } from 'xstate';
+import { and, assertEvent, assign, emit, not, setup } from 'xstate';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../protocol/cluster/log-commands.ts';
@@ -33,6 +37,8 @@ export interface EnrolmentInput extends StatusInput {
   readonly isObserver?: boolean;
   /** The features that the node and its cabinet support (`protocol/cluster/features.ts`). */
   readonly features?: readonly string[];
+  /** The last log entry that may be this node's registration and is not applied yet, or 0. */
+  readonly pendingIndex?: number;
 }
 
 export type Events = FactOf<
@@ -51,6 +57,8 @@ export interface Context extends Omit<EnrolmentInput, keyof StatusInput> {
 }
 
 const TICKET = 1;
+/** Limits the wait for an entry, in retry intervals, because a new leader may have discarded it. */
+const COMMIT_RETRIES_MAX = 5;
 
 /**
  * Matches the rejection of a description that differs from the district's. The answers of released
@@ -97,7 +105,10 @@ export const enrolmentMachine = setup({
     events: Events;
     emitted: Emitted;
   },
-  delays: { retry: ({ context }) => context.timing.retryMs },
+  delays: {
+    retry: ({ context }) => context.timing.retryMs,
+    commitTimeout: ({ context }) => COMMIT_RETRIES_MAX * context.timing.retryMs,
+  },
   guards: {
     isWaitingForDistrict: ({ context }) => withholdsFile(context.status),
     isParticipant: ({ context }) => context.isObserver !== true,
@@ -139,7 +150,18 @@ export const enrolmentMachine = setup({
       );
       return event.owner === 'enrolment' && isFinal && !event.transient;
     },
+    isAccepted: ({ event }) => {
+      assertEvent(event, 'replica.answered');
+      return event.owner === 'enrolment' && event.index !== undefined;
+    },
+    hasPendingEntry: ({ context }) =>
+      context.isObserver !== true && (context.pendingIndex ?? 0) > 0,
+    isPendingEntryApplied: ({ context: { pendingIndex = 0 }, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
+      return event.index >= pendingIndex;
+    },
     isEligible: not('isExcluded'),
+    isStillUnregistered: and(['isPendingEntryApplied', 'isEligible']),
   },
   actions: {
     requestAdmission: emit(({ context }) => {
@@ -149,6 +171,10 @@ export const enrolmentMachine = setup({
     recordDriver: assign(({ event }) => {
       assertEvent(event, 'lamps.ready');
       return { lacksOverrides: event.canOverride === false };
+    }),
+    recordPendingEntry: assign(({ event }) => {
+      assertEvent(event, 'replica.answered');
+      return { pendingIndex: event.index ?? 0 };
     }),
     reportEnrolled: emit({ type: 'enrolment.enrolled' as const }),
     reportRejected: emit(({ event }) => {
@@ -201,11 +227,18 @@ export const enrolmentMachine = setup({
           guard: 'isAdmitted',
           target: 'enrolled',
         },
-        'election.elected': {
-          description: 'A leader is known, and this node is not an observer.',
-          guard: 'isParticipant',
-          target: 'asking',
-        },
+        'election.elected': [
+          {
+            description: 'A leader is known, and the stored log may contain the registration.',
+            guard: 'hasPendingEntry',
+            target: 'applying',
+          },
+          {
+            description: 'A leader is known, and this node is not an observer.',
+            guard: 'isParticipant',
+            target: 'asking',
+          },
+        ],
       },
     },
     asking: {
@@ -229,12 +262,52 @@ export const enrolmentMachine = setup({
           guard: 'isAdmitted',
           target: 'enrolled',
         },
-        'replica.answered': {
-          description: 'The leader has rejected the registration permanently.',
-          guard: 'isRejected',
-          target: 'refused',
-          actions: 'reportRejected',
-        },
+        'replica.answered': [
+          {
+            description: 'The leader has rejected the registration permanently.',
+            guard: 'isRejected',
+            target: 'refused',
+            actions: 'reportRejected',
+          },
+          {
+            description: 'The leader has appended the registration.',
+            guard: 'isAccepted',
+            target: 'applying',
+            actions: 'recordPendingEntry',
+          },
+        ],
+      },
+    },
+    applying: {
+      description: 'Waits for the commit of entries that may contain the registration.',
+      after: {
+        commitTimeout: { description: 'The entries may have been discarded.', target: 'asking' },
+      },
+      on: {
+        'replica.restored': [
+          {
+            description: 'The snapshot contains this registration.',
+            guard: 'isAdmitted',
+            target: 'enrolled',
+          },
+          {
+            description: 'The snapshot covers the entries, without this registration.',
+            guard: 'isStillUnregistered',
+            target: 'asking',
+          },
+        ],
+        'replica.committed': [
+          {
+            description: 'The registration is committed.',
+            guard: 'isAdmitted',
+            target: 'enrolled',
+          },
+          {
+            description: 'The entries are committed, without this registration.',
+            guard: 'isStillUnregistered',
+            target: 'asking',
+          },
+        ],
       },
     },
     enrolled: {

@@ -29,6 +29,7 @@ const intersection = {
 
 const starts = {
   'a node': { id: 'b', store: 'sb', timing, intersection, links: [] },
+  'a restarted node': { id: 'b', store: 'sb', timing, intersection, links: [], pendingIndex: 2 },
   'a board that waits': {
     id: 'b', store: 'sb', timing, intersection, links: [], status: 'awaitingDistrict',
   },
@@ -74,6 +75,9 @@ const events = {
   'replica.answered, index 1, owner enrolment': {
     ...usual['replica.answered'], owner: 'enrolment', index: 1,
   },
+  'replica.answered, index 1, owner enrolment, transient false': {
+    ...usual['replica.answered'], owner: 'enrolment', index: 1, transient: false,
+  },
   'replica.answered, owner enrolment': { ...usual['replica.answered'], owner: 'enrolment' },
   'replica.answered, owner enrolment, problems no': {
     ...usual['replica.answered'], owner: 'enrolment', problems: ['no'],
@@ -102,6 +106,14 @@ const events = {
   },
   'replica.committed, command district.dismiss b': {
     ...usual['replica.committed'], command: { kind: 'district.dismiss', node: 'b' },
+  },
+  'replica.restored, index 2': { ...usual['replica.restored'], index: 2 },
+  'replica.restored, index 2, state a b c none b': {
+    ...usual['replica.restored'], index: 2,
+    state: {
+      voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
+      members: [], retired: [{ node: 'b', store: 'sb' }],
+    },
   },
   'replica.restored, state a b c b': {
     ...usual['replica.restored'],
@@ -159,9 +171,19 @@ given('a node', `
   replica.committed, command district.admit b → stays
   replica.committed, command district.admit a → stays
   replica.restored, state a b c none b → excluded
+  replica.restored, index 2 → stays
+  replica.restored, index 2, state a b c none b → excluded
   replica.committed, command district.admit a, state none none b → excluded
   replica.committed, command district.dismiss b → stays
   replica.answered, owner enrolment, problems no, transient false → stays
+  replica.answered, index 1, owner enrolment, transient false → stays
+`);
+
+given('a restarted node', `
+  starts in waiting; status = unverified
+  election.elected → applying; commitTimeout of applying in 3000 ms
+  election.elected, term 2 → applying; commitTimeout of applying in 3000 ms
+  election.elected, leader b → applying; commitTimeout of applying in 3000 ms
 `);
 
 given('a board that waits', `
@@ -183,6 +205,8 @@ given('a board that waits', `
     says replica.request of 537 characters, digest a59231b4cbb31997
     retry of asking in 600 ms
   replica.restored, state a b c none b → stays
+  replica.restored, index 2 → stays
+  replica.restored, index 2, state a b c none b → stays
   replica.committed, command district.admit a, state none none b → stays
   replica.committed, command district.dismiss b → asking
     says replica.request of 537 characters, digest a59231b4cbb31997
@@ -211,7 +235,9 @@ given('a node; election.elected', `
   replica.answered, owner enrolment → stays
   replica.answered → stays
   replica.answered, owner enrolment, ticket 2 → stays
-  replica.answered, index 1, owner enrolment → stays
+  replica.answered, index 1, owner enrolment → applying
+    pendingIndex = 1
+    commitTimeout of applying in 3000 ms; no retry of asking
   replica.answered, owner enrolment, problems no → stays
   replica.answered, owner enrolment, transient false → stays
   replica.restored → stays
@@ -221,11 +247,16 @@ given('a node; election.elected', `
   replica.committed, command district.admit b → stays
   replica.committed, command district.admit a → stays
   replica.restored, state a b c none b → excluded; no retry of asking
+  replica.restored, index 2 → stays
+  replica.restored, index 2, state a b c none b → excluded; no retry of asking
   replica.committed, command district.admit a, state none none b → excluded; no retry of asking
   replica.committed, command district.dismiss b → stays
   replica.answered, owner enrolment, problems no, transient false → refused
     says enrolment.refused {reason: no}
     no retry of asking
+  replica.answered, index 1, owner enrolment, transient false → applying
+    pendingIndex = 1
+    commitTimeout of applying in 3000 ms; no retry of asking
   wait → stays
     says replica.request of 537 characters, digest a59231b4cbb31997
     retry of asking in 600 ms
@@ -252,6 +283,10 @@ given('a node; replica.restored, state a b c b', `
     retry of asking in 600 ms
   replica.committed, command district.admit a → stays
   replica.restored, state a b c none b → excluded
+  replica.restored, index 2 → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms
+  replica.restored, index 2, state a b c none b → excluded
   replica.committed, command district.admit a, state none none b → excluded
   replica.committed, command district.dismiss b → asking
     says replica.request of 537 characters, digest a59231b4cbb31997
@@ -266,6 +301,30 @@ given('a node; replica.restored, state a b c none b', `
   replica.restored, state a b c b (2) → asking
     says replica.request of 537 characters, digest a59231b4cbb31997
     retry of asking in 600 ms
+  replica.restored, index 2 → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms
+`);
+
+given('a restarted node; election.elected', `
+  in applying
+  replica.restored → stays
+  replica.restored, state a b c b → enrolled; says enrolment.enrolled; no commitTimeout of applying
+  replica.restored, state a b c b (2) → stays
+  replica.committed → enrolled; says enrolment.enrolled; no commitTimeout of applying
+  replica.committed, command district.admit b → stays
+  replica.committed, command district.admit a → stays
+  replica.restored, state a b c none b → excluded; no commitTimeout of applying
+  replica.restored, index 2 → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms; no commitTimeout of applying
+  replica.restored, index 2, state a b c none b → excluded; no commitTimeout of applying
+  replica.committed, command district.admit a, state none none b → excluded
+    no commitTimeout of applying
+  replica.committed, command district.dismiss b → stays
+  wait → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms; no commitTimeout of applying
 `);
 
 given('a board that waits; lamps.ready, canOverride false', `
@@ -278,6 +337,7 @@ given('a board that waits; replica.restored, state a b c b', `
   in asking
   replica.restored → excluded; no retry of asking
   replica.restored, state a b c b (2) → excluded; no retry of asking
+  replica.restored, index 2 → excluded; no retry of asking
 `);
 
 given('an observer; replica.restored, state a b c b (2)', `
@@ -303,16 +363,39 @@ given('a node; lamps.ready, canOverride false; replica.restored, state a b c b',
     retry of asking in 600 ms
 `);
 
+given('a node; election.elected; replica.answered, index 1, owner enrolment', `
+  in applying
+  replica.committed, command district.admit b → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms; no commitTimeout of applying
+  replica.committed, command district.admit a → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms; no commitTimeout of applying
+  replica.committed, command district.admit a, state none none b → excluded
+    no commitTimeout of applying
+  replica.committed, command district.dismiss b → asking
+    says replica.request of 537 characters, digest a59231b4cbb31997
+    retry of asking in 600 ms; no commitTimeout of applying
+`);
+
 given('a node; election.elected; replica.answered, owner enrolment, problems no, transient false', `
   in refused
   replica.restored → stays
   replica.committed → stays
 `);
 
+given('a board that waits; replica.restored, state a b c b; replica.answered, index 1, owner enrolment', `
+  in applying
+  replica.restored → excluded; no commitTimeout of applying
+  replica.restored, state a b c b (2) → excluded; no commitTimeout of applying
+  replica.restored, index 2 → excluded; no commitTimeout of applying
+`);
+
 given('a board that waits; replica.restored, state a b c b × 2', `
   in enrolled
   replica.restored → excluded
   replica.restored, state a b c b (2) → excluded
+  replica.restored, index 2 → excluded
 `);
 
 given('an observer; replica.restored, state a b c b (2); lamps.ready, canOverride false', `
@@ -323,4 +406,25 @@ given('an observer; replica.restored, state a b c b (2); lamps.ready, canOverrid
   replica.committed, command district.admit b → enrolled
     says enrolment.enrolled
     no retry of asking
+`);
+
+given('a node; election.elected; replica.answered, index 1, owner enrolment; replica.committed, command district.admit b', `
+  in asking
+  replica.answered, index 1, owner enrolment → applying
+    commitTimeout of applying in 3000 ms; no retry of asking
+`);
+
+given('an observer; replica.restored, state a b c b (2); lamps.ready, canOverride false; replica.answered, index 1, owner enrolment', `
+  in applying
+  replica.restored, state a b c b → stays
+  replica.restored, state a b c b (2) → enrolled
+    says enrolment.enrolled
+    no commitTimeout of applying
+  replica.committed → asking
+    says replica.request {owner: enrolment, ticket: 1, command: {kind: district.admit, node: b,
+      store: sb, links: []}}
+    retry of asking in 600 ms; no commitTimeout of applying
+  replica.committed, command district.admit b → enrolled
+    says enrolment.enrolled
+    no commitTimeout of applying
 `);

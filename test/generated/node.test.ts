@@ -71,7 +71,7 @@ given('a node', `
     spawns 10.node.running from replica with 560 characters, digest 3ab251126ad7cf45
     spawns 11.node.running from progress with 467 characters, digest 89d5de77c9a08f22
     spawns 12.node.running from lease with 467 characters, digest 89d5de77c9a08f22
-    spawns 13.node.running from enrolment with 943 characters, digest 83addc2bcdd79102
+    spawns 13.node.running from enrolment with 960 characters, digest 738474a2988e1b09
     spawns 14.node.running from electorate with 467 characters, digest 89d5de77c9a08f22
     spawns 15.node.running from timekeeper with 483 characters, digest 1018ba5b2150e727
     spawns 16.node.running from timebase with 534 characters, digest e290207d226cb00f

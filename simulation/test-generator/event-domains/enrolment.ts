@@ -17,6 +17,7 @@ const retired = [{ node: self.id, store: self.store }];
 export const enrolment: EventDomain = {
   starts: {
     'a node': { ...self, intersection: soleIntersection, links: [] },
+    'a restarted node': { ...self, intersection: soleIntersection, links: [], pendingIndex: 2 },
     'a board that waits': {
       ...self,
       intersection: soleIntersection,
@@ -39,6 +40,8 @@ export const enrolment: EventDomain = {
     committedEvent(admit('b')),
     committedEvent(admit('a')),
     restoredEvent({ retired }),
+    restoredEvent({}, 2),
+    restoredEvent({ retired }, 2),
     { ...committedEvent(admit('a')), state: { voters: [], members: [], retired } },
     committedEvent({ kind: 'district.dismiss', node: 'b' }),
     {
@@ -46,6 +49,14 @@ export const enrolment: EventDomain = {
       owner: 'enrolment',
       ticket: 1,
       problems: ['no'],
+      transient: false,
+    },
+    {
+      type: 'replica.answered',
+      owner: 'enrolment',
+      ticket: 1,
+      index: 1,
+      problems: [],
       transient: false,
     },
   ],

@@ -45,6 +45,7 @@ const answered = (problems: string[], transient = false, owner = 'enrolment') =>
   problems,
   transient,
 });
+const accepted = (index: number) => ({ ...answered([]), index });
 const admissionRequest = {
   type: 'replica.request',
   owner: 'enrolment',
@@ -82,9 +83,39 @@ describe('a node', () => {
     {
       proves: 'is not enrolled by a successful response before the commit',
       given: [elected('a', 1)],
-      when: answered([]),
+      when: accepted(1),
       emits: [],
-      state: 'asking',
+      state: 'applying',
+    },
+    {
+      proves: 'does not repeat an accepted request while the commit is slow',
+      given: [elected('a', 1), accepted(3), commits({ ...me, node: 'n2' })],
+      when: timing.retryMs * 4,
+      emits: [],
+    },
+    {
+      proves: 'is enrolled when the accepted entry is committed',
+      given: [elected('a', 1), accepted(1)],
+      when: commits(me),
+      emits: [{ type: 'enrolment.enrolled' }],
+    },
+    {
+      proves: 'repeats an accepted request if another entry is committed in its place',
+      given: [elected('a', 1), accepted(1)],
+      when: commits({ ...me, node: 'n2' }),
+      emits: [admissionRequest],
+    },
+    {
+      proves: 'repeats an accepted request if a later snapshot lacks it',
+      given: [elected('a', 1), accepted(1)],
+      when: restored(),
+      emits: [admissionRequest],
+    },
+    {
+      proves: 'repeats an accepted request that is never committed',
+      given: [elected('a', 1), accepted(1)],
+      when: timing.retryMs * 5,
+      emits: [admissionRequest],
     },
     {
       proves: 'is enrolled when its own description is committed',
@@ -160,6 +191,27 @@ describe('a node', () => {
       emits: [admissionRequest],
       state: 'asking',
     },
+  );
+});
+
+describe('a restarted node', () => {
+  prove(
+    () => new MachineRunner(enrolmentMachine, { ...input, pendingIndex: 1 }),
+    [
+      { proves: 'applies its stored log before it asks', when: elected('a', 1), emits: [] },
+      {
+        proves: 'is enrolled without a request by an entry of its stored log',
+        given: [elected('a', 1)],
+        when: commits(me),
+        emits: [{ type: 'enrolment.enrolled' }],
+      },
+      {
+        proves: 'requests admission if its stored log has another registration',
+        given: [elected('a', 1)],
+        when: commits({ ...me, features: ['old'] }),
+        emits: [admissionRequest],
+      },
+    ],
   );
 });
 
