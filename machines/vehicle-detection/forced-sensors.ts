@@ -16,7 +16,7 @@
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { streetOf } from '../../protocol/district/queries.ts';
+import { namesLane } from '../../protocol/district/queries.ts';
 import { crossingSensor, type SensorState } from './sensor-diagnostics.ts';
 
 export interface ForcedSensor {
@@ -33,7 +33,7 @@ export const extractForcedSensors = (orders: readonly Order[]): ForcedSensor[] =
 const matchesSensor =
   ({ sensor, lanes }: SensorState) =>
   ({ of }: ForcedSensor): boolean =>
-    of === sensor || lanes.some((lane) => lane === of || streetOf(lane) === of);
+    of === sensor || lanes.some((lane) => namesLane(of, lane));
 
 type Groups = Pick<Intersection, 'groups'>;
 
@@ -43,7 +43,7 @@ type Groups = Pick<Intersection, 'groups'>;
  */
 const groupsFrom = ({ groups }: Groups, from: string): string[] =>
   groups
-    .filter(({ movements = [] }) => movements.some((movement) => movement.from === from))
+    .filter(({ movements = [] }) => movements.some((movement) => namesLane(from, movement.from)))
     .map(({ id }) => id);
 
 /**

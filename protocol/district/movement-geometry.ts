@@ -113,8 +113,8 @@ const placeByStreetNames = (
  */
 const placeSynchroCrossings = (groups: readonly Group[], routes: readonly PlacedRoute[]) => {
   const junction = routes[0]?.junction ?? '';
-  if (!routes.every((route) => route.junction === junction && /\.[NESW]+-\d+$/.test(route.from)))
-    return [];
+  const isSynchroLeg = ({ from }: Route) => /\.[NESW]+-\d+$/.test(streetOf(from));
+  if (!routes.every((route) => route.junction === junction && isSynchroLeg(route))) return [];
   return groups.flatMap((group): PlacedCrossing[] => {
     const [, point = ''] = /^([NS][EW]|[NESW])[NESW]*-ped\d*$/.exec(group.id) ?? [];
     const parallel = group.movements ? undefined : parseArm(point);

@@ -78,6 +78,10 @@ export const findGroupsLosingProtection = (
  */
 export const streetOf = (lane: string): string => lane.replace(/_\d+$/, '');
 
+/** True if `name` is the id of a lane, or of the street that the lane belongs to. */
+export const namesLane = (name: string, lane: string): boolean =>
+  name === lane || name === streetOf(lane);
+
 /**
  * Default time limit for an override that forces a sensor or an input on or off. The limit is long
  * enough for a technician to repair a vehicle detector on a working day.

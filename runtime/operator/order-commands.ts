@@ -10,6 +10,7 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order, OrderKind } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { orderedFlashOf } from '../../protocol/district/flash-displays.ts';
+import { namesLane } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { listServingNodes } from './command-targets.ts';
 import type { DistrictSession } from './district-session.ts';
@@ -75,7 +76,8 @@ export const resolveOrder = async (
     await session.waitAt(intersectionId, hasReport, REPORT_TIMEOUT_MS);
     const sensors = nodes.flatMap((node) => reports.byNode.get(node)?.sensors ?? []);
     const lanes = found?.groups.flatMap(({ movements = [] }) => movements.map(({ from }) => from));
-    if (hasReport() && ![...sensors, ...(lanes ?? [])].includes(spec.of ?? '')) {
+    const { of = '' } = spec;
+    if (hasReport() && !sensors.includes(of) && !lanes?.some((lane) => namesLane(of, lane))) {
       const available =
         sensors.length > 0
           ? `it has ${[...new Set(sensors)].join(', ')}`

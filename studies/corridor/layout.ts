@@ -5,6 +5,10 @@
  */
 
 import { findUpstreamApproach } from '../../integrations/synchro/import/links.ts';
+import {
+  type ApproachLane,
+  listApproachLanes,
+} from '../../integrations/synchro/utdf/approach-lanes.ts';
 import type { Warn } from '../../integrations/synchro/utdf/cells.ts';
 import type { Controller } from '../../integrations/synchro/utdf/controllers.ts';
 import {
@@ -19,7 +23,6 @@ import {
   type Streets,
 } from '../../integrations/synchro/utdf/streets.ts';
 import { SynchroError, type Tables } from '../../integrations/synchro/utdf/tables.ts';
-import { type ApproachLane, listApproachLanes } from './approach-lanes.ts';
 
 /** One direction of the street between two neighbouring Synchro nodes. */
 export interface RoadLink {
@@ -117,7 +120,7 @@ const listUsableLanes = (streets: Streets, columns: readonly LaneColumn[], warn:
     const exit = findApproach(streets, node, to);
     return to !== '' && (lanes > 0 || volumeVph || !exit || streets.readLaneCount(exit) !== 0);
   });
-  const lanes = listApproachLanes(usable);
+  const lanes = listApproachLanes(usable, ({ volumeVph }) => Boolean(volumeVph));
   for (const column of columns) {
     const { node, key, to, volumeVph } = column;
     if (!volumeVph || lanes.some(({ movements }) => movements.includes(column))) continue;

@@ -40,7 +40,7 @@ const listMovements = (rows: Rows, controller: string, group: Group) =>
     const column = Object.keys(row('Dest Node')).find(
       (name) =>
         name[2] === 'TULR'['stlr'.indexOf(direction)] &&
-        row('Up ID')[name.slice(0, 2)] === from.split('-')[1] &&
+        row('Up ID')[name.slice(0, 2)] === from.split(/[-_]/)[1] &&
         row('Dest Node')[name] === to.split('-')[1],
     );
     if (!column) throw new Error(`the file has no movement from ${from} to ${to}`);

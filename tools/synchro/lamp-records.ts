@@ -39,7 +39,7 @@ export const findGroupId = (
     movements.some(
       ({ from, to, direction }) =>
         from.startsWith(`${node}.`) &&
-        from.endsWith(`-${upNode}`) &&
+        from.includes(`-${upNode}_`) &&
         to.endsWith(`-${destNode}`) &&
         direction === DIRECTIONS[column.charAt(2)],
     ),

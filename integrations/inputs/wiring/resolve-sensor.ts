@@ -51,6 +51,12 @@ const resolveContact = (
 
 const lanesOf = ({ movements = [] }: Group): string[] => movements.map(({ from }) => from);
 
+/** The name of an approach stands for all its lanes. */
+const expandApproach = (name: string, { lanes = [] }: Intersection): string[] => {
+  const own = lanes.filter(({ approach }) => approach === name).map(({ id }) => id);
+  return own.length === 0 || lanes.some(({ id }) => id === name) ? [name] : own;
+};
+
 const resolveDetector = (
   entry: ChannelEntry,
   intersection: Intersection,
@@ -58,7 +64,8 @@ const resolveDetector = (
 ): Sensor | undefined => {
   if (entry.lanes) rejectKeys(entry, ['lane'], 'a channel with lanes', report);
   if (entry.groups) rejectKeys(entry, ['group'], 'a channel with groups', report);
-  const lanes = [...new Set([entry.lanes ?? entry.lane ?? []].flat())];
+  const written = [...new Set([entry.lanes ?? entry.lane ?? []].flat())];
+  const lanes = [...new Set(written.flatMap((name) => expandApproach(name, intersection)))];
   if (lanes.length === 0) {
     report(undefined, `lacks lane; a ${entry.kind} needs the lane that it covers`);
     return undefined;
@@ -67,7 +74,7 @@ const resolveDetector = (
   if (entry.kind === 'loop') {
     rejectKeys(entry, ['nearM', 'farM'], 'a loop', report);
     const { distanceM = 0 } = entry;
-    const name = `${distanceM === 0 ? 'stopLine' : 'advance'} ${lanes.join(' ')}`;
+    const name = `${distanceM === 0 ? 'stopLine' : 'advance'} ${written.join(' ')}`;
     return { kind: 'loop', name, lanes, groups, distanceM };
   }
   rejectKeys(entry, ['distanceM', 'invert', 'debounceMs'], 'a zone', report);

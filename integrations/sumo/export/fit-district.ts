@@ -3,7 +3,9 @@
  * traffic light. One intersection may have several traffic lights, for example where one controller
  * serves both sides of a motorway.
  */
+
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { streetOf } from '../../../protocol/district/queries.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { extractLights, type Light, type Signal } from '../import/lights.ts';
@@ -43,7 +45,8 @@ export const fitDistrict = (
     for (const { id: group, kind, movements = [] } of groups) {
       for (const movement of movements) {
         const signals = findSignals(movement);
-        if (signals.length === 0) missing.push(`${group} (${movement.from} → ${movement.to})`);
+        if (signals.length === 0)
+          missing.push(`${group} (${streetOf(movement.from)} → ${movement.to})`);
         for (const { light: id, link } of signals) {
           const light = lightsById.get(id);
           if (!light) continue;
@@ -58,7 +61,7 @@ export const fitDistrict = (
     else if (missing.length > 0) {
       warnings.push({
         place: location,
-        message: `the network has no connection for ${formatList(missing)}`,
+        message: `the network has no connection for ${formatList([...new Set(missing)])}`,
       });
     }
     for (const [light, heads] of headsByLight) {

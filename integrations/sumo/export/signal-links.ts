@@ -8,6 +8,7 @@
  */
 import { appendTo } from '../../../protocol/collections.ts';
 import type { Group } from '../../../protocol/district/district.ts';
+import { streetOf } from '../../../protocol/district/queries.ts';
 import type { SumoConnection, SumoNetwork } from '../network/sumo-network.ts';
 
 export type Movement = NonNullable<Group['movements']>[number];
@@ -35,7 +36,7 @@ export const createSignalFinder = (network: SumoNetwork): ((movement: Movement) 
   return ({ from, to, direction }) => {
     const exact = byLanes.get(`${from} ${to}`);
     if (exact) return exact;
-    const [, node = '', source = ''] = LEG_PATTERN.exec(from) ?? [];
+    const [, node = '', source = ''] = LEG_PATTERN.exec(streetOf(from)) ?? [];
     const [, , target = ''] = LEG_PATTERN.exec(to) ?? [];
     const candidates = (byJunction.get(node) ?? []).filter((one) =>
       before(one.from).includes(source),

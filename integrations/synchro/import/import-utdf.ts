@@ -22,6 +22,7 @@ import { readStreets, type Streets } from '../utdf/streets.ts';
 import { readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { findUnreadColumns } from '../utdf/unread-columns.ts';
 import { convertController } from './intersection.ts';
+import { readSignalisedLanes, startOnLanes } from './lanes.ts';
 import { findLinks } from './links.ts';
 import { buildSignalGroups } from './signal-groups.ts';
 import { findTimelineProblem } from './timeline.ts';
@@ -179,7 +180,9 @@ const importController = (filed: Controller, { later, streets, warn }: ImportCon
     warn({ place: id, message: `the timing plans differ in ${differing}; all use the longest` });
   }
   const first = withLongestTimes(filed, versions);
-  const lamps = buildSignalGroups(first).map((one) => {
+  const lanes = readSignalisedLanes(first, streets, warn);
+  const groups = buildSignalGroups(first).map((one) => startOnLanes(one, lanes));
+  const lamps = groups.map((one) => {
     // Turning traffic slows down, so only a through movement has the speed of its approach.
     const through = one.movements.find(({ turn }) => turn === 's');
     const speedMps = through && streets.readSpeedMps(through);
@@ -188,5 +191,6 @@ const importController = (filed: Controller, { later, streets, warn }: ImportCon
   const timings = others.map((other) => withLongestTimes(other, versions));
   const { description, parts, remarks } = convertController([first, ...timings], lamps);
   for (const message of remarks) warn({ place: id, message });
-  return { id, nodes, lamps, description, parts };
+  const detected = lanes.length > 0 && { lanes: lanes.map(({ lane }) => lane) };
+  return { id, nodes, lamps, description: { ...description, ...detected }, parts };
 };

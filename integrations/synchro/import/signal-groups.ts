@@ -30,6 +30,10 @@ const DUMMY_TIME_MIN_S = 0.5;
 export const timingPhasesOf = ({ protectedBy, permittedBy }: GroupPhases): readonly number[] =>
   protectedBy.length > 0 ? protectedBy : permittedBy;
 
+/** Names the approach of a movement, such as `1.W-10` for the west leg of node 1, from node 10. */
+export const approachNameOf = ({ node, heading, from }: Movement): string =>
+  `${node}.${HEADINGS[heading]}-${from}`;
+
 export const buildSignalGroups = (controller: Controller): PhasedGroup[] => {
   const timeline = buildTimeline(controller);
   const sets = groupMovements(controller);
@@ -111,7 +115,7 @@ const describeVehicleGroup = (set: MovementSet, controller: Controller, timeline
     ...(set.protectedBy.length > 0 && describeRecall(own)),
     movements: set.movements.map((movement) => ({
       link: controller.movements.indexOf(movement),
-      from: `${movement.node}.${HEADINGS[movement.heading]}-${movement.from}`,
+      from: approachNameOf(movement),
       to: `${movement.node}.${defaultExitOf(movement)}-${movement.to}`,
       direction: movement.turn,
     })),

@@ -119,14 +119,17 @@ export const readThroughLanes = (tables: Tables, node: string, heading: string) 
   );
 };
 
-const readGeometry = (cells: Cells, unitM: number) => {
+export const readSharing = (cells: Cells): Pick<LaneColumn, 'sharesLeft' | 'sharesRight'> => {
   const shared = cells.optional('Shared', integers(0, 3)) ?? 0;
+  return { sharesLeft: shared % 2 === 1, sharesRight: shared >= 2 };
+};
+
+const readGeometry = (cells: Cells, unitM: number) => {
   const width = cells.optional('Width', { min: 1, max: 100 });
   const storage = cells.optional('Storage', { min: 0, max: 100_000 });
   return {
     lanes: cells.expected('Lanes', LANE_COUNTS, 'it has no lane of its own') ?? 0,
-    sharesLeft: shared % 2 === 1,
-    sharesRight: shared >= 2,
+    ...readSharing(cells),
     widthM: width === undefined ? STANDARD_LANE_WIDTH_M : width * unitM,
     storageM: storage ? storage * unitM : undefined,
     storageLanes: storage ? cells.optional('StLanes', LANE_COUNTS) : undefined,

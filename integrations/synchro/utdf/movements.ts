@@ -9,6 +9,8 @@ export type Turn = 's' | 'r' | 'l' | 't';
 /** A movement through a Synchro node. Heading `nb` means northbound before the turn. */
 export interface Movement {
   readonly node: string;
+  /** The column of [Lanes] in lower case, such as `nbl`. */
+  readonly column: string;
   readonly heading: Heading;
   readonly turn: Turn;
   /** `from` is the upstream Synchro node of the movement, and `to` is the downstream node. */
@@ -109,7 +111,7 @@ export const readMovements = (
     const to = cells.text('Dest Node') ?? '';
     const from = upstream?.get(heading) ?? '';
     const exit = findExit(tables, { node, to });
-    return { node, heading, turn, from, to, exit, protectedBy, permittedBy };
+    return { node, column: key, heading, turn, from, to, exit, protectedBy, permittedBy };
   });
 };
 

@@ -3,6 +3,7 @@
  * more intersections. For each direction, it lists the signal groups that control through traffic.
  */
 import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
+import { streetOf } from '../../../protocol/district/queries.ts';
 import type { Streets } from '../district-view.ts';
 import { direction, layOutIntersections, type Vector } from '../geometry.ts';
 
@@ -247,7 +248,7 @@ const findThroughGroups = (
 
 /** The geometry places a group of one approach. If that is not straight ahead, it is a side street. */
 const mayServeTwoApproaches = ({ movements }: Group): boolean =>
-  !movements || new Set(movements.map(({ from }) => from)).size > 1;
+  !movements || new Set(movements.map(({ from }) => streetOf(from))).size > 1;
 
 const formatHeading = ({ x, y }: Vector): string => {
   if (Math.abs(x) >= Math.abs(y)) return x >= 0 ? 'eastbound' : 'westbound';

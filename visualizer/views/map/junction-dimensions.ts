@@ -2,6 +2,7 @@
  * Sets the distances along the arms of an intersection, so that no arm's signals overlap another's,
  * and arranges the junctions of an intersection that has several.
  */
+import { streetOf } from '../../../protocol/district/queries.ts';
 import { dot } from '../../../simulation/traffic/approaches.ts';
 import type { Vector } from '../../model/geometry.ts';
 import { ARROW_DEPTH, type Arm, CROSSING_DEPTH, HEAD_DEPTH } from './arm.ts';
@@ -53,7 +54,7 @@ export const computeClearance = (arm: Arm, other: Arm): number => {
  */
 const arrangeJunctions = (junctions: readonly Arm[][]): void => {
   const comesFrom = (arm: Arm, { junction }: Arm) =>
-    arm.movements.some(({ from }) => from?.endsWith(`-${junction}`));
+    arm.movements.some(({ from }) => streetOf(from ?? '').endsWith(`-${junction}`));
   const placed: Arm[] = [];
   for (const arms of junctions) {
     const pairs = placed.flatMap((host) => arms.map((arm) => ({ host, arm })));

@@ -1,14 +1,23 @@
 /** Converts the columns of a Synchro approach into single lanes, from the right as SUMO counts. */
-import type { LaneColumn } from '../../integrations/synchro/utdf/lanes.ts';
+import type { LaneColumn } from './lanes.ts';
 
-export interface ApproachLane {
+type ColumnLayout = Pick<LaneColumn, 'turn' | 'lanes' | 'sharesLeft' | 'sharesRight'> &
+  Partial<Pick<LaneColumn, 'storageM' | 'storageLanes'>>;
+
+export interface ApproachLane<Column = LaneColumn> {
   /** The length of a turn bay. Infinite for a lane of full length. */
   readonly lengthM: number;
-  readonly movements: readonly LaneColumn[];
+  readonly movements: readonly Column[];
 }
 
-/** `columns` are in order from left to right. A column without a lane or traffic may be omitted. */
-export const listApproachLanes = (columns: readonly LaneColumn[]): ApproachLane[] => {
+/**
+ * `columns` are in order from left to right. A column that is used, but has neither a lane nor a
+ * share in one, gets the nearest lane.
+ */
+export const listApproachLanes = <Column extends ColumnLayout>(
+  columns: readonly Column[],
+  isUsed: (column: Column) => boolean,
+): ApproachLane<Column>[] => {
   const lanes = columns.flatMap((column, owner) =>
     Array.from({ length: column.lanes }, (_, k) => ({
       owner,
@@ -24,8 +33,8 @@ export const listApproachLanes = (columns: readonly LaneColumn[]): ApproachLane[
       ...(right && columns[right.owner]?.sharesLeft ? [right] : []),
     ];
     // Files list a U-turn for approaches that have none.
-    if (column.turn === 't' && !column.volumeVph) return;
-    const needsLane = column.volumeVph && column.lanes + hosts.length === 0;
+    if (column.turn === 't' && !isUsed(column)) return;
+    const needsLane = isUsed(column) && column.lanes + hosts.length === 0;
     for (const host of needsLane ? [right ?? left] : hosts) host?.movements.push(column);
   });
   // A lane is at least as long as the bays that are reached through it.
@@ -40,7 +49,7 @@ export const listApproachLanes = (columns: readonly LaneColumn[]): ApproachLane[
 };
 
 /** Returns the length of a column's `k`th lane from the left. The outer lanes are the bays. */
-const measureLaneM = ({ turn, lanes, storageM, storageLanes = lanes }: LaneColumn, k: number) => {
+const measureLaneM = ({ turn, lanes, storageM, storageLanes = lanes }: ColumnLayout, k: number) => {
   const isBay = turn !== 's' && (turn === 'r' ? lanes - 1 - k : k) < storageLanes;
   return isBay && storageM ? storageM : Number.POSITIVE_INFINITY;
 };

@@ -1,0 +1,74 @@
+/**
+ * Gives a controller the lanes of [Lanes], so that each has its own detector channels. A lane is
+ * named like one of SUMO: `1.W-10_0` is the lane at the kerb of the approach `1.W-10`. Volumes are
+ * not read, so the files of all periods give the same lanes and channels.
+ */
+import { roundToHundredths } from '../../../protocol/arithmetic.ts';
+import type { Lane } from '../../../protocol/district/lane.ts';
+import { listApproachLanes } from '../utdf/approach-lanes.ts';
+import { readCells, type Warn } from '../utdf/cells.ts';
+import type { Controller } from '../utdf/controllers.ts';
+import { readSharing } from '../utdf/lanes.ts';
+import { LANE_COUNTS, type Movement, TURNS } from '../utdf/movements.ts';
+import type { Streets } from '../utdf/streets.ts';
+import { approachNameOf, type PhasedGroup } from './signal-groups.ts';
+
+/** The speed of a lane whose link states none: 30 mph. */
+const ASSUMED_SPEED_MPS = 13.41;
+
+/** A lane with the signalised movements that start on it. */
+export interface SignalisedLane {
+  readonly lane: Lane;
+  readonly movements: readonly Movement[];
+}
+
+/** Lists the lanes of each approach from the kerb. A free turn has no signal, and is omitted. */
+export const readSignalisedLanes = (
+  { movements }: Controller,
+  streets: Streets,
+  warn: Warn,
+): SignalisedLane[] =>
+  [...new Set(movements.map(approachNameOf))].flatMap((approach) => {
+    const own = movements.filter((movement) => approachNameOf(movement) === approach);
+    const [first] = own;
+    if (!first) return [];
+    const speedMps = roundToHundredths(streets.readSpeedMps(first) || ASSUMED_SPEED_MPS);
+    const { node, heading } = first;
+    const records = streets.tables.lanes.get(node);
+    const filed = Object.entries(TURNS).map(([code, turn]) => {
+      const key = `${heading}${code}`;
+      const column = { table: 'Lanes', node, records, key, label: key.toUpperCase() };
+      const cells = readCells(streets.tables, column, warn);
+      const movement = own.find((one) => one.column === key);
+      const lanes = cells.optional('Lanes', LANE_COUNTS) ?? 0;
+      return { turn, movement, lanes, ...readSharing(cells) };
+    });
+    // Without any lanes in the file, each movement gets one.
+    const columns = filed.some(({ lanes }) => lanes > 0)
+      ? filed
+      : filed.map((column) => ({
+          ...column,
+          lanes: column.movement ? 1 : 0,
+          sharesLeft: false,
+          sharesRight: false,
+        }));
+    return listApproachLanes(columns, ({ movement }) => movement !== undefined)
+      .map((lane, k) => ({
+        lane: { id: `${approach}_${k}`, speedMps, approach },
+        movements: lane.movements.flatMap(({ movement }) => movement ?? []),
+      }))
+      .filter((lane) => lane.movements.length > 0);
+  });
+
+/** Lets each movement of a signal group start on each of its lanes, instead of on its approach. */
+export const startOnLanes = (
+  phased: PhasedGroup,
+  lanes: readonly SignalisedLane[],
+): PhasedGroup => {
+  const movements = phased.group.movements?.flatMap((described, k) =>
+    lanes
+      .filter((one) => one.movements.some((movement) => movement === phased.movements[k]))
+      .map(({ lane }) => ({ ...described, from: lane.id })),
+  );
+  return movements ? { ...phased, group: { ...phased.group, movements } } : phased;
+};
