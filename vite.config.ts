@@ -29,12 +29,13 @@ export default defineConfig({
     // No asset is inlined, so that the content security policy can forbid all inline content.
     assetsInlineLimit: 0,
     modulePreload: false,
-    // The district's page has about 700 kB, and is usually served by the same host.
-    chunkSizeWarningLimit: 1000,
+    // The district's page has about 1.4 MB, and is usually served by the same host.
+    chunkSizeWarningLimit: 2000,
     rolldownOptions: {
       input: [at('visualizer/index.html'), at('visualizer/centre.html')],
       checks,
-      output,
+      // Statecharts tell XState's guards `and`, `or` and `not` apart by the names of their functions.
+      output: { ...output, keepNames: true },
     },
   },
 });

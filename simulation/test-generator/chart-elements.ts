@@ -50,7 +50,7 @@ const formatDelay = (delay: unknown): string =>
  * index.
  */
 export const transitionName = (
-  { from, kind, trigger }: Pick<TransitionElement, 'from' | 'kind' | 'trigger'>,
+  { from, kind, trigger }: Readonly<Record<'from' | 'kind' | 'trigger', string>>,
   branch: number,
 ): string => {
   const branchSuffix = branch === 0 ? '' : ` #${branch + 1}`;

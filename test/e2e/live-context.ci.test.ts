@@ -6,7 +6,7 @@ import WebSocket from 'ws';
 import { FEED_MACHINES } from '../../actors/observability/live-feed.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
-import { readContexts } from '../../runtime/live-feed/feed-context.ts';
+import { readMachines } from '../../runtime/live-feed/feed-machines.ts';
 import { type ContextRequest, STREAM_PATH } from '../../visualizer/model/stream-messages.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
@@ -64,9 +64,9 @@ test.each([
     expect(await ask('n1', 'wire')).toEqual({});
     expect(await ask('../n1', 'election')).toEqual({ problem: 'the district has no such node' });
 
-    const contexts = await readContexts(feedSocket(readDistrict(file), 'n1'));
-    expect([...contexts.keys()]).toEqual(FEED_MACHINES);
-    const text = JSON.stringify([...contexts]);
+    const machines = await readMachines(feedSocket(readDistrict(file), 'n1'));
+    expect([...machines.keys()]).toEqual(FEED_MACHINES);
+    const text = JSON.stringify([...machines]);
     expect(text).not.toMatch(/"omitted"|"type":"Buffer"/);
     const secrets = listSecrets();
     expect(secrets.length).toBeGreaterThan(1);

@@ -1,14 +1,14 @@
 /**
  * `npm run docs`: regenerates the marked sections of docs/ from the code: message and command
  * tables from the schemas, statecharts from the machines, and the traffic tables from their file of
- * results. It also generates the chart data for the web UI. A test fails if any output is stale.
+ * results. A test fails if any output is stale.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { corridorMachine } from '../../integrations/nats/corridor/corridor.ts';
 import { outboxMachine } from '../../integrations/nats/outbox.ts';
-import { concerns, nodeMachine } from '../../machines/node.ts';
+import { concerns } from '../../machines/node.ts';
 import { GREEN_RULES } from '../../machines/signal-control/adaptive/green-rules.ts';
 import { messageTable } from '../../protocol/cluster/message-table.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
@@ -236,20 +236,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   ...TRAFFIC_SECTIONS,
 };
 
-/**
- * The statechart data that the web UI draws, one chart per line. It is generated at build time
- * because guards such as `and` and `not` are identified by their function names, which the minifier
- * changes.
- */
-const chartData = (): string => {
-  const all = Object.entries({ ...concerns, node: nodeMachine });
-  return `[\n${all.map(([name, machine]) => JSON.stringify(readChart(name, machine))).join(',\n')}\n]\n`;
-};
-
-const CHARTS_FILE = 'visualizer/views/statecharts/charts.json';
-
 export const GENERATED_FILES: readonly string[] = [
-  CHARTS_FILE,
   'docs/reference/district-file.md',
   'docs/reference/protocol.md',
   'docs/reference/journal.md',
@@ -271,7 +258,7 @@ export const regenerateFile = (
   file: string,
 ): { readonly text: string; readonly isUpToDate: boolean } => {
   const current = readFileSync(`${ROOT}${file}`, 'utf8');
-  const text = file === CHARTS_FILE ? chartData() : replaceSections(current, file);
+  const text = replaceSections(current, file);
   return { text, isUpToDate: text === current };
 };
 

@@ -1,7 +1,7 @@
 /**
  * The WebSocket protocol between the web UI and its server, with one JSON object per message. The
  * server sends the journal. The client sends actions, each with the token that `greenwave up`
- * printed, and requests for the context of a machine.
+ * printed, and requests for the definitions and contexts of machines.
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action, ActionKind } from './actions.ts';
@@ -34,9 +34,22 @@ export type ServerMessage =
       readonly ticket: number;
       readonly context?: unknown;
       readonly problem?: string;
+    }
+  /** The response to a `DefinitionsRequest`: the config of each running machine, as JSON. */
+  | {
+      readonly kind: 'definitions';
+      readonly ticket: number;
+      readonly definitions?: Readonly<Record<string, string>>;
+      readonly problem?: string;
     };
 
-export type ClientMessage = ActionRequest | ContextRequest;
+export type ClientMessage = ActionRequest | ContextRequest | DefinitionsRequest;
+
+export interface DefinitionsRequest {
+  readonly kind: 'readDefinitions';
+  readonly ticket: number;
+  readonly node: string;
+}
 
 export interface ContextRequest {
   readonly kind: 'readContext';

@@ -23,9 +23,10 @@ import type {
   ActionRequest,
   ClientMessage,
   ContextRequest,
+  DefinitionsRequest,
   ServerMessage,
 } from '../model/stream-messages.ts';
-import { ContextReader, type SocketLookup } from './context-reader.ts';
+import { MachineReader, type SocketLookup } from './machine-reader.ts';
 
 /**
  * Number of lines retained for clients that connect later: about 15 MB, or a few minutes of a small
@@ -60,6 +61,14 @@ const isPageMessage = schemaCheck(
       ),
       Type.Object(
         {
+          kind: Type.Literal('readDefinitions'),
+          ticket: Type.Integer({ minimum: 0 }),
+          node: Type.String({ maxLength: 200 }),
+        },
+        { additionalProperties: false },
+      ),
+      Type.Object(
+        {
           kind: Type.Literal('act'),
           ticket: Type.Integer({ minimum: 0 }),
           token: Type.String({ maxLength: 200 }),
@@ -73,7 +82,7 @@ const isPageMessage = schemaCheck(
 
 export interface StreamSource {
   readonly history: History;
-  readonly contexts: ContextReader;
+  readonly machines: MachineReader;
 }
 
 export const createStreamSource = (
@@ -81,7 +90,7 @@ export const createStreamSource = (
   socketOf: SocketLookup,
 ): StreamSource => ({
   history: new History(opening, { linesMax: LINES_MAX }),
-  contexts: new ContextReader(socketOf),
+  machines: new MachineReader(socketOf),
 });
 
 const createDistrictSource = (district: District): StreamSource => {
@@ -185,19 +194,25 @@ export class PageStream {
       return;
     }
     const { ticket } = message;
-    if (message.kind === 'readContext') {
-      this.#send(page, { kind: 'context', ticket, ...(await this.#readContext(message)) });
+    if (message.kind !== 'act') {
+      const kind = message.kind === 'readContext' ? 'context' : 'definitions';
+      this.#send(page, { kind, ticket, ...(await this.#readMachines(message)) });
       return;
     }
     const problem = await this.#performAction(message);
     this.#send(page, { kind: 'acted', ticket, ...(problem !== undefined && { problem }) });
   }
 
-  /** Like the journal, a context holds no secret, so reading it needs no token. */
-  async #readContext({ node, machine }: ContextRequest) {
-    if (!this.listNodes().includes(node)) return { problem: 'the district has no such node' };
+  /** Like the journal, a machine holds no secret, so reading it needs no token. */
+  async #readMachines(request: ContextRequest | DefinitionsRequest) {
+    if (!this.listNodes().includes(request.node))
+      return { problem: 'the district has no such node' };
     try {
-      return { context: await this.#source.contexts.read(node, machine) };
+      const machines = await this.#source.machines.read(request.node);
+      if (request.kind === 'readContext')
+        return { context: machines.get(request.machine)?.context };
+      const entries = [...machines].map(([name, { definition }]) => [name, definition] as const);
+      return { definitions: Object.fromEntries(entries) };
     } catch (error) {
       return { problem: (error as Error).message };
     }

@@ -12,13 +12,14 @@ import type { Source, SourceListener } from './source.ts';
 
 /** Delay before reconnecting after the connection is lost. */
 const RECONNECT_DELAY_MS = 1_000;
-/** Minimum interval between two requests for a context. */
+/** Minimum interval between two requests that read a node's machines. */
 const READING_SPACING_MS = 200;
 const NO_TOKEN_MESSAGE = 'open the URL printed by greenwave up, which contains the access token';
 
 interface Reply {
   readonly problem?: string;
   readonly context?: unknown;
+  readonly definitions?: Readonly<Record<string, string>>;
 }
 
 export class LiveSource implements Source {
@@ -84,12 +85,22 @@ export class LiveSource implements Source {
   }
 
   async contextOf(node: string, machine: string): Promise<unknown> {
-    // The server disconnects a client that sends too much, as one would that browses the machines.
-    const sendAtMs = Math.max(performance.now(), this.#nextReadingMs);
-    this.#nextReadingMs = sendAtMs + READING_SPACING_MS;
-    await new Promise((resolve) => setTimeout(resolve, sendAtMs - performance.now()));
+    await this.#waitForReadingSlot();
     const ticket = ++this.#lastTicket;
     return (await this.#request({ kind: 'readContext', ticket, node, machine })).context;
+  }
+
+  async definitionsOf(node: string): Promise<Readonly<Record<string, string>>> {
+    await this.#waitForReadingSlot();
+    const ticket = ++this.#lastTicket;
+    return (await this.#request({ kind: 'readDefinitions', ticket, node })).definitions ?? {};
+  }
+
+  /** The server disconnects a client that sends too much, as one would that browses the machines. */
+  #waitForReadingSlot(): Promise<void> {
+    const sendAtMs = Math.max(performance.now(), this.#nextReadingMs);
+    this.#nextReadingMs = sendAtMs + READING_SPACING_MS;
+    return new Promise((resolve) => setTimeout(resolve, sendAtMs - performance.now()));
   }
 
   #request(message: ClientMessage): Promise<Reply> {
@@ -130,6 +141,7 @@ export class LiveSource implements Source {
         return;
       case 'acted':
       case 'context':
+      case 'definitions':
         this.#pendingRequests.get(message.ticket)?.(message);
         this.#pendingRequests.delete(message.ticket);
         return;

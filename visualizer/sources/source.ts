@@ -66,6 +66,8 @@ export interface Source {
    * read. Not available for a file, because journals omit contexts to save space.
    */
   contextOf?(node: string, machine: string): Promise<unknown>;
+  /** Returns the config of each machine that a live node runs, as JSON, or rejects. */
+  definitionsOf?(node: string): Promise<Readonly<Record<string, string>>>;
   /**
    * Returns a node's forecast of its signal changes. Available only for an in-browser simulation.
    */

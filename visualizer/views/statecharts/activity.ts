@@ -3,18 +3,23 @@
  * the next.
  */
 import { UNJOURNALED_FACTS } from '../../../protocol/journal/journal.ts';
-import { type Chart, type ChartTransition, flattenStates, isWithin } from './chart.ts';
+import {
+  appendToPath,
+  type Chart,
+  type ChartTransition,
+  flattenStates,
+  isWithin,
+} from './chart.ts';
+import { isCut, toFields } from './definition-values.ts';
 
 /** Returns the paths of all active states in a state value, including the root's empty path. */
 export const listActiveStates = (value: unknown): ReadonlySet<string> => {
   const active = new Set<string>();
   const walk = (inner: unknown, path: string): void => {
     active.add(path);
-    const childPath = (name: string) => (path === '' ? name : `${path}.${name}`);
-    if (typeof inner === 'string') active.add(childPath(inner));
-    else if (typeof inner === 'object' && inner !== null) {
-      for (const [name, child] of Object.entries(inner)) walk(child, childPath(name));
-    }
+    if (typeof inner === 'string' && !isCut(inner)) active.add(appendToPath(path, inner));
+    for (const [key, child] of Object.entries(toFields(inner)))
+      walk(child, appendToPath(path, key));
   };
   if (value !== undefined) walk(value, '');
   return active;

@@ -1,5 +1,54 @@
-/** The charts of a node's machines, generated from their definitions by `npm run docs`. */
+/**
+ * The charts of a node's machines. They are read from the machines of this build, which are also
+ * those that the simulation in the browser runs.
+ */
+import { steeringMachine } from '../../../integrations/ntcip/steering/steering.ts';
+import { concerns, nodeMachine } from '../../../machines/node.ts';
 import type { Chart } from './chart.ts';
-import chartsFile from './charts.json' with { type: 'json' };
+import { isRecord } from './definition-values.ts';
+import { type MachineDefinition, readChart } from './read-chart.ts';
+import { addProjectTerms } from './transition-label.ts';
+import { createEmptyChart } from './unknown-states.ts';
 
-export const charts = chartsFile as unknown as readonly Chart[];
+const nodeMachines = { ...concerns, node: nodeMachine };
+/** `greenwave ntcip` writes the states of `steering` to its journal. */
+const machines = Object.entries<MachineDefinition>({ ...nodeMachines, steering: steeringMachine });
+
+const builtIn = new Map(
+  machines.map(([name, machine]) => [
+    name,
+    { config: machine.config, chart: addProjectTerms(readChart(name, machine)) },
+  ]),
+);
+
+/** Returns the chart of a machine, which is empty if this build does not have the machine. */
+export const chartOf = (name: string): Chart => builtIn.get(name)?.chart ?? createEmptyChart(name);
+
+export const charts: readonly Chart[] = Object.keys(nodeMachines).map(chartOf);
+
+/**
+ * Returns the charts for the definitions that a running node has sent, as JSON by machine. JSON
+ * lacks the details of inline actions and composite guards. So a definition that equals this build's
+ * gets this build's chart.
+ */
+export const readNodeCharts = (definitions: Readonly<Record<string, string>>): Chart[] =>
+  Object.entries(definitions).map(([name, text]) => {
+    const config: unknown = JSON.parse(text);
+    const known = builtIn.get(name);
+    return known && isSerialisationOf(config, known.config)
+      ? known.chart
+      : addProjectTerms(readChart(name, { config }));
+  });
+
+/** The names of functions are not compared, because bundlers change them. */
+const isSerialisationOf = (json: unknown, original: unknown): boolean => {
+  if (typeof original === 'function') return isRecord(json);
+  if (typeof original !== 'object' || original === null) return json === original;
+  if (typeof json !== 'object' || json === null) return false;
+  const expected = Object.entries(original).filter(([, value]) => value !== undefined);
+  const received = new Map(Object.entries(json));
+  return (
+    expected.length === received.size &&
+    expected.every(([key, value]) => isSerialisationOf(received.get(key), value))
+  );
+};

@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from 'preact/hooks';
 import { labelState } from '../../model/role-labels.ts';
-import { type Chart, type ChartState, flattenStates } from './chart.ts';
+import { type Chart, type ChartState, flattenStates, formatPath } from './chart.ts';
 import { formatNamedTrigger } from './transition-label.ts';
 
 interface Props {
@@ -63,8 +63,9 @@ export const Descriptions = ({ chart, active, selectedPath, onSelect }: Props) =
 
 /** Adds the id under which the source and the journal have the state, if that differs. */
 const labelWithId = ({ name }: Chart, path: string): string => {
-  const label = labelState(name, path);
-  return label === path ? path : `${label} (${path})`;
+  const id = formatPath(path);
+  const label = labelState(name, id);
+  return label === id ? id : `${label} (${id})`;
 };
 
 const StateDescription = ({ chart, state }: { chart: Chart; state: ChartState }) => (
@@ -86,7 +87,7 @@ const StateDescription = ({ chart, state }: { chart: Chart; state: ChartState })
                     {` [${guardExpression ? `${guard} = ${guardExpression}` : guard}]`}
                   </span>
                 )}
-                {to && ` → ${labelState(chart.name, to)}`}
+                {to && ` → ${labelState(chart.name, formatPath(to))}`}
               </dt>
               <dd>{description}</dd>
             </div>

@@ -2,17 +2,18 @@
  * Draws a statechart with states as boxes and transitions as edges. Each state names the nodes that
  * are in it. The active states and the last transition of the selected node are highlighted.
  */
-import type { ChartTransition } from './chart.ts';
+import { type ChartTransition, formatPath } from './chart.ts';
 import { type ChartCoverage, findWorstStatus } from './coverage.ts';
 import {
   canFold,
+  formatStateName,
   HEADER_HEIGHT_PX,
   hasName,
   LABEL_PAD_PX,
   NAME_INDENT_PX,
   type TextLine,
 } from './graph.ts';
-import { fitTokens, type Occupancy, TOKEN_GAP_PX } from './node-tokens.ts';
+import { fitTokens, listOccupants, type Occupancy, TOKEN_GAP_PX } from './node-tokens.ts';
 import { buildRoundedPath } from './path.ts';
 import type { Layout, PositionedEdge, PositionedNode } from './positions.ts';
 import { estimateNameWidth, FONT_PX, LINE_PX, NAME_FONT_PX } from './text-size.ts';
@@ -134,7 +135,7 @@ const Node = ({ node, active, coverage }: NodeProps) => {
   const shade = state.states.length > 0 && depth % 2 === 1 ? 'box outer' : 'box';
   return (
     <g
-      class={`state ${state.kind} ${hasName(state) ? '' : 'root'} ${isActive ? 'active' : ''} ${status ?? ''}`}
+      class={`state ${state.kind} ${hasName(state) ? '' : 'root'} ${state.isUnknown ? 'unknown' : ''} ${isActive ? 'active' : ''} ${status ?? ''}`}
       transform={`translate(${x} ${y})`}
       data-state={state.path}
       data-active={isActive}
@@ -145,6 +146,11 @@ const Node = ({ node, active, coverage }: NodeProps) => {
         <rect class="inner" x="3" y="3" width={width - 6} height={height - 6} rx="6" />
       )}
       {isActive && hasName(state) && <circle class="light" cx="12" cy={middle} r="5" />}
+      {state.kind === 'history' && (
+        <text class="history-mark" x="12" y={middle + 5} text-anchor="middle">
+          {state.isDeep ? 'H*' : 'H'}
+        </text>
+      )}
       {canFold(state) && (
         <g class="fold" data-fold={state.path} transform={`translate(${width - 16} ${middle})`}>
           <title>{isFolded ? 'Show the transitions inside' : 'Fold'}</title>
@@ -173,28 +179,36 @@ const Name = ({ node }: { node: PositionedNode }) => {
   const { content, x, y } = node;
   if (content.kind !== 'state' || !hasName(content.state)) return null;
   const { name, states } = content.state;
+  const suffix = formatStateName(content.state).slice(name.length);
   return (
-    <text
-      class={states.length > 0 ? 'name parent' : 'name'}
-      x={x + NAME_INDENT_PX}
-      y={y + findNameMiddle(node) + 6}
-      font-size={NAME_FONT_PX}
-    >
-      {name}
-    </text>
+    <g transform={`translate(${x + NAME_INDENT_PX} ${y + findNameMiddle(node) + 6})`}>
+      <text class={states.length > 0 ? 'name parent' : 'name'} font-size={NAME_FONT_PX}>
+        {name}
+      </text>
+      {suffix !== '' && (
+        <text class="guard" x={estimateNameWidth(name)}>
+          {suffix}
+        </text>
+      )}
+    </g>
   );
 };
 
 const TOKEN_HEIGHT_PX = 18;
+const FOLD_BUTTON_PX = 28;
 
 type TokensProps = Pick<DrawingProps, 'selectedNode' | 'occupancy'> & { node: PositionedNode };
 
 const Tokens = ({ node, selectedNode, occupancy }: TokensProps) => {
-  const { content, x, y, width } = node;
-  if (content.kind !== 'state' || content.state.states.length > 0) return null;
-  const { path, name } = content.state;
-  const nodes = occupancy.get(path) ?? [];
-  const freePx = width - NAME_INDENT_PX - estimateNameWidth(name) - 2 * TOKEN_GAP_PX;
+  const { content, x, y } = node;
+  if (content.kind !== 'state') return null;
+  const { state } = content;
+  const { path } = state;
+  const nodes = listOccupants(occupancy, state);
+  if (state.states.length > 0 && nodes.length === 0) return null;
+  const width = node.width - (canFold(state) ? FOLD_BUTTON_PX : 0);
+  const nameWidth = estimateNameWidth(formatStateName(state));
+  const freePx = width - NAME_INDENT_PX - nameWidth - 2 * TOKEN_GAP_PX;
   const tokens = fitTokens(nodes, selectedNode, freePx);
   const top = y + findNameMiddle(node) - TOKEN_HEIGHT_PX / 2;
   return (
@@ -221,9 +235,10 @@ const Tokens = ({ node, selectedNode, occupancy }: TokensProps) => {
 };
 
 const describeTransition = (transition: ChartTransition): string => {
-  const { from, to, guard, description } = transition;
+  const { from, to = '', guard, description } = transition;
   const trigger = formatNamedTrigger(transition) + (guard === undefined ? '' : ` [${guard}]`);
-  return `${from || 'any'} → ${to} on ${trigger}: ${description}`;
+  const text = `${formatPath(from) || 'any'} → ${formatPath(to)} on ${trigger}`;
+  return description === undefined ? text : `${text}: ${description}`;
 };
 
 const Label = ({ edge, taken }: { edge: PositionedEdge; taken: readonly ChartTransition[] }) => {

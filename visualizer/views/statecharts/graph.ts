@@ -14,7 +14,13 @@
 
 import type { ElkExtendedEdge, ElkNode } from 'elkjs/lib/elk-api.js';
 import { labelState } from '../../model/role-labels.ts';
-import { type Chart, type ChartState, type ChartTransition, isWithin } from './chart.ts';
+import {
+  type Chart,
+  type ChartState,
+  type ChartTransition,
+  formatPath,
+  isWithin,
+} from './chart.ts';
 import { estimateNameWidth, estimateTextSize, LINE_PX } from './text-size.ts';
 import {
   detailTransition,
@@ -167,11 +173,11 @@ export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph
 
   const states = chart.root.states.map((one) => ({
     ...one,
-    name: labelState(chart.name, one.path),
+    name: labelState(chart.name, formatPath(one.path)),
   }));
   const machine = buildNode({ ...chart.root, states });
   for (const { from, to, transitions } of groups) connect(from, to, transitions);
-  const root = { id: 'invisible', children: [machine], edges: elkEdges };
+  const root = { id: '#graph', children: [machine], edges: elkEdges };
   return { root, nodes, edges };
 };
 
@@ -184,10 +190,13 @@ export const measureTextHeight = (state: ChartState, lines: readonly TextLine[])
   (hasName(state) ? HEADER_HEIGHT_PX : 0) +
   (lines.length === 0 ? 0 : lines.length * LINE_PX + PAD_PX / 2);
 
-const estimateHeaderWidth = ({ name, states }: ChartState): number =>
+export const formatStateName = ({ path, name, isUnknown }: ChartState): string =>
+  isUnknown && path !== '' ? `${name} (unknown)` : name;
+
+const estimateHeaderWidth = (state: ChartState): number =>
   NAME_INDENT_PX +
-  estimateNameWidth(name) +
-  (states.length > 0 ? PARENT_MARGIN_PX : TOKENS_WIDTH_PX);
+  estimateNameWidth(formatStateName(state)) +
+  (state.states.length > 0 ? PARENT_MARGIN_PX : TOKENS_WIDTH_PX);
 
 /** Returns true if the transition targets a different state. */
 const changesState = ({ from, to }: ChartTransition): boolean => to !== undefined && to !== from;
@@ -206,16 +215,16 @@ const groupStateChanges = (chart: Chart, folded: readonly string[]): TransitionG
     const [source, target] = [findVisible(transition.from), findVisible(transition.to ?? '')];
     if (source === target) continue;
     const [from, to] = [idOf(source) + (isWithin(target, source) ? '#any' : ''), idOf(target)];
-    const group = groups.get(`${from} ${to}`) ?? { from, to, transitions: [] };
+    const group = groups.get(`${from} > ${to}`) ?? { from, to, transitions: [] };
     group.transitions.push(transition);
-    groups.set(`${from} ${to}`, group);
+    groups.set(`${from} > ${to}`, group);
   }
   return [...groups.values()];
 };
 
 /** Returns the lines of text in a state's box. */
 const buildStateLines = (
-  { path, entry, exit, invokes }: ChartState,
+  { path, kind, isDeep, isCut, entry, exit, invokes }: ChartState,
   selfTransitions: readonly ChartTransition[],
   showsDetails: boolean,
 ): TextLine[] => {
@@ -225,15 +234,21 @@ const buildStateLines = (
       ? lines(`${keyword} / ${actions.join(', ')}`, 'actions')
       : [];
   const own = selfTransitions.filter(({ from }) => from === path);
+  const names = invokes.map(({ name }) => name);
   return [
+    ...(kind === 'parallel' && showsDetails ? lines('parallel', 'note') : []),
+    ...(kind === 'history' ? lines(isDeep ? 'deep history' : 'shallow history', 'note') : []),
+    ...(isCut || own.some((one) => one.isCut) ? lines('definition cut', 'guard') : []),
     ...actionLines('entry', entry),
     ...actionLines('exit', exit),
-    ...(invokes.length > 0 ? lines(`invokes ${invokes.join(', ')}`, 'note') : []),
+    ...(names.length > 0 ? lines(`invokes ${names.join(', ')}`, 'note') : []),
     ...(showsDetails ? own : []).flatMap((one) => lines(formatSelfTransition(one), 'note')),
   ];
 };
 
 const formatSelfTransition = (transition: ChartTransition): string => {
   const texts = detailTransition(transition).map(({ text }) => text);
-  return `${transition.to === undefined ? '' : '↻ '}${texts.join(' ')}`;
+  const { to, lostTarget } = transition;
+  if (lostTarget !== undefined) texts.push(`→ ${lostTarget}`);
+  return `${to === undefined ? '' : '↻ '}${texts.join(' ')}`;
 };

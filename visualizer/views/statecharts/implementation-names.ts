@@ -1,7 +1,9 @@
 /**
  * Formats readable names for guards and actions. Inline implementations have no name, so they are
- * described using the metadata that XState attaches to them.
+ * described using the metadata that XState attaches to them. In JSON, only the name of the function
+ * is left, as `{ type: NAME }`.
  */
+import { isRecord, toFields, toText } from './definition-values.ts';
 
 /** The metadata properties of the built-in guard and action functions that XState creates. */
 interface BuiltInFunction {
@@ -12,15 +14,18 @@ interface BuiltInFunction {
   readonly assignment?: unknown;
   readonly event?: unknown;
 }
-interface NamedImplementation {
-  readonly type: string;
-  readonly params?: unknown;
-}
+
+/** JavaScript names an anonymous function after its property, and one in a list not at all. */
+const ANONYMOUS_NAMES = ['', 'guard', 'actions', 'entry', 'exit', 'enqueueActions'];
+const GUARD_CREATORS = ['and', 'or', 'not', 'stateIn'];
+const PARAMETER_CHARS_MAX = 80;
 
 /** Formats a guard as an expression, such as `isOther and (hasClaim or not isVoter)`. */
 export const formatGuard = (guard: unknown): string => {
-  if (typeof guard === 'string') return guard;
-  if (typeof guard !== 'function') return formatWithParams(guard as NamedImplementation);
+  if (typeof guard !== 'function') {
+    const text = formatReference(guard) ?? 'if …';
+    return isRecord(guard) && GUARD_CREATORS.includes(text) ? `${text}(…)` : text;
+  }
   const { name, guards, stateValue } = guard as BuiltInFunction;
   if (stateValue !== undefined) return `in ${formatStateValue(stateValue)}`;
   if (!guards) return 'if …';
@@ -40,24 +45,12 @@ const formatOperand = (guard: unknown): string => {
 };
 
 export const formatAction = (action: unknown): string => {
-  if (typeof action === 'string') return action;
-  if (typeof action !== 'function') return formatWithParams(action as NamedImplementation);
+  if (typeof action !== 'function') return formatReference(action) ?? '…';
   const { type = '', assignment, event } = action as BuiltInFunction;
   const kind = type.replace(/^xstate\./, '');
   if (kind === 'assign') return ['assign', ...keysOf(assignment)].join(' ');
   if (kind === 'emit' || kind === 'raise') return [kind, ...typeOf(event)].join(' ');
   return kind === '' ? '…' : kind.replace('enqueueActions', '…');
-};
-
-/**
- * Returns true if the action only starts or cancels the timer of a delayed transition. The chart
- * omits these actions, because it shows the delay on the transition.
- */
-export const isDelayTimerAction = (action: unknown): boolean => {
-  if (typeof action !== 'function') return false;
-  const { type, event, sendId } = action as BuiltInFunction & { sendId?: unknown };
-  const timerId = type === 'xstate.raise' ? typeOf(event)[0] : type === 'xstate.cancel' && sendId;
-  return typeof timerId === 'string' && timerId.startsWith('xstate.after.');
 };
 
 /**
@@ -73,10 +66,20 @@ export const formatStateValue = (value: unknown): string => {
   return regions.length > 1 ? `(${regions.join(' ')})` : regions.join('');
 };
 
-const formatWithParams = ({ type, params }: NamedImplementation): string => {
-  const entries = typeof params === 'object' && params !== null ? Object.entries(params) : [];
-  return [type, ...entries.map(([name, value]) => `${name}: ${JSON.stringify(value)}`)].join(' ');
+/** Formats a name, or `{ type, params }`. Returns undefined if the implementation has no name. */
+const formatReference = (reference: unknown): string | undefined => {
+  if (!isRecord(reference)) return toText(reference);
+  const type = toText(reference['type']) ?? '';
+  if (ANONYMOUS_NAMES.includes(type)) return undefined;
+  const params = toFields(reference['params']);
+  // In JSON, a function that computes the parameters is `{ type: 'params' }`.
+  if (params['type'] === 'params') return type;
+  const texts = Object.entries(params).map(([name, value]) => `${name}: ${JSON.stringify(value)}`);
+  return [type, ...texts.map(shorten)].join(' ');
 };
+
+const shorten = (text: string): string =>
+  text.length > PARAMETER_CHARS_MAX ? `${text.slice(0, PARAMETER_CHARS_MAX)}…` : text;
 
 const keysOf = (value: unknown): string[] =>
   typeof value === 'object' && value !== null ? [Object.keys(value).join(', ')] : [];

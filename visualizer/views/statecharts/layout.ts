@@ -1,8 +1,10 @@
 /**
- * Caches the layouts of statecharts.
+ * Computes and caches the layouts of statecharts.
  *
  * The layout engine (ELK) runs in a worker, so that it does not block the UI. The worker is loaded
- * only when a chart needs it, because its 1.6 MB would noticeably slow down startup.
+ * only when a chart needs it, because its 1.6 MB would noticeably slow down startup. ELK cannot be
+ * interrupted, so a layout that is no longer needed is ended with its worker. One large chart
+ * therefore never delays another.
  */
 import ElkEngine, { type ELK } from 'elkjs/lib/elk-api.js';
 import workerUrl from 'elkjs/lib/elk-worker.min.js?url';
@@ -10,20 +12,36 @@ import type { Chart } from './chart.ts';
 import type { GraphOptions } from './graph.ts';
 import { computeLayout, type Layout, type LayoutEngine } from './positions.ts';
 
-let elk: ELK | undefined;
-const cache = new Map<string, Promise<Layout>>();
+/** At most one for each pane. */
+const idleEngines: ELK[] = [];
+/** By chart, and then by options. */
+const cache = new WeakMap<Chart, Map<string, Layout>>();
 
-const runElk: LayoutEngine = (graph, layoutOptions) => {
-  elk ??= new ElkEngine({ workerFactory: () => new Worker(workerUrl) });
-  return elk.layout(graph, { layoutOptions });
-};
+const createEngine =
+  (signal: AbortSignal): LayoutEngine =>
+  async (graph, layoutOptions) => {
+    signal.throwIfAborted();
+    const elk = idleEngines.pop() ?? new ElkEngine({ workerFactory: () => new Worker(workerUrl) });
+    const terminate = () => elk.terminateWorker();
+    signal.addEventListener('abort', terminate);
+    try {
+      return await elk.layout(graph, { layoutOptions });
+    } finally {
+      signal.removeEventListener('abort', terminate);
+      if (!signal.aborted) idleEngines.push(elk);
+    }
+  };
 
-/** Returns the layout of a chart. Results are cached, so each layout is computed only once. */
-export const getLayout = (chart: Chart, options: GraphOptions): Promise<Layout> => {
-  const key = JSON.stringify([chart.name, options]);
-  const layout = cache.get(key) ?? computeLayout(chart, options, runElk);
-  cache.set(key, layout);
-  // Evict a failed layout from the cache, so that the next call retries.
-  layout.catch(() => cache.delete(key));
+/** Returns the layout of a chart. After `signal` has aborted, the promise may never settle. */
+export const getLayout = async (
+  chart: Chart,
+  options: GraphOptions,
+  signal: AbortSignal,
+): Promise<Layout> => {
+  const layouts = cache.get(chart) ?? new Map<string, Layout>();
+  cache.set(chart, layouts);
+  const key = JSON.stringify(options);
+  const layout = layouts.get(key) ?? (await computeLayout(chart, options, createEngine(signal)));
+  layouts.set(key, layout);
   return layout;
 };

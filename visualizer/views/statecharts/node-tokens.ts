@@ -2,6 +2,7 @@
 import type { DistrictView } from '../../model/district-view.ts';
 import { compareIds } from '../../model/wording.ts';
 import { listActiveStates } from './activity.ts';
+import type { ChartState } from './chart.ts';
 import { estimateTextSize } from './text-size.ts';
 
 /** The nodes in each state, by path. */
@@ -31,6 +32,15 @@ export const findOccupancy = ({ nodes }: DistrictView, machine: string): Occupan
   }
   return occupancy;
 };
+
+/**
+ * Returns the nodes that are in a state, but in none of its children. A parent state has such nodes
+ * only if it has no children in their release.
+ */
+export const listOccupants = (occupancy: Occupancy, { path, states }: ChartState): string[] =>
+  (occupancy.get(path) ?? []).filter(
+    (node) => !states.some((child) => occupancy.get(child.path)?.includes(node)),
+  );
 
 const toToken = (text: string): Token => ({
   text,

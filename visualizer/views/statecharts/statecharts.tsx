@@ -4,9 +4,9 @@
  */
 
 import { signal } from '@preact/signals';
-import type { VNode } from 'preact';
-import { useEffect, useState } from 'preact/hooks';
+import { useMemo } from 'preact/hooks';
 import { compareMachines } from '../../../actors/observability/principal-machines.ts';
+import { assert } from '../../../protocol/assert.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { leaderOf } from '../../model/district-view.ts';
 import { labelState } from '../../model/role-labels.ts';
@@ -14,28 +14,27 @@ import type { ReplayPosition } from '../../view-model/replay-player.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { ReplayBar } from '../cluster/replay-bar.tsx';
 import { listActiveStates } from './activity.ts';
-import { charts } from './all-charts.ts';
+import { chartOf } from './all-charts.ts';
 import { Canvas } from './canvas.tsx';
-import type { Chart } from './chart.ts';
+import { type Chart, formatPath } from './chart.ts';
 import { computeChartCoverage, machineCoverage } from './coverage.ts';
 import { CoverageSummary } from './coverage-summary.tsx';
 import { Descriptions } from './descriptions.tsx';
 import { listFoldable, listInitiallyFolded } from './folding.ts';
-import type { GraphOptions } from './graph.ts';
 import { formatStateValue } from './implementation-names.ts';
 import { findLastStep } from './last-step.ts';
-import { getLayout } from './layout.ts';
+import { LayoutLoader } from './layout-loader.tsx';
 import { MachineDetails } from './machine-details.tsx';
 import { MachinePicker } from './machine-picker.tsx';
 import { findOccupancy } from './node-tokens.ts';
 import { OccupancyText } from './occupancy-text.tsx';
 import { PeerTable } from './peer-table.tsx';
-import type { Layout } from './positions.ts';
 import { RemoteNodeNotice } from './remote-node-notice.tsx';
+import { useCompleteChart } from './use-complete-chart.ts';
+import { useNodeCharts } from './use-node-charts.ts';
 import './statecharts.css';
 
 const DEFAULT_MACHINE = 'election';
-const listedCharts = charts.toSorted((a, b) => compareMachines(a.name, b.name));
 
 /** This state is at module level so that it persists when the user switches views. */
 const selectedMachine = signal(DEFAULT_MACHINE);
@@ -52,24 +51,34 @@ const selectPath = (path: string | undefined) => {
 
 export const StatechartsPane = ({ model }: PaneProps) => {
   const playback = model.throttledFrame.value;
-  const chart = charts.find(({ name }) => name === selectedMachine.value) ?? charts[0];
-  if (!playback || !chart || model.source.logged) {
-    return (
-      <EmptyState title="No nodes to show">
-        The state machines of a node appear here, with their active states and last transition. They
-        need a running district, a simulation or a journal.
-      </EmptyState>
-    );
-  }
+  if (playback && !model.source.logged) return <NodeCharts model={model} playback={playback} />;
+  return (
+    <EmptyState title="No nodes to show">
+      The state machines of a node appear here, with their active states and last transition. They
+      need a running district, a simulation or a journal.
+    </EmptyState>
+  );
+};
+
+const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: PlaybackFrame }) => {
+  const machine = selectedMachine.value;
   // Unless a node is selected, a replay highlights one that has just changed its state, or acted.
-  const movers = listMovers(model.replay.position.value, chart.name);
+  const movers = listMovers(model.replay.position.value, machine);
   const actors = (model.replay.step?.events ?? []).flatMap((one) =>
     playback.district.nodes.has(one.node) ? one.node : [],
   );
   const actor = actors.findLast((id) => movers.includes(id)) ?? actors.at(-1);
   const node = pickNode(playback, model.selection.value.node ?? actor);
+  const view = playback.district.nodes.get(node);
+  const { machines = {}, phi } = view ?? {};
+  const nodeCharts = useNodeCharts(model.source, view);
+  const names = [...new Set([...Object.keys(machines), machine])].sort();
+  const charts = useMemo(() => listCharts(nodeCharts, names), [nodeCharts, names.join()]);
+  const defined = charts.find(({ name }) => name === machine);
+  assert(defined, 'the selected machine is listed');
+  const occupancy = findOccupancy(playback.district, machine);
+  const { chart, unknownPaths } = useCompleteChart(defined, occupancy.keys());
   const hasSpotlight = movers.includes(node);
-  const { machines = {}, phi } = playback.district.nodes.get(node) ?? {};
   const value = machines[chart.name];
   // Only an observer measures `phi`, and only while it receives the node's heartbeats.
   const isRemote = phi !== undefined && Object.keys(machines).length === 0;
@@ -78,11 +87,11 @@ export const StatechartsPane = ({ model }: PaneProps) => {
   const taken = step && (hasSpotlight || !model.replay.step) ? step.taken : [];
   const coverage = showsCoverage.value ? computeChartCoverage(chart, machineCoverage) : undefined;
   const title = `${chart.name} of ${node}`;
-  const occupancy = findOccupancy(playback.district, chart.name);
   const foldKey = `${chart.name} ${showsDetails.value}`;
   const foldable = listFoldable(chart);
   const folded =
-    foldedStates.value[foldKey] ?? (showsDetails.value ? [] : listInitiallyFolded(chart));
+    foldedStates.value[foldKey]?.filter((path) => foldable.includes(path)) ??
+    (showsDetails.value ? [] : listInitiallyFolded(chart));
   const fold = (paths: readonly string[]) => {
     foldedStates.value = { ...foldedStates.value, [foldKey]: paths };
   };
@@ -97,7 +106,7 @@ export const StatechartsPane = ({ model }: PaneProps) => {
       {model.replay.position.value && <ReplayBar model={model} playback={playback} />}
       <aside class="chart-side">
         <MachinePicker
-          charts={listedCharts}
+          charts={charts}
           district={playback.district}
           node={node}
           machine={chart.name}
@@ -125,12 +134,24 @@ export const StatechartsPane = ({ model }: PaneProps) => {
         />
       </aside>
       <div class="chart-main">
-        {isRemote && <RemoteNodeNotice node={node} />}
+        <div class="chart-notices">
+          {isRemote && <RemoteNodeNotice node={node} />}
+          {unknownPaths.length > 0 && (
+            <p class="chart-notice" role="status">
+              <strong>Unknown states: {unknownPaths.map(formatPath).join(', ')}.</strong> The
+              chart's definition lacks them, as happens with a journal or a node of another release.
+            </p>
+          )}
+        </div>
         {chart.name === 'detector' && value !== undefined && (
           <PeerTable node={node} playback={playback} />
         )}
         <OccupancyText chart={chart} occupancy={occupancy} />
-        <LayoutLoader chart={chart} options={{ showsDetails: showsDetails.value, folded }}>
+        <LayoutLoader
+          key={machine}
+          chart={chart}
+          options={{ showsDetails: showsDetails.value, folded }}
+        >
           {(layout) => (
             <Canvas
               title={title}
@@ -188,33 +209,9 @@ const pickNode = ({ district }: PlaybackFrame, selected: string | undefined): st
   return (known ?? candidates[0])?.node ?? '';
 };
 
-interface LayoutLoaderProps {
-  readonly chart: Chart;
-  readonly options: GraphOptions;
-  readonly children: (layout: Layout) => VNode;
-}
-
-const LayoutLoader = ({ chart, options, children }: LayoutLoaderProps) => {
-  const [result, setResult] = useState<{
-    chart: Chart;
-    layout?: Layout;
-    error?: string;
-  }>();
-  useEffect(() => {
-    let isCurrent = true;
-    const set = (outcome: { layout?: Layout; error?: string }) =>
-      isCurrent && setResult({ chart, ...outcome });
-    getLayout(chart, options).then(
-      (layout) => set({ layout }),
-      (error: Error) => set({ error: error.message }),
-    );
-    return () => {
-      isCurrent = false;
-    };
-  }, [chart, JSON.stringify(options)]);
-  // When the options change, the old layout remains visible until the new one is ready.
-  if (!result || result.chart !== chart) return <p class="empty">Computing layout …</p>;
-  if (result.error !== undefined)
-    return <p class="empty bad">Cannot lay out the chart: {result.error}</p>;
-  return result.layout ? children(result.layout) : null;
-};
+/** Lists the charts of a node, and of each further machine that it reports. */
+const listCharts = (known: readonly Chart[], reported: readonly string[]): Chart[] =>
+  [
+    ...known,
+    ...reported.filter((name) => !known.some((chart) => chart.name === name)).map(chartOf),
+  ].sort((a, b) => compareMachines(a.name, b.name));

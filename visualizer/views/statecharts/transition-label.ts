@@ -5,7 +5,7 @@
  */
 
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
-import { type ChartTransition, DEADLINE_EVENT, formatTrigger } from './chart.ts';
+import { type Chart, type ChartTransition, DEADLINE_EVENT, formatTrigger } from './chart.ts';
 import { findRaftLabel } from './raft-labels.ts';
 
 export interface Span {
@@ -14,13 +14,23 @@ export interface Span {
   readonly kind: 'trigger' | 'condition' | 'guard' | 'actions' | 'note';
 }
 
-/** Formats the trigger as the machine declares it, with Raft's name for a message. */
-export const formatNamedTrigger = (transition: ChartTransition): string =>
-  formatMessageType(formatTrigger(transition));
+/** Adds Raft's names and the conditions to a chart of one of Greenwave's own machines. */
+export const addProjectTerms = (chart: Chart): Chart => ({
+  ...chart,
+  transitions: chart.transitions.map((transition) => {
+    const condition = readCondition(transition);
+    const term = formatMessageType(formatTrigger(transition));
+    return { ...transition, term, ...(condition !== undefined && { condition }) };
+  }),
+});
 
 /** Descriptions have the form `Condition: effect.` or `Condition.` */
 const readCondition = ({ kind, trigger, description }: ChartTransition): string | undefined =>
   kind === 'event' && trigger !== DEADLINE_EVENT ? undefined : description?.replace(/:.*|\.$/, '');
+
+/** Formats the trigger as the machine declares it, with Raft's name for a message. */
+export const formatNamedTrigger = (transition: ChartTransition): string =>
+  transition.term ?? formatTrigger(transition);
 
 /** Returns the one short label of an edge. It names the first trigger, and counts the others. */
 export const summariseTransitions = (
@@ -30,7 +40,7 @@ export const summariseTransitions = (
   const raftLabel = findRaftLabel(machine, transitions);
   if (raftLabel !== undefined) return [{ text: raftLabel, kind: 'condition' }];
   const [text, ...others] = new Set(
-    transitions.map((one) => readCondition(one) ?? formatNamedTrigger(one)),
+    transitions.map((one) => one.condition ?? formatNamedTrigger(one)),
   );
   if (text === undefined) return [];
   const rest: Span[] =
@@ -42,7 +52,7 @@ export const summariseTransitions = (
 export const detailTransition = (transition: ChartTransition): Span[] => {
   const { kind, trigger, actions } = transition;
   const needsGuard = kind === 'always' || trigger === DEADLINE_EVENT;
-  const guard = transition.guard ?? (needsGuard ? readCondition(transition) : undefined);
+  const guard = transition.guard ?? (needsGuard ? transition.condition : undefined);
   const spans: Span[] = [{ text: formatNamedTrigger(transition), kind: 'trigger' }];
   if (guard !== undefined) spans.push({ text: `[${guard}]`, kind: 'guard' });
   if (actions.length > 0) spans.push({ text: `/ ${actions.join(', ')}`, kind: 'actions' });

@@ -1,7 +1,7 @@
 /**
- * Reads the current context of a machine from the live feed of a node on this host. A feed begins
- * with the snapshots of all machines, so the reader connects, takes those and disconnects. The node
- * therefore needs to accept no requests, and does nothing between two readings.
+ * Reads the definitions and current contexts of a node's machines from its live feed on this host.
+ * A feed begins with those of all machines, so the reader connects, takes them and disconnects. The
+ * node therefore needs to accept no requests, and does nothing between two readings.
  *
  * No context holds a secret: keys stay in the actors that sign and verify (`actors/wire`).
  */
@@ -10,27 +10,36 @@ import { openFeed } from './feed-client.ts';
 /** A node sends its first batch after 100 ms, unless it is overloaded or suspended. */
 const READ_TIMEOUT_MS = 10_000;
 
-interface SnapshotMessage {
+export interface MachineReading {
+  /** The machine's config as JSON. */
+  readonly definition: string;
+  readonly context: unknown;
+}
+
+interface InspectionMessage {
   readonly type: string;
+  readonly definition?: string;
   readonly snapshot?: { readonly context?: unknown };
 }
 
-/**
- * Resolves with the context of each running machine, by name. Rejects if the feed cannot be read.
- */
-export const readContexts = (path: string | undefined): Promise<ReadonlyMap<string, unknown>> =>
+/** Resolves with each running machine, by name. Rejects if the feed cannot be read. */
+export const readMachines = (
+  path: string | undefined,
+): Promise<ReadonlyMap<string, MachineReading>> =>
   new Promise((resolve, reject) => {
-    const contexts = new Map<string, unknown>();
+    const machines = new Map<string, MachineReading>();
     const unavailable = new Error('the node is not running on this host as this user');
     if (path === undefined) return reject(unavailable);
     const socket = openFeed(path, (record) => {
       // In a batch, the journal lines follow the snapshots.
       if (record.kind === 'journal') {
-        resolve(contexts);
+        resolve(machines);
         socket?.destroy();
       } else if (record.kind === 'inspection') {
-        const { snapshot }: SnapshotMessage = record.message;
-        if (snapshot) contexts.set(record.machine, snapshot.context);
+        const known = machines.get(record.machine);
+        const { snapshot, definition = known?.definition }: InspectionMessage = record.message;
+        if (snapshot && definition !== undefined)
+          machines.set(record.machine, { definition, context: snapshot.context });
       }
     });
     if (!socket) return reject(unavailable);
