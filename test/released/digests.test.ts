@@ -24,7 +24,7 @@ test.each([
     file: 'arterial-changed.json',
     digests: ARTERIAL.with(1, 'f473e29924f23eea'),
   },
-  ...['9a29bca', 'b24fcc5', '9414486', 'ca671f8', '6a6060a'].flatMap((release) => [
+  ...['9a29bca', 'b24fcc5', '9414486', 'ca671f8', '6a6060a', '030498f'].flatMap((release) => [
     {
       release,
       file: 'arterial.json',

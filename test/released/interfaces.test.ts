@@ -54,7 +54,7 @@ describe.each(RELEASES)('release $release', ({ release }) => {
   });
 });
 
-test.each(['ca671f8', '6a6060a'])(
+test.each(['ca671f8', '6a6060a', '030498f'])(
   'the exports of greenwave/cluster in %s still exist',
   (release) => {
     const names = JSON.parse(readFileSync(releasedFile(release, 'cluster-exports.json'), 'utf8'));

@@ -17,6 +17,7 @@ export const RELEASES = [
   { release: '9414486', entries: 12, plan: 'progression' },
   { release: 'ca671f8', entries: 27, plan: 'progression' },
   { release: '6a6060a', entries: 16, plan: 'progression' },
+  { release: '030498f', entries: 25, plan: 'progression' },
 ] as const;
 
 export const releasedFile = (release: string, name: string): string => join(FOLDER, release, name);
