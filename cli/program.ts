@@ -18,7 +18,7 @@ import { layOutText, setTextLayout } from '../runtime/io/text-layout.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
 import { reorderArguments } from './options/argument-order.ts';
-import { EXIT_CODE_DESCRIPTIONS } from './options/documented-command.ts';
+import { EXIT_CODE_DESCRIPTIONS, readHelpWidth } from './options/documented-command.ts';
 import { warnOfRepeatedOptions } from './options/repeated-options.ts';
 import { rejectWorkbooks } from './options/workbook-arguments.ts';
 
@@ -27,6 +27,7 @@ const NATS_EXIT_DELAY_MS = 1_000;
 
 /** By default, Commander does not wrap a description that has fewer than 40 columns. */
 const HELP_LAYOUT = { minWidthToWrap: 10 };
+const HELP_WIDTH = { getOutHelpWidth: readHelpWidth, getErrHelpWidth: readHelpWidth };
 
 const AFTER_HELP = `
 Examples:
@@ -52,6 +53,7 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
     .usage('<command> [options]')
     .version(VERSION)
     .configureHelp({ ...HELP_LAYOUT, subcommandTerm: (command) => command.name() })
+    .configureOutput(HELP_WIDTH)
     .addHelpCommand(
       new Command('help')
         .argument('[command]')
@@ -71,7 +73,7 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
         subcommand
           .exitOverride()
           .configureHelp(HELP_LAYOUT)
-          .configureOutput({ outputError: (text) => printError(text.trimEnd()) });
+          .configureOutput({ ...HELP_WIDTH, outputError: (text) => printError(text.trimEnd()) });
       program.addCommand(command.helpGroup(`${group}:`));
     }
   }

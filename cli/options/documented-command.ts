@@ -8,6 +8,9 @@ import { layOutText } from '../../runtime/io/text-layout.ts';
 import { RenamedOption } from './renamed-option.ts';
 import { findSimilarOptions } from './similar-options.ts';
 
+/** A terminal that does not know its size, such as a serial console, reports 0 columns. */
+export const readHelpWidth = (): number => process.stdout.columns || 80;
+
 export interface Example {
   /** Description of the example: a short sentence without a full stop. */
   readonly does: string;
@@ -107,8 +110,8 @@ export class DocumentedCommand extends Command {
   #formatHelp(): string {
     const { notes = [], examples } = this.documentation;
     const help = this.createHelp();
-    help.helpWidth = process.stdout.columns ?? 80;
-    const wrap = (text: string) => help.boxWrap(text, help.helpWidth ?? 80);
+    help.helpWidth = readHelpWidth();
+    const wrap = (text: string) => help.boxWrap(text, readHelpWidth());
     const exampleTexts = examples.map(({ does, run, needs }) =>
       [
         layOutText(`  ${does}${needs === undefined ? '' : ` (needs ${needs})`}:`),

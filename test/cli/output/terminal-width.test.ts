@@ -50,3 +50,12 @@ test('the lists of commands and options fit in 60 columns', async () => {
   expect(text).toContain('--nats-cert-key <file>');
   expect(text.split('\n').filter(({ length }) => length > 60)).toEqual([]);
 });
+
+test('help is wrapped at 80 columns on a terminal that reports no width', async () => {
+  const program = await createProgram('status');
+  const command = program.commands.find((one) => one.name() === 'status');
+  useTerminal(80);
+  const expected = [program.helpInformation(), command?.helpInformation()];
+  Object.assign(process.stdout, { columns: 0 });
+  expect([program.helpInformation(), command?.helpInformation()]).toEqual(expected);
+});
