@@ -24,7 +24,7 @@ jobs:
       fail-fast: false
       matrix:
         os: [ubuntu-latest, macos-latest, windows-latest]
-        node: ['20.19', 22, 24, current]
+        node: ['20.19', 22, 24, 26, current]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     steps:

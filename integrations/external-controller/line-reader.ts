@@ -60,7 +60,8 @@ export class LineReader {
   #waitForData(deadlineMs: number): Promise<void> {
     return new Promise((resolve) => {
       // After a stall of this process, timers run before the input that arrived in time is read.
-      const timer = setTimeout(() => setImmediate(resolve), deadlineMs - performance.now());
+      const waitMs = Math.max(0, deadlineMs - performance.now());
+      const timer = setTimeout(() => setImmediate(resolve), waitMs);
       this.#wake = () => {
         clearTimeout(timer);
         resolve();

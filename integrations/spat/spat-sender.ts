@@ -88,7 +88,7 @@ export const sendSpat = async (options: SenderOptions): Promise<void> => {
       for (const sender of senders.values()) sender.send(clock, tick);
       // Missed messages are not made up for.
       dueMs = Math.max(dueMs + INTERVAL_MS, hostClock.now());
-      await wait(dueMs - hostClock.now());
+      await wait(Math.max(0, dueMs - hostClock.now()));
     }
   } finally {
     for (const sender of senders.values()) sender.close(clock);
