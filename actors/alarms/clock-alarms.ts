@@ -1,6 +1,8 @@
 /** Compares the hosts' clocks periodically, and raises an alarm that names each wrong one. */
+
+import type { ClockFault } from '../../machines/time-base/majority-time.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';
-import { type ClockFault, COMPARISON_INTERVAL_MS } from '../bus/district-clock.ts';
+import { COMPARISON_INTERVAL_MS } from '../bus/majority-clock.ts';
 import type { NodeWiring, ResolvedNodeOptions } from '../node/node-wiring.ts';
 import type { AlarmTracker } from './alarm-tracker.ts';
 
@@ -20,7 +22,7 @@ export const watchClocks = (
   let timer: unknown;
   const compare = () => {
     timer = clock.setTimeout(compare, COMPARISON_INTERVAL_MS);
-    const faults = wiring.districtClock.compare();
+    const faults = wiring.majorityClock.compare();
     for (const earlier of reported) {
       if (faults.some(({ node, fault }) => node === earlier.node && fault === earlier.fault))
         continue;

@@ -11,7 +11,7 @@ import {
 } from '../../protocol/cluster/time-base.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Clock, createLocalTimeConverter, getDayNames, type LocalTime } from './clock.ts';
-import type { DistrictClock } from './district-clock.ts';
+import type { MajorityClock } from './majority-clock.ts';
 
 /** How long a change of the UTC offset is reported, so that every sample interval sees it. */
 const ZONE_CHANGE_MS = 600_000;
@@ -31,14 +31,14 @@ const readUtc = createLocalTimeConverter('UTC');
 
 export class HostTime {
   readonly #options: HostTimeOptions;
-  readonly #districtClock: DistrictClock;
+  readonly #majorityClock: MajorityClock;
   readonly #toLocalTime: (wallMs: number) => LocalTime;
   /** The local time that the node uses. */
   #local: LocalClock | undefined;
 
-  constructor(options: HostTimeOptions, districtClock: DistrictClock) {
+  constructor(options: HostTimeOptions, majorityClock: MajorityClock) {
     this.#options = options;
-    this.#districtClock = districtClock;
+    this.#majorityClock = majorityClock;
     // The host's time zone must not be applied to a time of day that the caller provides.
     this.#toLocalTime = createLocalTimeConverter(
       options.district.timeZone ?? (options.minute && 'UTC'),
@@ -52,7 +52,7 @@ export class HostTime {
   /** Answers `clock.ask`. Plans are selected by the same local time in which their cycles count. */
   tell(): Fact {
     const { district, clock, wall, minute } = this.#options;
-    const { wallMs, isUnconfirmed } = this.#districtClock.read();
+    const { wallMs, isUnconfirmed } = this.#majorityClock.read();
     const local = this.#local;
     const time = local ? readUtc(clock.now() + local.aheadMs) : this.#toLocalTime(wallMs);
     const utcMs = local ? clock.now() + utcAheadOf(local) : wallMs;
@@ -70,7 +70,7 @@ export class HostTime {
   sample({ utcAheadMs }: FactOf<'clock.sampleRequested'>): Fact {
     const { clock, wall } = this.#options;
     const host = this.#toLocalClock(wall());
-    const agreed = this.#districtClock.read();
+    const agreed = this.#majorityClock.read();
     const district = agreed.isUnconfirmed ? undefined : this.#toLocalClock(agreed.wallMs);
     const zoneChange = utcAheadMs !== undefined && this.#findZoneChange(clock.now() + utcAheadMs);
     return {
@@ -84,7 +84,7 @@ export class HostTime {
   #toLocalClock(wallMs: number): LocalClock | undefined {
     const { clock } = this.#options;
     const steps = Math.floor((wallMs - clock.now()) / RESOLUTION_MS + 0.5);
-    if (wallMs > DATE_MS_MAX || !this.#districtClock.isSet(wallMs)) return undefined;
+    if (wallMs > DATE_MS_MAX || !this.#majorityClock.isSet(wallMs)) return undefined;
     const zoneMs = this.#findZoneMs(wallMs);
     return { aheadMs: steps * RESOLUTION_MS + zoneMs, zoneMs };
   }

@@ -24,8 +24,8 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { busActor, createBusQueue, createRoutingTable, type TimestampedEvent } from '../bus/bus.ts';
 import type { Trace } from '../bus/causality.ts';
 import type { Clock, Suspension } from '../bus/clock.ts';
-import { DistrictClock } from '../bus/district-clock.ts';
 import { HostTime } from '../bus/host-time.ts';
+import { MajorityClock } from '../bus/majority-clock.ts';
 import type { DriverSupport } from '../io/driver-support.ts';
 import { lampsActor, lampsEvents } from '../io/lamps.ts';
 import { noSensors, sensorsActor } from '../io/sensors.ts';
@@ -70,7 +70,7 @@ const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
 export class NodeWiring {
   /** The root actor. It is created here and started by the node's lifecycle. */
   readonly supervisor: Actor<typeof nodeMachine>;
-  readonly districtClock: DistrictClock;
+  readonly majorityClock: MajorityClock;
   /** The detector for host suspensions. Only set while the node is running. */
   suspension: Suspension | undefined;
   /**
@@ -90,10 +90,10 @@ export class NodeWiring {
     this.#options = options;
     const { clock, inspect, signalControl } = options;
     const replaced = signalControl && { phases: signalControl as NodeMachines['phases'] };
-    this.districtClock = new DistrictClock(options);
-    this.#hostTime = new HostTime(options, this.districtClock);
+    this.majorityClock = new MajorityClock(options);
+    this.#hostTime = new HostTime(options, this.majorityClock);
     this.watch((event) => {
-      this.districtClock.onEvent(event as BusEvent);
+      this.majorityClock.onEvent(event as BusEvent);
       this.#hostTime.onEvent(event as BusEvent);
     });
     this.#enqueue = createBusQueue({
@@ -190,7 +190,7 @@ export class NodeWiring {
         transport: options.transport,
         clock,
         timestamp: () => Math.max(0, Math.floor(wall() / 1000)),
-        districtClock: this.districtClock,
+        majorityClock: this.majorityClock,
         decode: options.decode ?? decode,
         encode: options.encode,
         seal: options.seal,

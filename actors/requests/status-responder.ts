@@ -74,7 +74,7 @@ export const createStatusResponder = (
       ...storedOrders.getReport(),
       ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
       ...(description && { startup: description.startupStatus }),
-      wallMs: wiring.districtClock.read().wallMs,
+      wallMs: wiring.majorityClock.read().wallMs,
       timeBase: readTimeBaseStatus(wiring.stateOf, clock.now()),
       ...getQuorum(),
       ...details,

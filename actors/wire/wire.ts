@@ -29,8 +29,8 @@ import {
 } from '../../transport/transport.ts';
 import type { Deliver } from '../bus/bus.ts';
 import type { Clock } from '../bus/clock.ts';
-import type { DistrictClock } from '../bus/district-clock.ts';
 import { withTimestamp } from '../bus/event-timestamp.ts';
+import type { MajorityClock } from '../bus/majority-clock.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
 import { stampCommand } from './command-audit.ts';
@@ -78,7 +78,7 @@ export interface WireOptions {
   /** Returns the Unix time in seconds for message headers. */
   readonly timestamp: () => number;
   /** Receives the timestamps of other nodes, and provides the time for audit data. */
-  readonly districtClock?: Pick<DistrictClock, 'record' | 'read'>;
+  readonly majorityClock?: Pick<MajorityClock, 'record' | 'read'>;
   /** Decodes received bytes into a message. */
   readonly decode: typeof decode;
   readonly encode?: typeof encode | undefined;
@@ -200,7 +200,7 @@ class Wire {
           deliver({ type: 'wire.revokedKeyUsed', name: holder.name, host });
       },
       now: clock.now,
-      wallMs: () => options.districtClock?.read().wallMs ?? options.timestamp() * 1000,
+      wallMs: () => options.majorityClock?.read().wallMs ?? options.timestamp() * 1000,
       getLastLogIndex: options.getLastLogIndex,
     });
     options.transport
@@ -397,26 +397,26 @@ class Wire {
     const admitted = this.#admission.admit(bytes, origin);
     if (!admitted) return;
     const { message, counter, timestamp, author } = admitted;
-    const { districtClock, seal } = this.#options;
+    const { majorityClock, seal } = this.#options;
     // Copy the message, because in a simulation several nodes may share the same decoded object.
     const received = withTimestamp(message, at) as InboundMessage;
     received.counter = counter;
     if (this.#rejectIfRetired(received)) return;
-    if (received.type === 'replica.propose' && districtClock) {
+    if (received.type === 'replica.propose' && majorityClock) {
       received.command = stampCommand(received.command, {
         author: seal?.hasOperators ? author : undefined,
-        atMs: districtClock.read().wallMs,
+        atMs: majorityClock.read().wallMs,
       });
     }
-    if ((received.type === 'merge.part' || received.type === 'merge.offer') && districtClock)
-      received.receivedAtMs = districtClock.read().wallMs;
+    if ((received.type === 'merge.part' || received.type === 'merge.offer') && majorityClock)
+      received.receivedAtMs = majorityClock.read().wallMs;
     this.#verifyCommands(received);
     this.#exchangeRecords(received, author);
     this.#options.deliver(received);
     // The records may revoke their own sender, so the journal shows the message first.
     if (received.type === 'keys.records') seal?.records?.add(received.records);
     // Record the timestamp afterwards, because an announcement may add its sender to the members.
-    if (timestamp !== undefined) districtClock?.record(message.from, timestamp, at);
+    if (timestamp !== undefined) majorityClock?.record(message.from, timestamp, at);
   }
 
   #reportDuplicate({ type, from, incarnation, bytes }: ReceivedMessage, counter: number): void {

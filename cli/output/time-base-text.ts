@@ -1,4 +1,4 @@
-/** Formats the district's local time for `greenwave status`, and where each cabinet gets it from. */
+/** Formats the time base for `greenwave status`, and where each cabinet gets it from. */
 import { appendTo } from '../../protocol/collections.ts';
 import type { NodeStatus } from '../../runtime/operator/district-status.ts';
 import { formatLogTime } from './journal-text.ts';

@@ -1,11 +1,6 @@
 /** Calculations with local clocks. Pure helper functions for `timebase.ts`. */
 import type { FactOf } from '../../protocol/cluster/event.ts';
-import {
-  CLOCK_TOLERANCE_MS,
-  DATE_MS_MAX,
-  DAY_MS,
-  type LocalClock,
-} from '../../protocol/cluster/time-base.ts';
+import { DATE_MS_MAX, DAY_MS, type LocalClock } from '../../protocol/cluster/time-base.ts';
 
 /** A smaller error is not corrected, because each correction moves every signal. */
 const ERROR_MS_MAX = 500;
@@ -29,7 +24,7 @@ export const fromClusterTime = (
 export const isWithin = (a: LocalClock, b: LocalClock, toleranceMs: number): boolean =>
   a.zoneMs === b.zoneMs && Math.abs(a.aheadMs - b.aheadMs) <= toleranceMs;
 
-const withZone = (clock: LocalClock, zoneMs: number): LocalClock =>
+export const withZone = (clock: LocalClock, zoneMs: number): LocalClock =>
   zoneMs === clock.zoneMs ? clock : { aheadMs: utcAheadOf(clock) + zoneMs, zoneMs };
 
 /**
@@ -46,35 +41,6 @@ export const correct = (clock: LocalClock | null, reference: LocalClock): LocalC
   clock && computeUtcErrorMs(clock, reference) <= ERROR_MS_MAX
     ? withZone(clock, reference.zoneMs)
     : reference;
-
-/** Returns the two values in the middle, which are the same if their number is odd. */
-const findMedians = (values: readonly number[]): [low: number, high: number] => {
-  const sorted = values.toSorted((a, b) => a - b);
-  return [sorted[(sorted.length - 1) >> 1] ?? 0, sorted[sorted.length >> 1] ?? 0];
-};
-
-/**
- * Corrects `current` to the median of the clocks that agree, if there are at least `quorum` of them,
- * and to the zone of a quorum of those. Between two clocks in the middle, every time is a median, so
- * a wrong clock moves nothing while half of the clocks are right. Returns undefined without a quorum.
- */
-export const correctToMedian = (
-  current: LocalClock,
-  clocks: readonly LocalClock[],
-  quorum: number,
-): LocalClock | undefined => {
-  // If a majority agrees, it includes the median.
-  const [middleMs] = findMedians(clocks.map(utcAheadOf));
-  const agreeing = clocks.filter(
-    (one) => Math.abs(utcAheadOf(one) - middleMs) <= CLOCK_TOLERANCE_MS,
-  );
-  if (agreeing.length < quorum) return undefined;
-  const [lowMs, highMs] = findMedians(agreeing.map(utcAheadOf));
-  const utc = { aheadMs: Math.min(Math.max(utcAheadOf(current), lowMs), highMs), zoneMs: 0 };
-  const [zoneMs] = findMedians(agreeing.map((one) => one.zoneMs));
-  const isCommon = agreeing.filter((one) => one.zoneMs === zoneMs).length >= quorum;
-  return correct(current, withZone(utc, isCommon ? zoneMs : current.zoneMs));
-};
 
 /** Returns the time since the last local midnight, minus the node's clock. */
 export const computeMidnightOffsetMs = ({ aheadMs }: LocalClock, atMs: number): number =>

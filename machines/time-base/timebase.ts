@@ -1,11 +1,13 @@
 /**
- * Chooses the local time from whose midnight the cycles count (*time-based coordination*, as with
- * the sync reference of NTCIP 1202). Signals thereby stay in step without a leader, and with
- * controllers that are not Greenwave's.
+ * Chooses the *time base*: the local time from whose midnight the cycles count
+ * (*time-based coordination*, as with the sync reference of NTCIP 1202). Signals thereby stay in step
+ * without a leader, and with controllers that are not Greenwave's.
+ * `docs/design/time.md` lists the other notions of time.
  *
  * - A follower uses the leader's local time, which comes with each sample of cluster time.
  * - A leader keeps the time that it inherited, so that an election moves no signal. It corrects that
- *   time to the median of the hosts' clocks, if a majority of the live nodes agrees on one.
+ *   time to the median of the hosts' clocks, if a majority of the live nodes agrees on one
+ *   (`time-base-vote.ts`).
  * - A node that loses its leader carries the time on, on its monotonic clock.
  * - A node that has never had the time follows its host's clock, unless that is unset.
  * - A time that a majority has once *confirmed* prevails over one that none has. So a node that is
@@ -41,11 +43,11 @@ import {
   computeMidnightOffsetMs,
   computeUtcErrorMs,
   correct,
-  correctToMedian,
   fromClusterTime,
   isWithin,
   utcAheadOf,
 } from './local-time.ts';
+import { type TimeBase, voteOnTimeBase } from './time-base-vote.ts';
 
 /** How long a starting node waits for a leader's time before it uses its host's clock. */
 const LEADER_WAIT_MS = 10_000;
@@ -66,12 +68,8 @@ export interface TimebaseInput {
 
 type Published = Omit<FactOf<'timebase.changed'>, 'type' | 'at'>;
 
-export interface Context extends TimebaseInput {
+export interface Context extends TimebaseInput, TimeBase {
   readonly source: TimeSource | null;
-  /** The local time in use, relative to the node's clock. Null while it is unknown. */
-  readonly local: LocalClock | null;
-  /** True if `local` continues a time on which a majority of the clocks has agreed. */
-  readonly isConfirmed: boolean;
   /** Cluster time minus the node's clock, or null while cluster time is unknown. */
   readonly clusterOffsetMs: number | null;
   readonly syncedAtMs: number;
@@ -114,21 +112,8 @@ const readPeerClock = (
   { host }: InboundMessageOf<'timekeeper.ask'>,
 ): LocalClock | null => fromClusterTime(host, clusterOffsetMs ?? 0);
 
-/** Returns the leader's time after comparing it with the hosts' clocks. */
-const correctByMajority = ({ local, host, peers, state }: Context): Partial<Context> => {
-  const live = [host, ...Object.values(peers)];
-  const clocks = live.filter((one) => one !== null);
-  // Any clock that is set is better than none.
-  const current = local ?? clocks[0];
-  if (!current) return {};
-  // A leader that is being cut off must not take its own clock for a majority.
-  const quorum = Math.max((live.length >> 1) + 1, Math.min(2, state.members.length));
-  const corrected = correctToMedian(current, clocks, quorum);
-  return corrected ? { local: corrected, isConfirmed: true } : { local: current };
-};
-
 /**
- * Keeps the district's local time, and emits `timebase.changed` with the offset in which the cycles
+ * Keeps the time base, and emits `timebase.changed` with the offset in which the cycles
  * count. Its input has the timing parameters and the state at the end of the stored log.
  */
 export const timebaseMachine = setup({
@@ -206,9 +191,9 @@ export const timebaseMachine = setup({
      */
     checkInheritedTime: assign(({ context: { local }, event }) => {
       assertEvent(event, 'clock.sampled');
-      const { district } = event;
-      const isRight = local && district && computeUtcErrorMs(local, district) <= CLOCK_TOLERANCE_MS;
-      return district && !isRight ? { local: district } : {};
+      const { district: majority } = event;
+      const isRight = local && majority && computeUtcErrorMs(local, majority) <= CLOCK_TOLERANCE_MS;
+      return majority && !isRight ? { local: majority } : {};
     }),
     recordPeerClock: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.ask');
@@ -219,7 +204,13 @@ export const timebaseMachine = setup({
       const local = fromClusterTime(event.local, context.clusterOffsetMs ?? 0);
       return local ? { local, isConfirmed: true } : {};
     }),
-    correctByMajority: assign(({ context }) => correctByMajority(context)),
+    correctByMajority: assign(({ context: { host, peers, state, ...base } }) =>
+      voteOnTimeBase(base, {
+        host,
+        peers: Object.values(peers),
+        memberCount: state.members.length,
+      }),
+    ),
     /** The monotonic clock stood still while the host was suspended, and the time of day did not. */
     addSuspension: assign(({ context: { local }, event }) => {
       assertEvent(event, 'clock.jumped');
@@ -331,14 +322,14 @@ export const timebaseMachine = setup({
       entry: 'requestSample',
       on: {
         'clock.sampled': {
-          description: "Keeps that time, unless it is far from the district's.",
+          description: 'Keeps that time, unless it is far from the majority time.',
           target: 'leading',
           actions: ['recordSample', 'checkInheritedTime', 'correctByMajority'],
         },
       },
     },
     leading: {
-      description: "Keeps the district's local time, and corrects it by the hosts' clocks.",
+      description: "Keeps the time base, and corrects it by the hosts' clocks.",
       entry: [{ type: 'setSource', params: { source: 'leader' } }, 'publish'],
       on: {
         'clock.sampled': {

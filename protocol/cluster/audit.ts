@@ -21,7 +21,7 @@ export interface Audit {
   readonly via?: string;
   /** Name of the key with which the gateway's client signed, as verified by the gateway. */
   readonly signer?: string;
-  /** The district's time at which the leader received the command, in Unix milliseconds. */
+  /** The majority time at which the leader received the command, in Unix milliseconds. */
   readonly atMs?: number;
 }
 

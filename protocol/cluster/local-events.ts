@@ -118,7 +118,7 @@ export const facts = {
     minute: Type.Integer({ minimum: 0, maximum: 1439 }),
     today: Type.Optional(Type.Array(text)),
     yesterday: Type.Optional(Type.Array(text)),
-    /** The time on which most hosts agree, in milliseconds since the Unix epoch. */
+    /** The majority time, in milliseconds since the Unix epoch. */
     wallMs: Type.Optional(Type.Number()),
     /** True if the time is the host's own, because no majority of the clocks has confirmed one. */
     isUnconfirmed: Type.Optional(Type.Boolean()),
@@ -126,7 +126,7 @@ export const facts = {
   /** A machine needs a reading of the host's clock. `utcAheadMs` is its UTC minus the node's clock. */
   'clock.sampleRequested': Type.Object({ utcAheadMs: Type.Optional(milliseconds) }),
   /**
-   * The host's clock and the time on which most hosts agree, each unless it is unset. `zoneChange`
+   * The host clock and the majority time (`district`), each unless it is unset. `zoneChange`
    * is a recent change of the UTC offset under this host's rules. Response to `clock.sampleRequested`.
    */
   'clock.sampled': Type.Object({
@@ -516,9 +516,9 @@ export const facts = {
    */
   'timekeeper.present': Type.Object({ peer, term: count, sinceMs: milliseconds }),
   /**
-   * The leader's clock has become the cluster's time base for `term`: cluster time is the leader's
-   * local time plus `offsetMs`. `related` lists earlier terms, newest first, each with the maximum
-   * difference between that term's time base and the new one. Only the leader emits this event.
+   * The leader's clock has become the timescale of `term`: cluster time is the leader's
+   * monotonic clock plus `offsetMs`. `related` lists earlier terms, newest first, each with the maximum
+   * difference between that term's timescale and the new one. Only the leader emits this event.
    */
   'timekeeper.kept': Type.Object({
     term: count,

@@ -699,7 +699,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       groupMs: 'Cluster time at which the response was sent, in milliseconds.',
       life: 'Incarnation of the requesting node.',
       local:
-        'The district’s local time, in the form of the request’s `host`. Cycles count from its midnight if every member has the feature `timeBase`. Absent while no host’s clock is set.',
+        'The time base, in the form of the request’s `host`. Cycles count from its midnight if every member has the feature `timeBase`. Absent while no host’s clock is set.',
       isConfirmed:
         'True if `local` continues a time on which a majority of the clocks has agreed. Otherwise a node that has such a time keeps it.',
     },

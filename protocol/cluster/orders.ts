@@ -70,7 +70,7 @@ const orderFields = {
       minimum: 0,
       maximum: Number.MAX_SAFE_INTEGER,
       description:
-        'Duration in milliseconds, which requires `untilMs`. If absent, the nodes derive the duration from `untilMs` and the district’s time.',
+        'Duration in milliseconds, which requires `untilMs`. If absent, the nodes derive the duration from `untilMs` and the majority time.',
     }),
   ),
   ...auditFields,

@@ -1,4 +1,4 @@
-/** The schemas of a district's local time, in messages, local events and status reports. */
+/** The schemas of the time base (`docs/design/time.md`), in messages, local events and status reports. */
 import { type Static, Type } from '../schema.ts';
 import { milliseconds, text } from './event-fields.ts';
 import { MEMBERS_MAX, nameSchema } from './log-commands.ts';

@@ -14,7 +14,7 @@ import { formatTimeOfDay } from './timetable-rows.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;
-/** How long to wait for a report that contains the district's time. */
+/** How long to wait for a report that contains the majority time. */
 const CLOCK_TIMEOUT_MS = 3_000;
 /** Maximum duration of an operator override, in days. */
 export const DAYS_MAX = 366;

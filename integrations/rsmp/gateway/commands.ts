@@ -62,7 +62,7 @@ export interface CommandContext {
   readonly codes: SecurityCodes | undefined;
   /** Sets the site's clock. */
   readonly setClock: (ms: number) => void;
-  /** Returns the district's time of day. */
+  /** Returns the majority time. */
   readonly wallMs: () => number;
   readonly positionReturn: PositionReturn;
   readonly bandTimeout: BandTimeout;

@@ -24,7 +24,7 @@ export class DistrictAccess {
   readonly observer: Client;
   readonly #now: () => number;
   #lastLeaderMs: number;
-  /** The difference between the district's time of day and monotonic time. */
+  /** The difference between the majority time and monotonic time. */
   #wallOffsetMs: number | undefined;
 
   /** `now` returns monotonic time in milliseconds. */
@@ -39,7 +39,7 @@ export class DistrictAccess {
     this.#wallOffsetMs = wallMs - this.#now();
   }
 
-  /** Returns the district's time of day, which does not depend on the clock of this host. */
+  /** Returns the majority time, which does not depend on the clock of this host. */
   wallMs(): number {
     return this.#wallOffsetMs === undefined
       ? Date.now()

@@ -2,7 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { createActor } from 'xstate';
 import { initialState } from '../../../machines/replicated-state/apply-command.ts';
-import { applyZoneChange, correctToMedian } from '../../../machines/time-base/local-time.ts';
+import { applyZoneChange } from '../../../machines/time-base/local-time.ts';
+import { correctToMedian } from '../../../machines/time-base/time-base-vote.ts';
 import { type Events, timebaseMachine } from '../../../machines/time-base/timebase.ts';
 import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import { lan } from '../../../protocol/district/timing.ts';
