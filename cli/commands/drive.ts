@@ -69,6 +69,7 @@ import { createProgressReporter } from '../output/progress.ts';
 interface Options extends DriveSettings {
   readonly seeds?: readonly number[];
   readonly report?: string;
+  readonly plan?: string;
   readonly jobs: number;
   readonly until?: number;
   readonly warmUp?: number;
@@ -107,6 +108,10 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       .default(DRIVE_DEFAULTS.control),
   )
   .addOption(districtOption())
+  .option(
+    '--plan <id>',
+    'plan of the district to run (default: the one that is due in the hour of the scenario’s counts, or else at SUMO’s time)',
+  )
   .addOption(lightsOption())
   .addOption(senseOption().default(DRIVE_DEFAULTS.sensing))
   .option(
@@ -224,6 +229,13 @@ greenwave drive town.sumocfg --district edited.json`,
         needs: 'SUMO',
       },
       {
+        does: 'Run the district of a Synchro file on the scenario of the same file',
+        run: `greenwave import examples/corridor/UTDF.csv -o corridor.json
+greenwave scenario examples/corridor/UTDF.csv -o corridor
+greenwave drive corridor/corridor.sumocfg --district corridor.json --detection loops --until 1m`,
+        needs: 'SUMO',
+      },
+      {
         does: 'Test your own controller (see docs/study/own-controller.md)',
         run: 'greenwave drive town.sumocfg --controller "python3 controller.py"',
         needs: 'SUMO',
@@ -322,6 +334,7 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
 const toRunOptions = (options: Options) => ({
   ...toRequestOptions(options),
   control: options.control,
+  plan: options.plan,
   sensing: options.sense,
   seed: options.seed,
   amberS: options.amber,

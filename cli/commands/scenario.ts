@@ -34,6 +34,8 @@ export const scenarioCommand: DocumentedCommand = synchroOptions()
     notes: [
       'The directory gets corridor.sumocfg with its network, one hour of demand and the signal ' +
         'programs. The command needs SUMO’s netconvert.',
+      'With `--counts`, the scenario records their peak hour, which selects the plan in ' +
+        '`greenwave drive --district`.',
     ],
     examples: [
       {
@@ -54,7 +56,7 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
       asOperatorError(() => buildScenario(tables, { ids, nema })),
     );
     withWriteErrors(output, () => makeWritableFolder(output));
-    const files = writeScenario(output, scenario);
+    const files = writeScenario(output, { ...scenario, peakHour });
     const all = [...input.warnings, ...scenario.warnings];
     if (!nema && controllers.some(({ id, control }) => ids.includes(id) && control !== 'fixed')) {
       const message = 'actuated controllers run their full splits; --nema simulates actuation';

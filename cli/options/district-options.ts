@@ -30,7 +30,7 @@ type DistrictOptions = Pick<
 export const districtOption = (): Option =>
   new Option(
     '--district <file>',
-    'district file to run, with its own signal times, plans and control modes; traffic lights ' +
+    'district file from the network or its Synchro file, with its own signal times, plans and control modes; traffic lights ' +
       'that it omits keep SUMO’s program (default: import the network)',
   );
 

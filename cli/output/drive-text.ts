@@ -4,6 +4,7 @@ import type { DetectionSpec } from '../../integrations/sumo/detection/detection-
 import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed-sensors.ts';
 import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
 import { formatFallback } from '../../integrations/sumo/drive/fallback-time.ts';
+import { describePlans } from '../../integrations/sumo/drive/plan-history.ts';
 import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -112,6 +113,7 @@ export const formatDriveOutcome = (
       `clearance ${formatTimeSetting(redClearanceS)}, minimum green ${formatTimeSetting(minGreenS)}` +
       formatImportSettings(settings),
     ...(settings.lights ? [`controlled lights: ${settings.lights.join(', ')}`] : []),
+    ...(outcome.plan ? [`plan: ${describePlans(outcome.plan)}`] : []),
     `mean delay ${s(meanDelayS)} s; trip ${s(meanTripS)} s, waiting ` +
       `${s(meanWaitingS)} s, ${s(meanStops)} stops per vehicle`,
     `${pluralise(vehicles, 'vehicle')}, ${arrived} arrived, ${outcome.waitingOutside} could not ` +

@@ -16,8 +16,12 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
+import { findPlanOfHour } from '../../integrations/sumo/drive/plan-choice.ts';
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
+import { formatCountedHour } from '../../integrations/sumo/io/counted-hour.ts';
 import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { placeIntersections } from '../../integrations/sumo/match/place-intersections.ts';
+import { compareStreets } from '../../integrations/sumo/match/street-differences.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { Results } from '../../integrations/sumo/results/results.ts';
 import {
@@ -30,8 +34,11 @@ import type { Trips } from '../../integrations/sumo/summary/output-figures.ts';
 import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrictFile } from '../../runtime/files/district-file.ts';
 import { formatDistrict } from '../../runtime/files/district-text.ts';
+import { toImportWarning } from '../../runtime/import/import-result.ts';
+import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
+import { printError } from '../../runtime/io/live-output.ts';
 import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
 import {
   stampTrafficLine,
@@ -50,8 +57,8 @@ interface Options {
 
 /**
  * Loads a SUMO scenario and its district. `districtFile` must have been imported from the
- * scenario's network; if it is undefined, a temporary one is generated. Rejects with an
- * `OperatorError`.
+ * scenario's network or from its Synchro file; if it is undefined, a temporary one is generated.
+ * Rejects with an `OperatorError`.
  */
 export const setUpSumo = async (
   sumocfg: string,
@@ -65,9 +72,26 @@ export const setUpSumo = async (
   });
   const file =
     districtFile ?? (await asOperatorError(async () => writeTemporaryDistrict(scenario)));
-  const district = readDistrict(file);
-  const options = { scenario, district, sensing: sense, seed, gui: gui === true };
+  const { district, list } = readDistrictFile(file);
+  const { absent, warnings } = compareStreets({ ...district, file, list }, scenario);
+  for (const line of formatImportWarnings(warnings.map(toImportWarning))) printError(line);
+  printPlanOfCounts(file, district, scenario);
+  const options = { scenario, district, absent, sensing: sense, seed, gui: gui === true };
   return { file, district, traffic: (listener) => new SumoTraffic({ ...options, ...listener }) };
+};
+
+/** Real nodes follow the clock, so the plan that is due now may not suit the simulated traffic. */
+const printPlanOfCounts = (
+  file: string,
+  district: District,
+  { countedHour }: SumoScenario,
+): void => {
+  const due = countedHour && findPlanOfHour(district, countedHour).due;
+  if (!countedHour || due === undefined) return;
+  printError(
+    `note: the nodes run the plan that is due now, but the traffic was counted from ${formatCountedHour(countedHour)}; ` +
+      `for the plan of that hour, run greenwave plan ${file} --plan ${due}`,
+  );
 };
 
 /**
@@ -88,6 +112,8 @@ const writeTemporaryDistrict = ({ file, roads }: SumoScenario): string => {
 export interface SumoTrafficOptions extends TrafficListener {
   readonly scenario: SumoScenario;
   readonly district: District;
+  /** The ids of the intersections that lie outside the scenario, and get no traffic. */
+  readonly absent?: ReadonlySet<string>;
   readonly sensing: Sensing;
   readonly seed: number;
   readonly gui: boolean;
@@ -126,10 +152,11 @@ export class SumoTraffic implements TrafficSource {
 
   /** Starts SUMO, which then waits for the first step. Rejects with an `OperatorError`. */
   async open(): Promise<void> {
-    const { scenario, district, sensing, seed, gui } = this.#options;
+    const { scenario, district, absent, sensing, seed, gui } = this.#options;
     await this.#sensorSockets.open();
     this.#folder = await mkdtemp(join(tmpdir(), 'greenwave-up-'));
     const args = ['--seed', `${seed}`, '--no-warnings', 'true', '--time-to-teleport', '300'];
+    const simulated = district.intersections.filter(({ id }) => !absent?.has(id));
     try {
       const results = await asOperatorError(() => Results.in(this.#folder, scenario));
       this.#results = results;
@@ -138,7 +165,7 @@ export class SumoTraffic implements TrafficSource {
           scenario: results.scenario,
           sensing,
           sights: true,
-          intersections: district.intersections,
+          intersections: placeIntersections(simulated, scenario.roads),
           environment: process.env,
           ...(gui && { program: 'sumo-gui' as const }),
           args: [...args, ...results.args],
@@ -160,7 +187,8 @@ export class SumoTraffic implements TrafficSource {
   }
 
   handleJournalLine(line: JournalLine): void {
-    if (line.kind === 'lamps') this.#simulation?.show(line.intersection, line.lamps);
+    if (line.kind === 'lamps' && !this.#options.absent?.has(line.intersection))
+      this.#simulation?.show(line.intersection, line.lamps);
   }
 
   async end(): Promise<void> {

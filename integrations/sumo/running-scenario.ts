@@ -18,13 +18,13 @@ import type {
   Sensing,
   SensorFrame,
 } from '../../protocol/cabinet/sensor-readings.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
 import { formatLines } from '../../protocol/list-text.ts';
 import type { WaitingPedestrian } from '../../simulation/traffic/pedestrian-waits.ts';
 import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
 import { SumoError } from './io/error.ts';
 import { explainFailure } from './io/executables.ts';
 import { createPedestrianSensor, type PedestrianSensor } from './pedestrian-sensor.ts';
+import { type PlacedIntersection, renameLanes } from './placed-intersection.ts';
 import type { SumoScenario } from './scenario.ts';
 import { createSensors, type Sensors } from './sensors.ts';
 import { createSightingSensor, type SightingSensor } from './sightings.ts';
@@ -40,7 +40,7 @@ export interface RunningScenarioOptions
   extends Pick<SumoOptions, 'environment' | 'program' | 'answerMsMax'> {
   readonly scenario: SumoScenario;
   /** The intersections whose lamps are set and whose sensors are read. */
-  readonly intersections: readonly Intersection[];
+  readonly intersections: readonly PlacedIntersection[];
   readonly sensing: Sensing;
   /** The range of the sensors. Default: `SENSOR_RANGE_M`. */
   readonly rangeM?: number | undefined;
@@ -255,7 +255,10 @@ const createRunningScenario = ({
     for (const id of [...status.stopEnded, ...arrived]) atPlannedStop.delete(id);
     const arrivedIds = new Set(arrived);
     const driving = departed.filter((id) => !arrivedIds.has(id));
-    const readings = sensors.read({ observations, departed: driving });
+    const readings = new Map(sensors.read({ observations, departed: driving }));
+    for (const { intersection: id, laneNames } of lights) {
+      if (laneNames) readings.set(id, renameLanes(readings.get(id) ?? [], laneNames));
+    }
     const waiting = people.observe(observations);
     const pedestrianReadings = people.readingsOf(waiting);
     const edges = sensors.edges?.(nowS);

@@ -8,10 +8,11 @@
  */
 
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Group, Intersection } from '../../protocol/district/district.ts';
+import type { Group } from '../../protocol/district/district.ts';
 import { formatLines } from '../../protocol/list-text.ts';
 import { SumoError } from './io/error.ts';
 import type { SumoNetwork } from './network/sumo-network.ts';
+import type { PlacedIntersection } from './placed-intersection.ts';
 import type { ControlledLink } from './traci/value-types.ts';
 
 /** The signal head for one link index of a traffic light. */
@@ -25,7 +26,7 @@ export interface SignalHead {
 }
 
 /** An intersection and its traffic light in SUMO. */
-export interface MatchedLight {
+export interface MatchedLight extends Pick<PlacedIntersection, 'completeState' | 'laneNames'> {
   readonly intersection: string;
   readonly light: string;
   /** Signal heads by link index. An entry is undefined if the link belongs to no signal group. */
@@ -43,47 +44,51 @@ const MISMATCHES_SHOWN_MAX = 10;
 
 /** Finds each intersection's traffic light. Throws one `SumoError` that lists all mismatches. */
 export const matchLights = (
-  intersections: readonly Intersection[],
+  intersections: readonly PlacedIntersection[],
   lights: ControlledLinksByLight,
   network: Pick<SumoNetwork, 'edges' | 'connections'> & Partial<Pick<SumoNetwork, 'programs'>>,
 ): MatchedLight[] => {
   const linksByLanes = indexLinks(lights);
   const priority = findPriorityMovements(network);
   const mismatches: string[] = [];
-  const matched = intersections.map(({ id: intersection, groups }): MatchedLight => {
-    const movements = groups.flatMap((group) =>
-      (group.movements ?? []).map((movement) => ({ group, ...movement })),
-    );
-    const found = movements.map(({ from, to }) => linksByLanes.get(`${from} ${to}`)?.light);
-    const light = found.find((one) => one !== undefined) ?? '';
-    // A program's state string may contain unused link indices.
-    const program = network.programs?.findLast((one) => one.light === light);
-    const stateLength = program?.phases[0]?.state.length ?? 0;
-    const length = Math.max(lights.get(light)?.length ?? 0, stateLength);
-    const heads: (SignalHead | undefined)[] = Array.from({ length }, () => undefined);
-    if (movements.length === 0) {
-      mismatches.push(
-        `${intersection} has no movements; create the district with greenwave import`,
+  const matched = intersections.map(
+    ({ id: intersection, groups, completeState, laneNames }): MatchedLight => {
+      const movements = groups.flatMap((group) =>
+        (group.movements ?? []).map((movement) => ({ group, ...movement })),
       );
-    }
-    for (const { group, link, from, to, stopThenTurn } of movements) {
-      const linkRef = linksByLanes.get(`${from} ${to}`);
-      if (linkRef?.light !== light || linkRef.link !== link) {
-        const actual = linkRef
-          ? `link ${linkRef.link} of ${linkRef.light}`
-          : 'not controlled by any traffic light';
-        mismatches.push(`${intersection} ${group.id}: link ${link}, ${from} → ${to}, is ${actual}`);
+      const found = movements.map(({ from, to }) => linksByLanes.get(`${from} ${to}`)?.light);
+      const light = found.find((one) => one !== undefined) ?? '';
+      // A program's state string may contain unused link indices.
+      const program = network.programs?.findLast((one) => one.light === light);
+      const stateLength = program?.phases[0]?.state.length ?? 0;
+      const length = Math.max(lights.get(light)?.length ?? 0, stateLength);
+      const heads: (SignalHead | undefined)[] = Array.from({ length }, () => undefined);
+      if (movements.length === 0) {
+        mismatches.push(
+          `${intersection} has no movements; create the district with greenwave import`,
+        );
       }
-      const existing = heads[link];
-      heads[link] = {
-        group: group.id,
-        kind: group.kind,
-        mayTurn: (existing?.mayTurn ?? true) && stopThenTurn === true,
-        hasPriority: (existing?.hasPriority ?? true) && priority.has(`${from} ${to}`),
-      };
-    }
-    return { intersection, light, heads };
-  });
+      for (const { group, link, from, to, stopThenTurn } of movements) {
+        const linkRef = linksByLanes.get(`${from} ${to}`);
+        if (linkRef?.light !== light || linkRef.link !== link) {
+          const actual = linkRef
+            ? `link ${linkRef.link} of ${linkRef.light}`
+            : 'not controlled by any traffic light';
+          mismatches.push(
+            `${intersection} ${group.id}: link ${link}, ${from} → ${to}, is ${actual}`,
+          );
+        }
+        const existing = heads[link];
+        heads[link] = {
+          group: group.id,
+          kind: group.kind,
+          mayTurn: (existing?.mayTurn ?? true) && stopThenTurn === true,
+          hasPriority: (existing?.hasPriority ?? true) && priority.has(`${from} ${to}`),
+        };
+      }
+      return { intersection, light, heads, completeState, laneNames };
+    },
+  );
   if (mismatches.length > 0) throw new SumoError(formatMismatches(mismatches));
   return matched;
 };

@@ -13,20 +13,23 @@ import { type Command, setTrafficLight } from './traci/commands.ts';
 export class SumoTrafficLight {
   readonly light: string;
   readonly #heads: MatchedLight['heads'];
+  readonly #completeState: MatchedLight['completeState'];
   /** The desired state string. Undefined while SUMO's own program is running. */
   #desiredState: string | undefined;
   /** The state string that was last sent to SUMO. */
   #sentState: string | undefined;
   #fault: string | undefined;
 
-  constructor({ light, heads }: MatchedLight) {
+  constructor({ light, heads, completeState }: MatchedLight) {
     this.light = light;
     this.#heads = heads;
+    this.#completeState = completeState;
   }
 
   /** Sets the lamp states for the next step. Omitted signal groups are red. */
   show(lamps: Lamps): void {
-    this.#desiredState = toStateString(this.#heads, lamps, this.#desiredState);
+    const state = toStateString(this.#heads, lamps, this.#desiredState);
+    this.#desiredState = this.#completeState?.(state) ?? state;
   }
 
   /** Describes the state mismatch found after the last step, if any. */

@@ -78,3 +78,17 @@ export const findUnknownPlans = ({ tables }: Timetable, planIds: readonly string
   const named = tables.flatMap(({ switches }) => switches.flatMap(({ plan }) => plan ?? []));
   return [...new Set(named)].filter((plan) => !planIds.includes(plan));
 };
+
+/** Adapts a timetable to a part of a district. The default plan replaces each plan that it lacks. */
+export const restrictTimetable = (
+  { week, tables }: Timetable,
+  plans: readonly { readonly id: string }[],
+): Timetable => ({
+  week,
+  tables: tables.map(({ number, switches }) => ({
+    number,
+    switches: switches.map((one) =>
+      plans.some(({ id }) => id === one.plan) ? one : { minute: one.minute },
+    ),
+  })),
+});

@@ -1,9 +1,12 @@
 /**
  * Converts the timing of a Synchro file into programs for its SUMO network. It takes the same way as
- * `greenwave import` and `greenwave export`, and adds right turns on red.
+ * `greenwave import` and `greenwave export`, and adds right turns on red and the numbers for event
+ * logs.
  */
 import { exportPrograms } from '../../integrations/sumo/export/export-programs.ts';
+import { type FittedLight, fitDistrict } from '../../integrations/sumo/match/fit-district.ts';
 import type { SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import type { LogNumbers } from '../../integrations/sumo/programs/log-numbers.ts';
 import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
 import { importTables } from '../../integrations/synchro/import/import-utdf.ts';
 import { readActuation } from '../../integrations/synchro/utdf/actuation.ts';
@@ -12,7 +15,8 @@ import { readControllers } from '../../integrations/synchro/utdf/controllers.ts'
 import type { LaneColumn } from '../../integrations/synchro/utdf/lanes.ts';
 import { defaultExitOf, type Movement } from '../../integrations/synchro/utdf/movements.ts';
 import type { Tables } from '../../integrations/synchro/utdf/tables.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
+import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
+import { numbersOf } from '../../protocol/district/numbers.ts';
 import type { Layout } from './layout.ts';
 
 interface ProgramOptions {
@@ -47,7 +51,25 @@ export const buildPrograms = (
   for (const warning of [...imported.warnings, ...exported.warnings]) {
     if (controllers.has(warning.place)) warn(warning);
   }
-  return exported.programs;
+  const { lights } = fitDistrict(intersections, network);
+  return exported.programs.map((program) => {
+    const fitted = lights.find(({ light }) => light.id === program.light);
+    return fitted ? { ...program, numbers: listNumbers(imported.district, fitted) } : program;
+  });
+};
+
+/** Returns the numbers that the imported district has in its own event log. */
+const listNumbers = (
+  district: DistrictFile,
+  { intersection: { id }, heads }: FittedLight,
+): LogNumbers => {
+  const groups = numbersOf(district).intersections.get(id)?.groups;
+  const device = district.intersections.find((one) => one.id === id)?.number;
+  const phases = Array.from(
+    { length: Math.max(...heads.keys()) + 1 },
+    (_, link) => groups?.get(heads.get(link)?.group ?? '') ?? 0,
+  );
+  return { ...(device !== undefined && { device }), phases };
 };
 
 /**

@@ -1,8 +1,10 @@
 /** Builds a SUMO scenario from a Synchro file: the network, one hour of demand and the programs. */
 import { join } from 'node:path';
+import { formatHourInstruction } from '../../integrations/sumo/io/counted-hour.ts';
 import { readSumoNetwork, type SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
 import { formatProgramFile } from '../../integrations/sumo/programs/program-file.ts';
 import type { SumoProgram } from '../../integrations/sumo/programs/signal-programs.ts';
+import type { PeakHour } from '../../integrations/synchro/counts/peak-hour.ts';
 import { isUsable } from '../../integrations/synchro/import/import-utdf.ts';
 import type { Warn } from '../../integrations/synchro/utdf/cells.ts';
 import { readControllers } from '../../integrations/synchro/utdf/controllers.ts';
@@ -72,10 +74,14 @@ const FILES = {
   programs: 'corridor.add.xml',
 };
 
+/** Counts of several days take the schedule of the first. */
+const formatPeakHour = ({ from, days: [day] }: PeakHour): string =>
+  formatHourInstruction({ weekday: day?.weekday?.slice(0, 3).toLowerCase(), from });
+
 /** Writes a scenario into an existing folder, and returns the paths of its files. */
 export const writeScenario = (
   folder: string,
-  scenario: CorridorScenario,
+  scenario: CorridorScenario & { readonly peakHour?: PeakHour | undefined },
   durationS = HOUR_S,
 ): typeof FILES => {
   const write = (name: string, text: string) => {
@@ -90,10 +96,11 @@ export const writeScenario = (
     begin: 0,
     end: durationS,
   }).map(([name, value]) => formatElement(name, { value }));
+  const hour = scenario.peakHour ? [formatPeakHour(scenario.peakHour)] : [];
   return {
     network: write(FILES.network, scenario.networkText),
     routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
     programs: write(FILES.programs, formatProgramFile(scenario.programs)),
-    scenario: write(FILES.scenario, formatDocument('configuration', options)),
+    scenario: write(FILES.scenario, formatDocument('configuration', [...hour, ...options])),
   };
 };

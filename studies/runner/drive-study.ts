@@ -3,6 +3,7 @@
  * program and, where that has fixed times, with SUMO's actuated control.
  */
 
+import { describePlans } from '../../integrations/sumo/drive/plan-history.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { compareWithBaseline, computeMeans } from '../comparison/means.ts';
 import { roundNumbers } from '../comparison/rounded-figures.ts';
@@ -35,12 +36,15 @@ export const runDriveStudy = async ({
   });
   const means = computeMeans(rows).map(roundNumbers);
   const sumoActuated = compareWithBaseline(actuated, rows.slice(-study.seeds.length));
+  const { plan } = rows.at(-study.seeds.length) ?? {};
   const summary = {
     settings: { ...settings, seed: undefined, seeds: study.seeds },
     means,
     sumoActuated,
+    plan,
   };
   const text = [
+    ...(plan ? [`plan: ${describePlans(plan)}`] : []),
     formatStudyTables(computeMeans([...rows, ...actuated]), rows),
     ...(sumoActuated ? formatSecondChange(control, sumoActuated) : []),
   ];

@@ -4,6 +4,7 @@ import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts'
 import { listRelaxableIntersections } from '../../integrations/sumo/drive/assumptions.ts';
 import { selectControlled } from '../../integrations/sumo/drive/controlled-lights.ts';
 import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
+import { describePlans } from '../../integrations/sumo/drive/plan-history.ts';
 import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -136,11 +137,15 @@ const toStudy = (
 ): Study => {
   const variants = configurations.map((configuration, k): Variant => {
     const runs = rows.slice(k * seeds.length, (k + 1) * seeds.length);
+    const { plan } = runs[0] ?? {};
     return {
       name: nameConfiguration(configuration),
       runs,
       timeSpace: runs[0]?.timeSpace,
-      conditions: describeControl(configuration, configuration.options, district),
+      conditions: [
+        ...describeControl(configuration, configuration.options, district),
+        ...(plan ? [['Signal plan', describePlans(plan)] as const] : []),
+      ],
       notes: [
         ...describeKeptPrograms(runs[0]?.keptPrograms ?? []),
         ...listCaveats(configuration, configuration.options, district),

@@ -4,6 +4,7 @@
  */
 import type { Border, DistrictFile, Link } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
+import { restrictTimetable } from '../../../protocol/district/plan-timetable.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Discovery, discoveryDefault } from '../../../protocol/district/timing.ts';
 import type { Vertex } from './bisection.ts';
@@ -67,10 +68,9 @@ const buildDistricts = (
   return parts.map((part, k) => {
     const members = part.flatMap((index) => intersections[index] ?? []);
     const isLocal = ({ id }: { readonly id: string }) => owners.get(id) === k;
-    const own = plans.map((plan) => ({
-      ...plan,
-      intersections: plan.intersections.filter(isLocal),
-    }));
+    const own = plans
+      .map((plan) => ({ ...plan, intersections: plan.intersections.filter(isLocal) }))
+      .filter((plan) => plan.intersections.length > 0);
     const { links = [], borders = [] } = streets[k] ?? {};
     return {
       ...others,
@@ -83,7 +83,8 @@ const buildDistricts = (
       })),
       links,
       ...(borders.length > 0 && { borders }),
-      ...(plans.length > 0 && { plans: own.filter((plan) => plan.intersections.length > 0) }),
+      ...(plans.length > 0 && { plans: own }),
+      ...(city.timetable && { timetable: restrictTimetable(city.timetable, own) }),
       discovery: buildDiscovery(k, discovery),
     };
   });

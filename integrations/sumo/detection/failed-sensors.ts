@@ -11,6 +11,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
+import { placeIntersections } from '../match/place-intersections.ts';
 import { startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
 import {
@@ -55,7 +56,7 @@ export const selectFailures = async (setup: FailureSetup): Promise<SimulatedFail
   if (unnamed.length === 0) return named;
   const traffic = await startScenario({
     scenario: setup.scenario,
-    intersections,
+    intersections: placeIntersections(intersections, setup.scenario.roads),
     sensing: detection.level,
     rangeM: detection.rangeM,
     environment: process.env,

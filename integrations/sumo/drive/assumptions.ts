@@ -3,8 +3,8 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { findRelaxableLights } from '../import/trusted-geometry.ts';
+import { indexSignals } from '../match/signal-links.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
-import { findLight, indexSignals } from './district-match.ts';
 
 interface Controlled {
   readonly intersections: readonly Intersection[];
@@ -17,7 +17,7 @@ export const listRelaxableIntersections = (
   const lights = new Set<string | undefined>(findRelaxableLights(roads));
   if (lights.size === 0) return [];
   const signals = indexSignals(roads);
-  return intersections.filter((one) => lights.has(findLight(one, signals))).map(({ id }) => id);
+  return intersections.filter((one) => lights.has(signals.findLight(one))).map(({ id }) => id);
 };
 
 export const warnAboutAssumptions = (district: Controlled, roads: SumoNetwork): Warning[] => {

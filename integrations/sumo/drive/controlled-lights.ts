@@ -2,8 +2,8 @@
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { KeptProgram } from '../import/kept-programs.ts';
 import { listPlaceholderLights } from '../import/placeholder-durations.ts';
+import { indexSignals } from '../match/signal-links.ts';
 import type { SumoScenario } from '../scenario.ts';
-import { findLight, indexSignals } from './district-match.ts';
 import type { KeptPrograms } from './left-lights.ts';
 
 interface Lights {
@@ -36,7 +36,7 @@ export const summariseLights = (lights: Lights): LightSummary => {
   const { roads } = lights.scenario;
   const signals = indexSignals(roads);
   const controlledLights = selectControlled(lights).intersections.flatMap(
-    (one) => findLight(one, signals) ?? [],
+    (one) => signals.findLight(one) ?? [],
   );
   const placeholderLights = listPlaceholderLights(roads, controlledLights);
   const all = roads.programs.flatMap(({ type, light }) => (type.startsWith('rail_') ? [] : light));

@@ -1,47 +1,25 @@
 /**
- * Matches a district file against the network of a scenario before a run. A district from another
- * network would switch the wrong signals, and a link without a signal group would stay red.
+ * Checks a district file that names SUMO's lanes against the network before a run. A district from
+ * another network would switch the wrong signals, and a link without a signal group would stay red.
  */
 import type { Problem } from '../../../protocol/assert.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { SumoNetwork } from '../network/sumo-network.ts';
+import { type Movement, movementsOf, type SignalIndex } from '../match/signal-links.ts';
 
-type Signal = NonNullable<SumoNetwork['connections'][number]['signal']>;
-
-/** The traffic light and link index of each signalised movement, by `FROM → TO`. */
-export type SignalIndex = ReadonlyMap<string, Signal>;
-
-export const indexSignals = ({ connections }: Pick<SumoNetwork, 'connections'>): SignalIndex =>
-  new Map(
-    connections.flatMap(({ from, fromLane, to, toLane, signal }) =>
-      signal
-        ? [[formatMovement({ from: `${from}_${fromLane}`, to: `${to}_${toLane}` }), signal]]
-        : [],
-    ),
-  );
-
-const formatMovement = ({ from, to }: { readonly from: string; readonly to: string }): string =>
-  `${from} → ${to}`;
-
-const movementsOf = ({ groups }: Intersection) => groups.flatMap(({ movements = [] }) => movements);
-
-/** Returns the id of the SUMO traffic light that controls an intersection's movements. */
-export const findLight = (intersection: Intersection, signals: SignalIndex): string | undefined =>
-  movementsOf(intersection)
-    .map((movement) => signals.get(formatMovement(movement))?.light)
-    .find((light) => light !== undefined);
+const formatMovement = ({ from, to }: Movement): string => `${from} → ${to}`;
 
 /**
  * Returns every difference between the intersections of a file and the network. `imported` has the
- * network's own intersections, by traffic light.
+ * network's own intersections, by traffic light. `compareStreets` checks those that name streets.
  */
 export const findMismatches = (
   intersections: readonly Intersection[],
   signals: SignalIndex,
   imported: ReadonlyMap<string | undefined, Intersection>,
 ): Problem[] => {
-  const lights = intersections.map((intersection) => findLight(intersection, signals));
+  const lights = intersections.map(signals.findLight);
   return intersections.flatMap((intersection, k): Problem[] => {
+    if (signals.namesStreets(intersection)) return [];
     const [light, path] = [lights[k], ['intersections', k]];
     if (light === undefined) {
       const message =
@@ -73,7 +51,7 @@ export const findMismatches = (
 const findWrongMovements = ({ groups }: Intersection, light: string, signals: SignalIndex) =>
   groups.flatMap(({ movements = [] }, g) =>
     movements.flatMap((movement, m): Problem[] => {
-      const signal = signals.get(formatMovement(movement));
+      const signal = signals.findSignals(movement).at(-1);
       if (signal?.light === light && signal.link === movement.link) return [];
       const actual = signal
         ? `is link ${signal.link} of ${signal.light}, not link ${movement.link} of ${light}`

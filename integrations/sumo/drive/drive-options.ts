@@ -26,11 +26,17 @@ export interface DriveOptions extends RequestOptions {
   /** The signal control strategy. Default: `'adaptive'`. */
   readonly control?: DriveControl | undefined;
   /**
-   * The path of a district file to run instead of an import of the network. Its offsets count from
-   * SUMO time 0. Traffic lights that it omits keep SUMO's program. `control`, if given, replaces
-   * the file's control modes; the options that change signal times are refused.
+   * The path of a district file to run instead of an import of the network. It may come from the
+   * network, or from the Synchro file of the scenario. Its offsets count from SUMO time 0.
+   * Traffic lights that it omits keep SUMO's program. `control`, if given, replaces the
+   * file's control modes; the options that change signal times are refused.
    */
   readonly districtFile?: string | undefined;
+  /**
+   * The id of the district's plan to run throughout. Default: the plan that is due in the hour of the
+   * scenario's counts, or else the schedule, with SUMO time as the time of day.
+   */
+  readonly plan?: string | undefined;
   /** The ids of the traffic lights to control. The others keep SUMO's program. Default: all. */
   readonly lights?: readonly string[] | undefined;
   /**

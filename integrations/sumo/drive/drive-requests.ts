@@ -7,9 +7,11 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { SimulatedNode } from '../../../simulation/district/simulated-node.ts';
 import { ControllerBridge } from '../../external-controller/controller-bridge.ts';
+import { placeIntersections } from '../match/place-intersections.ts';
 import { VehicleCalls } from '../priority/vehicle-calls.ts';
 import { type DetailedVehicle, VehicleDetails } from '../priority/vehicle-details.ts';
 import type { RunningScenario, ScenarioStep } from '../running-scenario.ts';
+import type { SumoScenario } from '../scenario.ts';
 import type { Districts } from './districts.ts';
 import type { RequestOutcome, RequestSetup } from './request-types.ts';
 
@@ -37,15 +39,22 @@ export class DriveRequests {
     controller,
     calls,
     district,
+    scenario,
     seed,
-  }: RequestSetup & { readonly district: District; readonly seed: number }) {
+  }: RequestSetup & {
+    readonly district: District;
+    readonly scenario: Pick<SumoScenario, 'roads'>;
+    readonly seed: number;
+  }) {
     const { intersections } = district;
     this.#weighing = new Set(
       intersections.flatMap(({ id, weigh }) => (weigh === 'people' ? id : [])),
     );
     this.#calls = calls && new VehicleCalls(intersections, calls);
     this.#details =
-      calls || this.#weighing.size > 0 ? new VehicleDetails(intersections) : undefined;
+      calls || this.#weighing.size > 0
+        ? new VehicleDetails(placeIntersections(intersections, scenario.roads))
+        : undefined;
     this.#bridge = controller && new ControllerBridge(controller, district, seed);
   }
 

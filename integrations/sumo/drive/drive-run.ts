@@ -11,7 +11,6 @@ import { join } from 'node:path';
 import { isLit, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { RetimingExclusion } from '../../../protocol/retiming-exclusion.ts';
@@ -23,6 +22,7 @@ import type { Detection } from '../detection/detection-spec.ts';
 import type { SimulatedFailure } from '../detection/failed-sensors.ts';
 import { prepareDetection, type SimulatedDetection } from '../detection/simulated-detection.ts';
 import { findSumo } from '../io/executables.ts';
+import { placeIntersections } from '../match/place-intersections.ts';
 import { Results } from '../results/results.ts';
 import { type RunningScenario, type ScenarioStep, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
@@ -37,6 +37,8 @@ import { type FallbackReason, FallbackTime } from './fallback-time.ts';
 import { FaultEffects, type FaultOutcome } from './fault-effects.ts';
 import type { Fault } from './fault-script.ts';
 import type { KeptPrograms } from './left-lights.ts';
+import type { PlanChoice } from './plan-choice.ts';
+import { PlanHistory, type PlanOutcome } from './plan-history.ts';
 import { PlannerTimer, type PlanningStatistics } from './planner-timing.ts';
 import { createLampReader } from './program-recording.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
@@ -55,6 +57,8 @@ export interface DriveSetup extends RequestSetup {
   readonly parts?: readonly District[] | undefined;
   /** The intersections that are in no part, because SUMO runs their programs. */
   readonly keptPrograms?: KeptPrograms | undefined;
+  /** Set if the plans of a district file have an effect. */
+  readonly planChoice?: PlanChoice | undefined;
   readonly sensing: Sensing;
   /** The imperfections of the sensors. Default: none. */
   readonly detection?: Detection | undefined;
@@ -107,6 +111,7 @@ export interface DriveOutcome extends FaultOutcome, LightSummary, RequestOutcome
   readonly fallbackReasons?: readonly FallbackReason[];
   /** The `coordinated` intersections that automatic retiming left alone at the end of the run. */
   readonly notRetimed?: readonly RetimingExclusion[];
+  readonly plan?: PlanOutcome;
   readonly longestRedS: number;
   readonly longestRedAt: string;
   /**
@@ -195,11 +200,12 @@ const driveInDirectory = async (
       safetyChecker.see(observation);
     },
   });
-  await warmUp(districts, lamps, district.intersections);
+  await warmUp(districts, lamps, district);
   const startedMs = performance.now();
+  const intersections = placeIntersections(district.intersections, scenario.roads);
   const traffic = await startScenario({
     scenario: results.scenario,
-    intersections: district.intersections,
+    intersections,
     sensing,
     rangeM: options.detection?.rangeM,
     sights: true,
@@ -208,7 +214,7 @@ const driveInDirectory = async (
     args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
   });
   const redWaits = new RedWaitTracker();
-  const recording = new Recording(district, scenario.roads, trajectorySpan);
+  const recording = new Recording({ intersections }, scenario.roads, trajectorySpan);
   const pedestrianWaits = new PedestrianWaits();
   log?.begin(districts.now(), scenario.beginS);
   const components: RunComponents = {
@@ -223,7 +229,7 @@ const driveInDirectory = async (
     recording,
     log,
   };
-  const { sumoMs, fallback } = await runSteps(options, components).catch(async (error) => {
+  const { sumoMs, fallback, plans } = await runSteps(options, components).catch(async (error) => {
     await traffic.close();
     throw error;
   });
@@ -244,6 +250,7 @@ const driveInDirectory = async (
     fallbackPercent: fallback.percent,
     ...(fallback.percent > 0 && { fallbackReasons: fallback.reasons }),
     ...(notRetimed.length > 0 && { notRetimed }),
+    ...(options.planChoice && { plan: { ...options.planChoice, periods: plans.periods } }),
     arrivalsOnGreenPercent: computePercentOnGreen(recording.total(district)),
     recording,
     longestRedS: redWaits.longestS,
@@ -269,9 +276,9 @@ const driveInDirectory = async (
 const warmUp = async (
   districts: Districts,
   lamps: ReadonlyMap<string, Lamps>,
-  intersections: readonly Intersection[],
+  whole: District,
 ): Promise<void> => {
-  const plannedMs = computeWarmUpS(intersections) * 1000;
+  const plannedMs = computeWarmUpS(whole) * 1000;
   districts.start();
   const lit = new Set<string>();
   const controlled = districts.all.flatMap(({ district }) => district.intersections);
@@ -309,7 +316,7 @@ const runSteps = async (
     log,
     requests,
   }: RunComponents,
-): Promise<{ sumoMs: number; fallback: FallbackTime }> => {
+): Promise<{ sumoMs: number; fallback: FallbackTime; plans: PlanHistory }> => {
   const { scenario, district, keptPrograms, endS, faults = [], onProgress, onStep } = setup;
   const { beginS } = scenario;
   const { measuredFromS = beginS } = setup;
@@ -324,6 +331,7 @@ const runSteps = async (
   }
   faultEffects.begin(districts.all, lamps);
   const fallback = new FallbackTime();
+  const plans = new PlanHistory();
   let sumoMs = 0;
   const shown = new Map<string, Lamps>();
   const showChanged = () => {
@@ -341,6 +349,7 @@ const runSteps = async (
     if (districts.violations.length > 0) break;
     showChanged();
     faultEffects.recordLeaders(stepS);
+    if (setup.planChoice) plans.sample(districts.all, k * stepS);
     // The nodes get their first sensor readings at the end of the first step.
     if (k > 0) fallback.sample(districts.all);
     const endMs = originMs + (k + 1) * stepS * 1000;
@@ -374,5 +383,5 @@ const runSteps = async (
     });
     if (endS === undefined && step.expected === 0) break;
   }
-  return { sumoMs, fallback };
+  return { sumoMs, fallback, plans };
 };

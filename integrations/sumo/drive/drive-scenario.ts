@@ -12,6 +12,7 @@ import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
 import type { DriveOptions } from './drive-options.ts';
 import { type DriveOutcome, drive } from './drive-run.ts';
 import { prepareDrive } from './drive-setup.ts';
+import type { PlanOutcome } from './plan-history.ts';
 import type { RequestOutcome } from './request-types.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
@@ -48,6 +49,8 @@ export interface DriveResult extends RequestOutcome {
   readonly controlledLights?: readonly string[];
   /** The lights that stayed with SUMO, because sensors should not control them. */
   readonly keptPrograms?: readonly KeptProgram[];
+  /** The plans that ran. Only set if the plans of a district file had an effect. */
+  readonly plan?: PlanOutcome;
   /** The delay of each vehicle class, ordered by the number of vehicles. */
   readonly classes: readonly ClassDelay[];
   /** The delay and the queues at each traffic light and its approaches. */
@@ -162,6 +165,7 @@ const toDriveResult = (
   },
   controlledLights: outcome.controlledLights,
   keptPrograms: outcome.keptPrograms,
+  ...(outcome.plan && { plan: outcome.plan }),
   classes: outcome.classes,
   intersections: outcome.intersections,
   ...(outcome.endToEnd && { endToEnd: outcome.endToEnd }),

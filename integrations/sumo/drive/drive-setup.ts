@@ -48,7 +48,11 @@ export const prepareDrive = async (
     trustsGeometry: options.trustGeometry,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
   };
-  const { district: imported, left } = importScenarioDistrict(
+  const {
+    district: imported,
+    left,
+    planChoice,
+  } = importScenarioDistrict(
     scenario,
     settings,
     (warnings) => onImport(warnings.map(toImportWarning)),
@@ -68,6 +72,7 @@ export const prepareDrive = async (
     district: withRequestFields(district, options),
     parts: parts.map((part) => withRequestFields(part, options)),
     keptPrograms: left,
+    planChoice,
     ...toRequestSetup(given),
     faults,
     sensing: settings.sensing,

@@ -3,10 +3,11 @@
  * a command to the other lights, so SUMO runs their programs unchanged.
  */
 import type { DistrictFile } from '../../../protocol/district/district.ts';
+import { restrictTimetable } from '../../../protocol/district/plan-timetable.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import { findLight, type SignalIndex } from './district-match.ts';
+import type { SignalIndex } from '../match/signal-links.ts';
 
 const NAMES_SHOWN_MAX = 20;
 
@@ -22,7 +23,7 @@ export const selectLights = (
 ): DistrictFile => {
   const { intersections } = district;
   const idsByName = new Map([
-    ...intersections.map((one) => [findLight(one, signals), one.id] as const),
+    ...intersections.map((one) => [signals.findLight(one), one.id] as const),
     ...intersections.map(({ id }) => [id, id] as const),
   ]);
   if (names.join() === 'all' && !idsByName.has('all')) return district;
@@ -43,18 +44,18 @@ export const restrictDistrict = (
   { borders: _, ...district }: DistrictFile,
   ids: ReadonlySet<string | undefined>,
 ): DistrictFile => {
-  const { expect, links, plans } = district;
+  const { expect, links, timetable } = district;
   const isKept = ({ id }: { readonly id: string }) => ids.has(id);
   const intersections = district.intersections.filter(isKept);
+  const plans = district.plans
+    ?.map((plan) => ({ ...plan, intersections: plan.intersections.filter(isKept) }))
+    .filter((plan) => plan.intersections.length > 0);
   return {
     ...district,
     ...(expect !== undefined && { expect: intersections.flatMap(nodesOf).length }),
     intersections,
     ...(links && { links: links.filter(({ from, to }) => ids.has(from) && ids.has(to)) }),
-    ...(plans && {
-      plans: plans
-        .map((plan) => ({ ...plan, intersections: plan.intersections.filter(isKept) }))
-        .filter((plan) => plan.intersections.length > 0),
-    }),
+    ...(plans && { plans }),
+    ...(timetable && { timetable: restrictTimetable(timetable, plans ?? []) }),
   };
 };

@@ -9,6 +9,8 @@ import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import { RedWaitTracker } from '../../../simulation/traffic/longest-red.ts';
+import { placeIntersections } from '../match/place-intersections.ts';
+import { indexSignals } from '../match/signal-links.ts';
 import { Results } from '../results/results.ts';
 import { type RunningScenario, startScenario } from '../running-scenario.ts';
 import type { SumoScenario } from '../scenario.ts';
@@ -40,10 +42,12 @@ const LAMPS_BY_STATE: readonly (readonly [RegExp, Lamp])[] = [
 /** Runs the scenario to its end, and records the diagram of `span`. Rejects with `SumoError`. */
 export const recordPrograms = async (
   scenario: SumoScenario,
-  { intersections, span }: { intersections: readonly Intersection[]; span: TimeRange | undefined },
+  observed: { intersections: readonly Intersection[]; span: TimeRange | undefined },
   { seed, teleportS, programs, measuredFromS, signal }: ProgramRecordingOptions,
 ) => {
   signal?.throwIfAborted();
+  const { span } = observed;
+  const intersections = placeIntersections(observed.intersections, scenario.roads);
   const folder = await mkdtemp(join(tmpdir(), 'greenwave-recording-'));
   try {
     const results = await Results.in(folder, scenario, {
@@ -106,11 +110,11 @@ export const createLampReader = (
   intersections: readonly Intersection[],
   scenario: SumoScenario,
 ): LampReader => {
-  const lights = intersections.map((one) => findLight(one, scenario));
+  const lights = intersections.map(indexSignals(scenario.roads).findLight);
   const shown = new Map<string, string>();
   return async () => {
     const states = await traffic.sumo.client.requestAll(
-      lights.map((light) => get(trafficLight, 'state', light)),
+      lights.map((light) => get(trafficLight, 'state', light ?? '')),
     );
     const changed = new Map<string, Lamps>();
     intersections.forEach((intersection, k) => {
@@ -131,11 +135,3 @@ const toLamps = ({ groups }: Intersection, state: string): Lamps =>
       return [id, LAMPS_BY_STATE.find(([pattern]) => pattern.test(links))?.[1] ?? 'red'];
     }),
   );
-
-const findLight = ({ groups }: Intersection, { roads }: SumoScenario): string => {
-  const lanes = new Set(groups.flatMap(({ movements = [] }) => movements.map(({ from }) => from)));
-  const connection = roads.connections.find(
-    ({ from, fromLane, signal }) => signal && lanes.has(`${from}_${fromLane}`),
-  );
-  return connection?.signal?.light ?? '';
-};

@@ -19,6 +19,7 @@ import {
   importNetwork,
 } from '../import/import-network.ts';
 import type { TimingOverrides } from '../import/signal-times.ts';
+import { indexSignals, type SignalIndex } from '../match/signal-links.ts';
 import { NetworkError } from '../network/sumo-network.ts';
 import {
   warnAboutUncalledCrossings,
@@ -26,12 +27,12 @@ import {
 } from '../programs/uncalled-crossings.ts';
 import type { SumoScenario } from '../scenario.ts';
 import { warnAboutAssumptions } from './assumptions.ts';
-import { findLight, indexSignals, type SignalIndex } from './district-match.ts';
 import { DRIVE_DEFAULTS, type DriveOptions } from './drive-options.ts';
-import { findUnusedPlans, readEditedDistrict } from './edited-district.ts';
+import { readEditedDistrict } from './edited-district.ts';
 import { findImplausibleTimes } from './implausible-times.ts';
 import { type KeptPrograms, selectLeftLights } from './left-lights.ts';
 import { selectLights } from './pilot.ts';
+import { choosePlan, type PlanChoice, usesPlans } from './plan-choice.ts';
 import { findReplacedClearances } from './replaced-clearances.ts';
 import { alignWithScenario } from './scenario-time.ts';
 import { findUnkeptTimes } from './unkept-times.ts';
@@ -65,14 +66,17 @@ export const buildScenarioDistrict = (
     scenario,
   );
 
-type Scenario = Pick<SumoScenario, 'roads' | 'network' | 'beginS'>;
+const UNUSED_PLANS =
+  'has plans, but no intersection is `coordinated`; add --control coordinated to run them';
+
+type Scenario = Pick<SumoScenario, 'roads' | 'network' | 'beginS' | 'countedHour'>;
 /** The options of a run, with a control mode that nodes can run. */
 type GivenOptions = Omit<DriveOptions, 'control'> & { readonly control?: Control | undefined };
 type WarningListener = (warnings: readonly Warning[]) => void;
 
 /**
- * Returns the district of a run, in the time of the simulated nodes, and those of its lights that
- * stay with SUMO. `options` has only what the user specified, whereas `settings` includes the
+ * Returns the district of a run, in the time of the simulated nodes, those of its lights that
+ * stay with SUMO, and the choice of its plan. `options` has only what the user specified, whereas `settings` includes the
  * defaults. Throws `OperatorError`.
  */
 export const importScenarioDistrict = (
@@ -80,7 +84,7 @@ export const importScenarioDistrict = (
   settings: SignalSettings,
   onWarnings?: WarningListener,
   options: GivenOptions = {},
-): { district: DistrictFile; left: KeptPrograms } => {
+): { district: DistrictFile; left: KeptPrograms; planChoice?: PlanChoice } => {
   const programs = filed.roads.programs.map(withoutUncalledCrossings);
   const scenario = { ...filed, roads: { ...filed.roads, programs } };
   const { districtFile, lights } = options;
@@ -102,7 +106,7 @@ export const importScenarioDistrict = (
   const controlledIds = new Set(controlled.map(({ id }) => id));
   const omitted = new Set(
     whole.intersections.flatMap((one) =>
-      controlledIds.has(one.id) ? [] : [one.id, findLight(one, signals)],
+      controlledIds.has(one.id) ? [] : [one.id, signals.findLight(one)],
     ),
   );
   const intersections = district.intersections.map((intersection) => ({
@@ -110,6 +114,11 @@ export const importScenarioDistrict = (
     control: intersection.control ?? settings.control,
     ...(!settings.forecasts && { forecasts: false }),
   }));
+  const planned = choosePlan({ ...district, intersections }, { ...scenario, plan: options.plan });
+  const hasOwnPlans =
+    (districtFile ?? options.plan) !== undefined && Boolean(district.plans?.length);
+  const isPlanned = usesPlans({ ...district, intersections });
+  const planWarnings = isPlanned ? planned.warnings : [UNUSED_PLANS];
   const suggestsGeometry =
     settings.control === 'adaptive' && !settings.trustsGeometry && districtFile === undefined;
   const unlogged =
@@ -127,11 +136,16 @@ export const importScenarioDistrict = (
     })),
     ...(suggestsGeometry ? warnAboutAssumptions(district, scenario.roads) : []),
     ...unfavoured,
-    ...findUnusedPriority({ ...district, intersections }),
+    ...(hasOwnPlans ? planWarnings.map((message) => ({ place: source, message })) : []),
+    ...findUnusedPriority(planned.district),
     ...warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])),
     ...(districtFile === undefined ? warnAboutUncalledCrossings(filed.roads.programs) : []),
   ]);
-  return { district: alignWithScenario({ ...district, intersections }, scenario.beginS), left };
+  return {
+    district: alignWithScenario(planned.district, scenario.beginS),
+    left,
+    ...(hasOwnPlans && isPlanned && { planChoice: planned.choice }),
+  };
 };
 
 const importWithSettings = (scenario: Scenario, settings: SignalSettings, lightsMax: number) => {
@@ -187,23 +201,18 @@ const loadDistrictFile = (
         `edit the file, or create it with greenwave import and ${flags}`,
     );
   }
-  const imported = importNetworkFile(scenario, {
-    skipsRecall: true,
-    lightsMax: CITY_INTERSECTIONS_MAX,
-  });
-  const district = readEditedDistrict(file, {
-    network: scenario.network,
+  const { district, warnings } = readEditedDistrict(file, {
+    scenario,
     signals,
-    imported: imported.district.intersections,
+    importIntersections: () =>
+      importNetworkFile(scenario, { skipsRecall: true, lightsMax: CITY_INTERSECTIONS_MAX }).district
+        .intersections,
     control: options.control,
   });
   return {
     district,
     keptPrograms: new Map(),
-    warnings: [
-      ...findUnkeptTimes(district.intersections, scenario.roads, signals),
-      ...findUnusedPlans(district, options).map((message) => ({ place: file, message })),
-    ],
+    warnings: [...warnings, ...findUnkeptTimes(district.intersections, scenario.roads, signals)],
   };
 };
 

@@ -2,13 +2,16 @@
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import { sanitiseId } from '../import/ids.ts';
+import type { SignalIndex } from '../match/signal-links.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
 import { withCrossingMinimums } from '../programs/crossing-minimums.ts';
 import { mergePrograms } from '../programs/signal-programs.ts';
 import type { StatedCrossing } from '../programs/stated-times.ts';
-import { findLight, type SignalIndex } from './district-match.ts';
 
-/** Returns a warning for each stated minimum green or crossing that the file does not guarantee. */
+/**
+ * Returns a warning for each stated minimum green or crossing that the file does not guarantee. A
+ * district from Synchro has the crossings themselves, for which the stated times only stand in.
+ */
 export const findUnkeptTimes = (
   intersections: readonly Intersection[],
   { programs }: SumoNetwork,
@@ -18,8 +21,9 @@ export const findUnkeptTimes = (
     mergePrograms(programs).map((one) => [one.light, withCrossingMinimums(one).stated]),
   );
   return intersections.flatMap((intersection) => {
+    if (signals.namesStreets(intersection)) return [];
     const { minGreensS = [], uncovered = [] } =
-      statedByLight.get(findLight(intersection, signals) ?? '') ?? {};
+      statedByLight.get(signals.findLight(intersection) ?? '') ?? {};
     const greens = intersection.groups.flatMap(({ id, minGreenS, movements = [] }) => {
       const statedS = Math.max(0, ...movements.map(({ link = -1 }) => minGreensS[link] ?? 0));
       return minGreenS < statedS

@@ -6,14 +6,14 @@ import type { Intersection, Timetable } from '../../../protocol/district/distric
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Warning } from '../../../runtime/import/imported-district.ts';
 import type { ActuatedController } from '../../synchro/utdf/actuation.ts';
+import { type FittedLight, fitDistrict } from '../match/fit-district.ts';
+import { resolveFittedState } from '../match/right-of-way.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
 import type { SumoPhase, SumoProgram } from '../programs/signal-programs.ts';
 import { toStateString } from '../signal-heads.ts';
-import { type FittedLight, fitDistrict } from './fit-district.ts';
 import { computeLampSpans } from './lamp-spans.ts';
 import { withMinimumSplits } from './minimum-splits.ts';
 import { buildNemaProgram } from './nema-program.ts';
-import { resolveRightOfWay } from './right-of-way.ts';
 import { listSafetyTimes, type PhaseSpan } from './safety-times.ts';
 import { buildTimetableFromSteps } from './steps-timetable.ts';
 
@@ -111,7 +111,8 @@ export const withPlanPrograms = ({
     return { ...intersection, programs };
   });
 
-const buildPhases = ({ intersection, light, heads }: FittedLight, timetable: Timetable) => {
+const buildPhases = (fitted: FittedLight, timetable: Timetable) => {
+  const { intersection, light, heads } = fitted;
   const links = Math.max(...light.signals.map(({ link }) => link)) + 1;
   // A program's state string may contain unused link indices.
   const stateLength = Math.max(links, light.programs.at(-1)?.phases[0]?.state.length ?? 0);
@@ -120,10 +121,7 @@ const buildPhases = ({ intersection, light, heads }: FittedLight, timetable: Tim
   const spans: PhaseSpan[] = [];
   const parted = new Set<number>();
   for (const { durationS, lamps } of computeLampSpans(intersection.groups, timetable)) {
-    const shown = [...toStateString(headsByLink, lamps)].map((linkState, link) =>
-      heads.has(link) && !heads.get(link) ? 'g' : linkState,
-    );
-    const resolved = resolveRightOfWay(light, shown);
+    const resolved = resolveFittedState(fitted, toStateString(headsByLink, lamps));
     for (const link of resolved.parted) parted.add(link);
     const last = phases.at(-1);
     if (last?.state === resolved.state) {

@@ -6,9 +6,9 @@ import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { buildSignalGroups, type PhasedGroup } from '../../synchro/import/signal-groups.ts';
 import type { ActuatedController } from '../../synchro/utdf/actuation.ts';
 import { changeOf } from '../../synchro/utdf/phases.ts';
+import type { FittedLight } from '../match/fit-district.ts';
 import { measureGreenS } from '../programs/crossing-minimums.ts';
 import type { SumoProgram } from '../programs/signal-programs.ts';
-import type { FittedLight } from './fit-district.ts';
 
 /** A minimum never exceeds the existing green, so that the program still runs. */
 export const withMinimumSplits = (

@@ -7,10 +7,10 @@
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { buildSignalGroups } from '../../synchro/import/signal-groups.ts';
 import type { ActuatedController, ActuatedPhase } from '../../synchro/utdf/actuation.ts';
+import type { FittedLight } from '../match/fit-district.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
 import type { SumoPhase, SumoProgram } from '../programs/signal-programs.ts';
 import type { StatedCrossing } from '../programs/stated-times.ts';
-import type { FittedLight } from './fit-district.ts';
 import {
   type BarrierGroup,
   buildBarrierGroups,

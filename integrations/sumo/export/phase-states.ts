@@ -7,9 +7,9 @@
 import { type PhasedGroup, timingPhasesOf } from '../../synchro/import/signal-groups.ts';
 import type { ActuatedPhase } from '../../synchro/utdf/actuation.ts';
 import { areConcurrent } from '../../synchro/utdf/phases.ts';
+import type { FittedLight } from '../match/fit-district.ts';
+import { resolveRightOfWay } from '../match/right-of-way.ts';
 import type { SumoConnection } from '../network/sumo-network.ts';
-import type { FittedLight } from './fit-district.ts';
-import { resolveRightOfWay } from './right-of-way.ts';
 
 export interface PhaseStates {
   /** The SUMO signal state string of each phase, keyed by phase number. */

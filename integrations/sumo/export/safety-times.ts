@@ -4,10 +4,10 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { intergreenS, statedIntergreenS } from '../../../protocol/district/signal-rules.ts';
+import type { FittedLight } from '../match/fit-district.ts';
 import { findShortestGreenS, listRuns, measureRunS } from '../programs/phase-runs.ts';
 import type { SumoPhase } from '../programs/signal-programs.ts';
 import type { StatedCrossing, StatedTimes } from '../programs/stated-times.ts';
-import type { FittedLight } from './fit-district.ts';
 import type { LampSpan } from './lamp-spans.ts';
 
 /** A lamp span, and the index of the exported phase that contains it. */

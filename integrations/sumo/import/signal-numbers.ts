@@ -1,11 +1,12 @@
 /**
- * Numbers signal groups as the network does: by phase number in a NEMA program, and otherwise by
- * the signal group's first link index, counted from 1.
+ * Numbers signal groups as the network does: by the phase numbers that a program states or that a
+ * NEMA program has, and otherwise by the signal group's first link index, counted from 1.
  */
 import { NUMBER_MAX } from '../../../protocol/district/numbers.ts';
 import { findTimingPhases } from '../programs/dual-ring.ts';
+import { findLogNumbers } from '../programs/log-numbers.ts';
 import type { SumoPhase } from '../programs/signal-programs.ts';
-import type { Light } from './lights.ts';
+import type { Light, Signal } from './lights.ts';
 import type { SignalGroup } from './signal-groups.ts';
 
 /**
@@ -17,9 +18,11 @@ export const assignSignalNumbers = (
   groups: readonly SignalGroup[],
 ): (number | undefined)[] => {
   const rings = programs.findLast(({ ringPhases }) => ringPhases)?.ringPhases;
-  const candidates = rings
-    ? rankPhaseNumbers(groups, rings, farSide)
-    : groups.map((group) => ({ group, number: firstLinkOf(group) + 1 }));
+  const { phases: stated } = findLogNumbers(programs);
+  const candidates =
+    (stated && rankStatedNumbers(groups, stated, farSide)) ??
+    (rings && rankPhaseNumbers(groups, rings, farSide)) ??
+    groups.map((group) => ({ group, number: firstLinkOf(group) + 1 }));
   const numbers = new Map<SignalGroup, number>();
   const taken = new Set<string>();
   for (const { group, number } of candidates) {
@@ -34,6 +37,31 @@ export const assignSignalNumbers = (
 };
 
 const firstLinkOf = ({ signals: [first] }: SignalGroup): number => first?.link ?? 0;
+
+/** The highest phase number of common controllers. */
+const PHASE_NUMBER_MAX = 16;
+
+/**
+ * A phase may have become several signal groups, for example for a turn on red. Its through movement
+ * gets the number, and the other groups get numbers that nobody takes for a phase.
+ */
+const rankStatedNumbers = (
+  groups: readonly SignalGroup[],
+  stated: readonly number[],
+  farSideTurn: string,
+) => {
+  const rankOf = ({ movements }: Signal) =>
+    Math.max(...movements.map(({ direction }) => [farSideTurn, 's'].indexOf(direction)));
+  const firstSpare = Math.max(PHASE_NUMBER_MAX, ...stated) + 1;
+  return [
+    ...groups
+      .flatMap((group) =>
+        group.signals.map((one) => ({ group, number: stated[one.link] ?? 0, rank: rankOf(one) })),
+      )
+      .sort((a, b) => b.rank - a.rank),
+    ...groups.map((group) => ({ group, number: firstSpare + firstLinkOf(group) })),
+  ];
+};
 
 /**
  * Pairs each signal group with the phases in which it is green. The movement that a phase protects

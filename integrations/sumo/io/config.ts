@@ -3,6 +3,7 @@
  * its `value` attribute, its `v` attribute or its text content. Values may contain environment
  * variables (`${NAME}`) and percent-encoding (`%20`).
  */
+import { type CountedHour, INSTRUCTION_TARGET, parseHourInstruction } from './counted-hour.ts';
 import { SumoError } from './error.ts';
 import type { Environment } from './executables.ts';
 import { parseSumoTime } from './time.ts';
@@ -18,6 +19,7 @@ export interface SumoConfig {
    * End time of the simulation. Undefined if the simulation runs until the last vehicle arrives.
    */
   readonly endS?: number;
+  readonly countedHour?: CountedHour;
   /** All options, keyed by the name used in the file, with environment variables expanded. */
   readonly values: ReadonlyMap<string, string>;
 }
@@ -50,9 +52,13 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
   const set = (name: string, value: string | undefined) => {
     if (value?.trim()) values.set(name, decodePercent(expandVariables(value.trim(), environment)));
   };
+  let countedHour: CountedHour | undefined;
   const reader = createXmlReader({
     open: (name, { value, v }) => set(name, value ?? v),
     content: set,
+    instruction: (target, body, fail) => {
+      if (target === INSTRUCTION_TARGET) countedHour = parseHourInstruction(body, fail);
+    },
     fail: (message) => {
       throw new SumoError(message);
     },
@@ -70,6 +76,7 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
     routes: splitFileList(optionOf(values, 'routes')),
     beginS: parseTimeOption('begin', optionOf(values, 'begin') ?? '0'),
     ...(endS >= 0 && { endS }),
+    ...(countedHour && { countedHour }),
     values,
   };
 };

@@ -34,6 +34,8 @@ export interface XmlHandler {
   ) => void;
   /** Called at each closing tag, with the text directly inside the element. */
   readonly content?: (name: string, text: string) => void;
+  /** Called for each processing instruction, with its target and the text after it. */
+  readonly instruction?: (target: string, body: string, fail: (message: string) => never) => void;
   /** Reports a parse error by throwing an error type that the caller chooses. */
   readonly fail: (message: string) => never;
 }
@@ -45,7 +47,7 @@ export interface XmlReader {
 }
 
 /** Creates a streaming XML parser whose errors include the line number. */
-export const createXmlReader = ({ open, content, fail }: XmlHandler): XmlReader => {
+export const createXmlReader = ({ open, content, instruction, fail }: XmlHandler): XmlReader => {
   const parser = sax.parser(true);
   const openElements: string[] = [];
   let isEnding = false;
@@ -62,6 +64,7 @@ export const createXmlReader = ({ open, content, fail }: XmlHandler): XmlReader 
     if (!BARE_DOCTYPE.test(declaration))
       failWithLine('the file has a DOCTYPE, which SUMO files do not need; remove it');
   };
+  parser.onprocessinginstruction = ({ name, body }) => instruction?.(name, body, failWithLine);
   parser.onattribute = ({ name }) => {
     if (FORBIDDEN_ATTRIBUTES.has(name))
       failWithLine(`the attribute name ${name} is not allowed in a SUMO file`);

@@ -2,6 +2,7 @@
  * Formats signal programs as a SUMO additional file. SUMO runs the program that it loads last for
  * each traffic light, so these programs take effect without changing the network.
  */
+import { formatLogNumbers } from './log-numbers.ts';
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
 import { formatStatedTimes } from './stated-times.ts';
 
@@ -16,12 +17,15 @@ const formatProgram = ({
   offsetS,
   params,
   stated,
+  numbers,
   phases,
 }: SumoProgram): string => {
   const header = formatAttributes({ id: light, programID: id, type, offset: offsetS });
-  const settings = [...(params ?? []), ...formatStatedTimes(stated)].map(
-    ([key, value]) => `<param${formatAttributes({ key, value })}/>`,
-  );
+  const settings = [
+    ...(params ?? []),
+    ...formatStatedTimes(stated),
+    ...formatLogNumbers(numbers),
+  ].map(([key, value]) => `<param${formatAttributes({ key, value })}/>`);
   const rows = [...settings, ...phases.map(formatPhase)].map((row) => `    ${row}\n`);
   return `  <tlLogic${header}>\n${rows.join('')}  </tlLogic>\n`;
 };

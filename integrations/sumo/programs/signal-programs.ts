@@ -3,6 +3,7 @@
  * programs, SUMO runs the one that it loaded last.
  */
 import { type Element, readNumberAttribute, readTextAttribute, splitList } from '../io/element.ts';
+import { type LogNumbers, parseLogNumbers } from './log-numbers.ts';
 import {
   addStatedTime,
   STATED_PREFIX,
@@ -48,6 +49,7 @@ export interface SumoProgram {
   /** The `linkMinDur` parameters and the conditions of an actuated program, by key or id. */
   readonly limits?: Map<string, string>;
   readonly stated?: StatedTimes;
+  readonly numbers?: LogNumbers;
   /** True if the offset is the simulation's begin time (`offset="begin"`). */
   readonly isFromBegin?: true;
   /**
@@ -165,6 +167,11 @@ export const programElements: Readonly<
   },
   param: ({ programs }, { attributes: { key = '', value = '' }, fail }) => {
     const program = programs.at(-1);
+    const numbers = program && parseLogNumbers({ key, value }, fail);
+    if (program && numbers) {
+      programs.splice(-1, 1, { ...program, numbers: { ...program.numbers, ...numbers } });
+      return;
+    }
     if (program && key.startsWith(STATED_PREFIX)) {
       const stated = addStatedTime(program.stated, { key, value }, fail);
       programs.splice(-1, 1, { ...program, stated });
@@ -198,6 +205,7 @@ export const mergePrograms = (
       limits,
       params,
       stated,
+      numbers,
     } = merged.get(programKey) ?? {};
     const isOffsetOnly = program.phases.length === 0 && phases.length > 0;
     merged.delete(programKey);
@@ -205,6 +213,7 @@ export const mergePrograms = (
       ...(limits && { limits: new Map([...limits, ...(program.limits ?? [])]) }),
       ...(params && { params: new Map([...params, ...(program.params ?? [])]) }),
       ...(stated && { stated: { ...stated, ...program.stated } }),
+      ...(numbers && { numbers: { ...numbers, ...program.numbers } }),
     };
     merged.set(programKey, isOffsetOnly ? { ...program, type, phases, ...kept } : program);
   }

@@ -7,7 +7,7 @@
  * turn bays begin.
  */
 import { appendTo } from '../../../protocol/collections.ts';
-import type { Group } from '../../../protocol/district/district.ts';
+import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import type { SumoConnection, SumoNetwork } from '../network/sumo-network.ts';
 
@@ -22,8 +22,25 @@ const LEG_PATTERN = /^(.+)\.[NESW]{1,2}-(.+)$/;
 /** Maximum number of junctions between two Synchro nodes. */
 const INTERMEDIATE_JUNCTIONS_MAX = 16;
 
-/** Returns a function that finds the signalised links of a movement, one per lane. */
-export const createSignalFinder = (network: SumoNetwork): ((movement: Movement) => Signal[]) => {
+/** Looks up the signals of a network by the movements of a district. */
+export interface SignalIndex {
+  /** Returns the signalised links of a movement. One between streets has a link for each lane. */
+  readonly findSignals: (movement: Movement) => Signal[];
+  /** Returns the id of the traffic light that controls an intersection's movements. */
+  readonly findLight: (intersection: Intersection) => string | undefined;
+  /** True if the movements name streets, and none of the network's lanes. */
+  readonly namesStreets: (intersection: Intersection) => boolean;
+  /** True if a junction that the streets name has a traffic light. */
+  readonly hasSignalsAt: (intersection: Intersection) => boolean;
+}
+
+export const movementsOf = ({ groups }: Intersection): Movement[] =>
+  groups.flatMap(({ movements = [] }) => movements);
+
+/** Returns the junction of a leg and the node at its other end, or nothing for any other name. */
+const parseLeg = (name: string): string[] => LEG_PATTERN.exec(streetOf(name))?.slice(1) ?? [];
+
+export const indexSignals = (network: SumoNetwork): SignalIndex => {
   const byLanes = new Map<string, Signal[]>();
   const byJunction = new Map<string, SumoConnection[]>();
   for (const connection of network.connections) {
@@ -33,11 +50,12 @@ export const createSignalFinder = (network: SumoNetwork): ((movement: Movement) 
     appendTo(byJunction, network.edges.get(from)?.end ?? '', connection);
   }
   const { before, after, isEnd } = createJunctionTracers(network);
-  return ({ from, to, direction }) => {
+  const findSignals = ({ from, to, direction }: Movement): Signal[] => {
     const exact = byLanes.get(`${from} ${to}`);
     if (exact) return exact;
-    const [, node = '', source = ''] = LEG_PATTERN.exec(streetOf(from)) ?? [];
-    const [, , target = ''] = LEG_PATTERN.exec(to) ?? [];
+    const [node, source = ''] = parseLeg(from);
+    if (node === undefined) return [];
+    const [, target = ''] = parseLeg(to);
     const candidates = (byJunction.get(node) ?? []).filter((one) =>
       before(one.from).includes(source),
     );
@@ -48,6 +66,16 @@ export const createSignalFinder = (network: SumoNetwork): ((movement: Movement) 
       (one) => isEnd(one.to) && one.direction.toLowerCase() === direction,
     );
     return (exits.length > 0 ? exits : deadEnds).flatMap(({ signal }) => signal ?? []);
+  };
+  const listJunctions = (intersection: Intersection) =>
+    movementsOf(intersection).flatMap(({ from }) => parseLeg(from)[0] ?? []);
+  return {
+    findSignals,
+    findLight: (intersection) => movementsOf(intersection).flatMap(findSignals)[0]?.light,
+    namesStreets: (intersection) =>
+      listJunctions(intersection).length > 0 &&
+      !movementsOf(intersection).some(({ from, to }) => byLanes.has(`${from} ${to}`)),
+    hasSignalsAt: (intersection) => listJunctions(intersection).some((id) => byJunction.has(id)),
   };
 };
 

@@ -4,6 +4,7 @@
  * junction's right-of-way matrix, because `g` has no effect otherwise.
  */
 import type { Light } from '../import/lights.ts';
+import type { FittedLight } from './fit-district.ts';
 
 /**
  * SUMO turn directions, from lowest to highest priority: U-turn, left, right, straight. If either
@@ -19,6 +20,13 @@ export interface ResolvedState {
    */
   readonly parted: readonly number[];
 }
+
+/** Completes the state string of a light's signal heads with the turns that have no signal. */
+export const resolveFittedState = ({ light, heads }: FittedLight, state: string): ResolvedState =>
+  resolveRightOfWay(
+    light,
+    [...state].map((linkState, link) => (heads.has(link) && !heads.get(link) ? 'g' : linkState)),
+  );
 
 export const resolveRightOfWay = (light: Light, linkStates: readonly string[]): ResolvedState => {
   const resolved = [...linkStates];

@@ -3,8 +3,8 @@
  * red.
  */
 import { expect, test } from 'vitest';
-import { resolveRightOfWay } from '../../../../integrations/sumo/export/right-of-way.ts';
 import type { Light } from '../../../../integrations/sumo/import/lights.ts';
+import { resolveRightOfWay } from '../../../../integrations/sumo/match/right-of-way.ts';
 
 /**
  * Builds a traffic light with a through link and a conflicting left turn. `yielding` lists the
