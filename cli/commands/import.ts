@@ -14,6 +14,7 @@ import {
   importSynchro,
   isUtdfFile,
   notUtdfError,
+  type SynchroImportOptions,
 } from '../../integrations/synchro/import/import-synchro.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import {
@@ -42,6 +43,7 @@ import {
 } from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { reachOption } from '../options/options.ts';
+import { signalOptions } from '../options/synchro-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
@@ -51,9 +53,8 @@ import { formatTimingWarnings } from '../output/timing-warning-text.ts';
  * Raw command-line options. Numbers are still strings, so that a parse error can include the option
  * name.
  */
-export interface ImportArguments extends TimingWarningOptions {
+export interface ImportArguments extends TimingWarningOptions, SynchroImportOptions {
   readonly output?: string;
-  readonly name?: string;
   readonly amber?: string;
   readonly redClearance?: string;
   readonly minGreen?: string;
@@ -64,8 +65,6 @@ export interface ImportArguments extends TimingWarningOptions {
   readonly mainStreetPriority?: boolean;
   readonly json?: boolean;
   readonly reach?: string;
-  readonly plan?: string;
-  readonly planFiles?: readonly string[];
 }
 
 export const importCommand: DocumentedCommand = new DocumentedCommand('import')
@@ -104,10 +103,25 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
   .addOption(mainStreetPriorityOption())
   .addOption(reachOption())
   .option('--plan <id>', 'import only this Synchro timing plan (default: all)')
+  .addOptions(signalOptions())
+  .option(
+    '--time-zone <zone>',
+    'time zone of the plans, such as America/Phoenix (default: that of the hosts)',
+  )
+  .option(
+    '--timetable <row>',
+    'start a plan on the given days and time, such as "mon-fri 07:00 AM" (repeatable)',
+    (row: string, rows: readonly string[] = []) => [...rows, row],
+  )
   .option('--json', 'print the summary as JSON')
   .addOption(timingWarningsOption())
   .document({
-    notes: ['The summary and all warnings are written to standard error.'],
+    notes: [
+      'The summary and all warnings are written to standard error.',
+      '`--street`, `--signals`, `--time-zone` and `--timetable` apply to Synchro files. A plan is ' +
+        'named after its file. With any of these options, a file named `UTDF.csv`, or named like ' +
+        'another file, gives its plan the name of its directory.',
+    ],
     examples: [
       {
         does: 'Import a network of two intersections',
@@ -175,15 +189,24 @@ const favourMainStreet = (imported: ImportResult, file: string): ImportResult =>
   return { district, warnings: [...warnings.map(toImportWarning), ...imported.warnings] };
 };
 
+const SYNCHRO_OPTIONS = [
+  ['--plan', 'plan'],
+  ['--street', 'street'],
+  ['--signals', 'signals'],
+  ['--time-zone', 'timeZone'],
+  ['--timetable', 'timetable'],
+] as const;
+
 /**
  * Selects the SUMO or Synchro importer based on the file's content, and rejects options that do not
  * apply to it.
  */
 const importFile = async (
   file: string,
-  { name, reach, plan, planFiles = [], newPhasing, trustGeometry, drivingSide }: ImportArguments,
+  options: ImportArguments,
   times: SumoImportOptions,
 ): Promise<ImportResult> => {
+  const { name, reach, plan, planFiles = [], newPhasing, trustGeometry, drivingSide } = options;
   assertPlanOptions({ plan, planFiles });
   if (await isUtdfFile(file)) {
     if (Object.keys(times).length > 0) {
@@ -201,12 +224,13 @@ const importFile = async (
           'always read as right-hand traffic; remove the option',
       );
     }
-    return importSynchro(file, { name, plan, planFiles });
+    return importSynchro(file, options);
   }
   if (planFiles.length > 0) throw notUtdfError(file);
-  if (plan !== undefined) {
+  const [option] = SYNCHRO_OPTIONS.find(([, key]) => options[key] !== undefined) ?? [];
+  if (option) {
     throw new OperatorError(
-      `--plan requires a Synchro file, but ${file} is not one; remove the option`,
+      `${option} requires a Synchro file, but ${file} is not one; remove the option`,
     );
   }
   return importSumo(file, {

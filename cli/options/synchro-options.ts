@@ -22,8 +22,7 @@ const parsePeriod = (text: string): DayPeriod => {
   throw new InvalidArgumentError('It must be at least an hour of one day, such as 06:00..10:00.');
 };
 
-/** Their values form `SynchroInputOptions`. */
-export const synchroOptions = (): Option[] => [
+export const signalOptions = (): Option[] => [
   new Option(
     '--street <name>',
     'choose the signals on this street; may be repeated (default: all signals)',
@@ -31,6 +30,11 @@ export const synchroOptions = (): Option[] => [
   new Option('--signals <numbers>', 'choose signals by node number, such as 3,7,10..14').argParser(
     parseSignals,
   ),
+];
+
+/** Their values form `SynchroInputOptions`. */
+export const synchroOptions = (): Option[] => [
+  ...signalOptions(),
   new Option(
     '--counts <file>',
     'UTDF volume file whose peak hour replaces the volumes; may be repeated',

@@ -1,7 +1,9 @@
 /** Formats the result of `greenwave import`. */
+import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { ImportResult } from '../../runtime/import/import-result.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
+import { formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 
 /** Builds the summary that `--json` prints. */
@@ -32,6 +34,9 @@ export const summariseImport = ({ district, warnings }: ImportResult) => {
     id,
     cycleS,
     intersections: intersections.length,
+    ...(intersections.some(({ free }) => free) && {
+      free: intersections.flatMap((part) => (part.free ? part.id : [])),
+    }),
   }));
   const links = district.links?.length ?? 0;
   return {
@@ -48,7 +53,7 @@ const ROWS_SHOWN_MAX = 50;
 
 /** Formats the summary as a table of intersections, followed by the warnings and plans. */
 export const formatImport = (result: ImportResult, output: string): string => {
-  const { name, intersections, links, plans = [], warnings } = summariseImport(result);
+  const { name, intersections, links, warnings } = summariseImport(result);
   const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
   const head = ['intersection', 'node', ...columns];
   const rows: TableRow[] = [];
@@ -61,15 +66,7 @@ export const formatImport = (result: ImportResult, output: string): string => {
   const notes = warnings.map(
     ({ place: location, message }) => `warning: ${location}: ${message}\n`,
   );
-  for (const { id, cycleS, intersections: count } of plans) {
-    const hint =
-      count < intersections.length
-        ? 'add the remaining intersections before scheduling it'
-        : 'not scheduled yet';
-    notes.push(
-      `plan ${id}: cycle ${cycleS} s, ${count} of ${pluralise(intersections.length, 'intersection')}; ${hint}\n`,
-    );
-  }
+  notes.push(...formatPlans(result.district).map((line) => `${line}\n`));
   const counts = [
     pluralise(intersections.length, 'intersection'),
     pluralise(links, 'link'),
@@ -78,4 +75,31 @@ export const formatImport = (result: ImportResult, output: string): string => {
   const destination = output === '-' ? '' : `, written to ${output}`;
   const table = formatTable(head, rows, { widthMax: columnsOf('stderr') });
   return `${table}\n${more}${notes.join('')}${name}: ${counts.join(', ')}${destination}\n`;
+};
+
+/** Says how each plan runs, and when it starts. */
+const formatPlans = ({
+  intersections,
+  plans = [],
+  timetable,
+  timeZone,
+}: DistrictFile): string[] => {
+  const rows = timetable ? formatTimetableRows(timetable) : [];
+  const lines = plans.map(({ id, cycleS, intersections: parts }) => {
+    const free = parts.filter((part) => part.free).length;
+    const timing = free === parts.length ? 'free' : `cycle ${cycleS} s`;
+    const some = free > 0 && free < parts.length ? `, ${free} of them free` : '';
+    const starts = rows.flatMap(([days, time, plan]) => (plan === id ? `${days} ${time}` : []));
+    const schedule = starts.length > 0 ? `starts ${starts.join(' and ')}` : 'not scheduled yet';
+    const hint =
+      parts.length < intersections.length
+        ? 'add the remaining intersections before scheduling it'
+        : schedule;
+    const covered = `${parts.length} of ${pluralise(intersections.length, 'intersection')}`;
+    return `plan ${id}: ${timing}, ${covered}${some}; ${hint}`;
+  });
+  const hasNoZone = timetable && timeZone === undefined;
+  return hasNoZone
+    ? [...lines, 'note: the plans start by the time zone of the hosts; --time-zone sets another']
+    : lines;
 };

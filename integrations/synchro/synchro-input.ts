@@ -12,13 +12,7 @@ import {
 } from './counts/peak-hour.ts';
 import { isVolumeFile, parseVolumeFile, type VolumeFile } from './counts/volume-file.ts';
 import { findNeighbourhood } from './neighbourhood.ts';
-import {
-  type Controller,
-  explainPlaceholder,
-  listControllerIds,
-  readControllerNodes,
-  readControllers,
-} from './utdf/controllers.ts';
+import { type Controller, explainPlaceholder, readControllers } from './utdf/controllers.ts';
 import {
   createRefusal,
   describeOtherDefects,
@@ -26,7 +20,7 @@ import {
   formatNodes,
   omitNodes,
 } from './utdf/defects.ts';
-import { type SignalNodes, selectControllers } from './utdf/signal-selection.ts';
+import { listSignals, type SignalNodes, selectControllers } from './utdf/signal-selection.ts';
 import { readTables, SynchroError, type Tables } from './utdf/tables.ts';
 import { findUnreadColumns, UNREAD_COLUMNS } from './utdf/unread-columns.ts';
 import { findUnusedTraffic } from './utdf/unused-traffic.ts';
@@ -69,10 +63,7 @@ export const parseSynchroInput = (
       '[Timeplans] has no signal controllers under a header RECORDNAME,INTID,DATA',
     );
   }
-  const signals = listControllerIds(filed).map((id) => ({
-    id,
-    nodes: readControllerNodes(filed, id, () => {}),
-  }));
+  const signals = listSignals(filed);
   const chosen = selectControllers(filed, signals, { streets: street, signals: numbers });
   const timed = (some: readonly SignalNodes[]) =>
     some.filter(({ id }) => explainPlaceholder(filed, id) === undefined);

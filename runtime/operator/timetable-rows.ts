@@ -33,8 +33,10 @@ interface Row extends Switch {
 
 /** Parses a timetable row such as `mon-fri 07:00 rush`. */
 const parseRow = (text: string, plans: readonly string[]): Row => {
-  const [days = '', time = '', plan, ...more] = text.trim().split(/\s+/);
-  if (plan === undefined || more.length > 0 || !new RegExp(TIME_OF_DAY_PATTERN).test(time)) {
+  const [, days = '', time = '', plan] = /^(\S+)\s+(\S+)\s+(.+)$/.exec(text.trim()) ?? [];
+  // The name of a plan may contain spaces.
+  const hasMoreWords = plan !== undefined && /\s/.test(plan) && !plans.includes(plan);
+  if (plan === undefined || hasMoreWords || !new RegExp(TIME_OF_DAY_PATTERN).test(time)) {
     throw new OperatorError(
       `"${text}" is not a valid row: expected days, time and plan, such as "mon-fri 07:00 rush"`,
     );

@@ -1,5 +1,5 @@
 /** Imports Synchro's UTDF files from disk. `import-utdf.ts` converts their content. */
-import { basename } from 'node:path';
+import { checkTimeZone } from '../../../protocol/district/time-zone.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { readFirstChunk } from '../../../runtime/files/text-stream.ts';
 import {
@@ -9,12 +9,14 @@ import {
   withImportErrors,
 } from '../../../runtime/import/import-result.ts';
 import { isStreetMap } from '../../../runtime/import/map-format.ts';
+import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
 import { readControllers } from '../utdf/controllers.ts';
 import { listingAllDefects } from '../utdf/defects.ts';
-import { isUtdf, readTables, SynchroError } from '../utdf/tables.ts';
+import { isUtdf, readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { readUtdfText } from '../utdf/utdf-text.ts';
-import { importUtdf } from './import-utdf.ts';
-import { listTimingPlans, type TimingPlan } from './timing-plans.ts';
+import { chooseLaterSignals, chooseSignals, keepSignals } from './chosen-signals.ts';
+import { importFileTables } from './import-utdf.ts';
+import { nameAfterDirectories, nameAfterFiles, type PlanFile } from './plan-names.ts';
 
 /** Options of {@link importSynchro}. */
 export interface SynchroImportOptions {
@@ -26,6 +28,14 @@ export interface SynchroImportOptions {
   readonly plan?: string | undefined;
   /** UTDF files with more timing plans for the same streets. Cannot be combined with `plan`. */
   readonly planFiles?: readonly string[] | undefined;
+  /** Imports the signals on these streets, and those in `signals`. Default: all signals. */
+  readonly street?: readonly string[] | undefined;
+  /** Node numbers of signals to import, or ranges such as `5..9`. */
+  readonly signals?: readonly string[] | undefined;
+  /** The IANA time zone of the district, such as `America/Phoenix`. Default: that of the hosts. */
+  readonly timeZone?: string | undefined;
+  /** When each plan starts, as rows of days, time and plan, such as `mon-fri 07:00 am`. */
+  readonly timetable?: readonly string[] | undefined;
 }
 
 /**
@@ -33,7 +43,7 @@ export interface SynchroImportOptions {
  * does.
  *
  * @param file - The path of a combined UTDF file (`.csv`), which may be compressed with gzip.
- * @param options - The district name, and the timing plans to import.
+ * @param options - The district name, the signals and timing plans to import, and their schedule.
  * @returns The content of a district file, and warnings about what was changed or omitted.
  * @throws `OperatorError` if the options conflict, a file cannot be read, or it does not yield a
  * valid district.
@@ -48,18 +58,24 @@ export const importSynchro = async (
   file: string,
   options: SynchroImportOptions = {},
 ): Promise<ImportResult> => {
-  const { name = defaultDistrictName(file), plan, planFiles = [] } = options;
+  const { name = defaultDistrictName(file), plan, timeZone, timetable: rows = [] } = options;
   assertPlanOptions(options);
-  const plans: TimingPlan[] = [];
-  for (const planFile of planFiles) plans.push(...(await readTimingPlans(planFile)));
+  const zoneProblem = timeZone === undefined ? undefined : checkTimeZone(timeZone);
+  if (zoneProblem) throw new OperatorError(zoneProblem);
+  const { first, later, warnings } = await readFiles(file, options);
+  // Timetables and scripts refer to the plans of an import that has none of these options.
+  const hasOptions = isSelective(options) || timeZone !== undefined || rows.length > 0;
+  const plans = (hasOptions ? nameAfterDirectories : nameAfterFiles)([first, ...later]);
   const imported = await withImportErrors(file, [SynchroError], async () =>
-    importUtdf(await readUtdfText(file), {
-      name,
-      more: { ownId: defaultPlanId(file), plans },
-      ...(plan !== undefined && { plan }),
-    }),
+    importFileTables(first.tables, { name, plan, plans, isScheduled: rows.length > 0 }),
   );
-  return validateImport(file, imported);
+  const { plans: timed = [] } = imported.district;
+  const district = {
+    ...imported.district,
+    ...(timeZone !== undefined && { timeZone }),
+    ...(rows.length > 0 && { timetable: parseTimetable(rows, { plans: timed }) }),
+  };
+  return validateImport(file, { district, warnings: [...warnings, ...imported.warnings] });
 };
 
 /** Throws `OperatorError` if both a single plan and additional plan files are requested. */
@@ -85,17 +101,39 @@ export const notUtdfError = (file: string): OperatorError =>
       'specify one input file, and set the output file with -o',
   );
 
-const defaultPlanId = (file: string): string =>
-  basename(file)
-    .replace(/\.csv(\.gz)?$/i, '')
-    .trim() || 'plan';
+const isSelective = ({ street = [], signals = [] }: SynchroImportOptions): boolean =>
+  street.length + signals.length > 0;
 
-const readTimingPlans = async (file: string): Promise<TimingPlan[]> => {
+/** Reads the tables of all files, reduced to the chosen signals. */
+const readFiles = async (file: string, options: SynchroImportOptions) => {
+  const { plan, planFiles = [], street: streets, signals } = options;
+  const selection = isSelective(options) ? { streets, signals } : undefined;
+  const { tables, warnings, chosen } = await withImportErrors(file, [SynchroError], async () => {
+    const filed = readTables(await readUtdfText(file), plan);
+    if (!selection) return { tables: filed, warnings: [], chosen: [] };
+    const found = chooseSignals(filed, selection);
+    return { ...keepSignals(filed, found), chosen: found };
+  });
+  const reduce = (filed: Tables) =>
+    selection
+      ? keepSignals(filed, [...chosen, ...chooseLaterSignals(filed, selection)]).tables
+      : filed;
+  const later: PlanFile[] = [];
+  for (const path of planFiles) later.push({ path, tables: await readLaterTables(path, reduce) });
+  return { first: { path: file, tables }, later, warnings };
+};
+
+const readLaterTables = async (
+  file: string,
+  reduce: (filed: Tables) => Tables,
+): Promise<Tables> => {
   if (!(await isUtdfFile(file))) throw notUtdfError(file);
   return withImportErrors(file, [SynchroError], async () => {
-    const tables = readTables(await readUtdfText(file));
-    if (listingAllDefects(tables, () => readControllers(tables)).length === 0)
-      throw new SynchroError('the file has no signal controllers');
-    return listTimingPlans(tables, defaultPlanId(file));
+    const filed = readTables(await readUtdfText(file));
+    const tables = reduce(filed);
+    if (listingAllDefects(tables, () => readControllers(tables)).length > 0) return tables;
+    throw new SynchroError(
+      `the file has ${tables === filed ? 'no signal controllers' : 'none of the chosen signals'}`,
+    );
   });
 };

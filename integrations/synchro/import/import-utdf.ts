@@ -24,7 +24,13 @@ import { findUnreadColumns } from '../utdf/unread-columns.ts';
 import { convertController } from './intersection.ts';
 import { readSignalisedLanes, startOnLanes } from './lanes.ts';
 import { findLinks } from './links.ts';
-import { buildSignalGroups } from './signal-groups.ts';
+import {
+  buildSharedGroups,
+  type ControllerVersion,
+  choosePlannedControl,
+  findStreetDifferences,
+} from './shared-settings.ts';
+import type { PhasedGroup } from './signal-groups.ts';
 import { findTimelineProblem } from './timeline.ts';
 import {
   buildPlan,
@@ -43,18 +49,23 @@ export interface UtdfOptions extends DistrictNameOptions {
   /** If set, only the controllers with these ids are imported. */
   readonly only?: readonly string[];
   /**
-   * Additional timing plans for the same network, read from other files. If the main file’s plan
-   * has no id, it is given the id `ownId`, which defaults to the name of the district.
+   * The timing plans of this file, followed by those of other files for the same network. Default:
+   * the plans of this file, of which one without an id is named after the district.
    */
-  readonly more?: { readonly ownId: string; readonly plans: readonly TimingPlan[] };
+  readonly plans?: readonly TimingPlan[] | undefined;
+  /** True if a timetable will start the plans, so that the signals must follow even a single one. */
+  readonly isScheduled?: boolean;
 }
 
 /**
  * Converts UTDF text into a district. Throws `SynchroError` if the file is incomplete or damaged, or
  * has no signal controllers.
  */
-export const importUtdf = (text: string, options: UtdfOptions): ImportedDistrict => {
-  const tables = readTables(text, options.plan);
+export const importUtdf = (text: string, options: UtdfOptions): ImportedDistrict =>
+  importFileTables(readTables(text, options.plan), options);
+
+/** Like `importUtdf`, for the tables of a file. */
+export const importFileTables = (tables: Tables, options: UtdfOptions): ImportedDistrict => {
   const unread = findUnreadColumns(tables);
   const { district, warnings } = listingAllDefects(tables, () => importTables(tables, options));
   if (district.intersections.length === 0) {
@@ -73,7 +84,7 @@ export const importUtdf = (text: string, options: UtdfOptions): ImportedDistrict
 /** Converts tables in which `plan` is already selected. */
 export const importTables = (
   tables: Tables,
-  { plan, more, only, ...named }: UtdfOptions,
+  { plan, plans: timingPlans, isScheduled = false, only, ...named }: UtdfOptions,
 ): ImportedDistrict => {
   const warnings = new Map<string, Warning>();
   // A cell may be read several times, but is reported once.
@@ -86,9 +97,9 @@ export const importTables = (
   const usable = controllers.filter(
     (one) => (only?.includes(one.id) ?? true) && isUsable(one, warn),
   );
-  const [first, ...others] = makeIdsUnique(
+  const [first = { id: named.name, tables }, ...others] = makeIdsUnique(
     plan === undefined
-      ? [...listTimingPlans(tables, more?.ownId ?? named.name), ...(more?.plans ?? [])]
+      ? (timingPlans ?? listTimingPlans(tables, named.name))
       : [{ id: tables.plan ?? plan, tables }],
   );
   const knownIds = new Set(controllers.map(({ id }) => id));
@@ -97,7 +108,7 @@ export const importTables = (
   const later = readLaterPlans(others, { first: usable, knownIds, reported }, warn);
   const streets = readStreets(tables, warn);
   const imported = usable.map((controller) =>
-    importController(controller, { later, streets, warn }),
+    importController(controller, { first, later, isScheduled, streets, warn }),
   );
   const intersections = imported.map(
     ({ description: { id, ...rest }, nodes }, k): NumberedIntersection => {
@@ -108,7 +119,7 @@ export const importTables = (
     },
   );
   const links = findLinks(streets, imported);
-  const planIds = imported.length > 0 && first ? [first, ...later].map(({ id }) => id) : [];
+  const planIds = imported.length > 0 ? [first, ...later].map(({ id }) => id) : [];
   const plans = planIds.map((id, k) =>
     buildPlan(
       id,
@@ -166,31 +177,48 @@ export const isUsable = (controller: Controller, onWarning: Warn): boolean => {
 };
 
 interface ImportContext {
+  readonly first: TimingPlan;
   readonly later: readonly LaterPlan[];
+  readonly isScheduled: boolean;
   readonly streets: Streets;
   readonly warn: Warn;
 }
 
-const importController = (filed: Controller, { later, streets, warn }: ImportContext) => {
+const importController = (filed: Controller, context: ImportContext) => {
+  const { first, later, isScheduled, streets, warn } = context;
   const { id, nodes } = filed;
-  const others = later.map(({ controllers }) => controllers.get(id) ?? filed);
-  const versions = [filed, ...others];
-  const differing = findDifferingTimes(versions).join(', ');
+  const timings = [filed, ...later.map(({ controllers }) => controllers.get(id) ?? filed)];
+  const differing = findDifferingTimes(timings).join(', ');
   if (differing) {
     warn({ place: id, message: `the timing plans differ in ${differing}; all use the longest` });
   }
-  const first = withLongestTimes(filed, versions);
-  const lanes = readSignalisedLanes(first, streets, warn);
-  const groups = buildSignalGroups(first).map((one) => startOnLanes(one, lanes));
-  const lamps = groups.map((one) => {
-    // Turning traffic slows down, so only a through movement has the speed of its approach.
-    const through = one.movements.find(({ turn }) => turn === 's');
-    const speedMps = through && streets.readSpeedMps(through);
-    return speedMps ? { ...one, group: { ...one.group, speedMps: +speedMps.toFixed(2) } } : one;
+  const toVersion = (plan: TimingPlan, controller: Controller): ControllerVersion => ({
+    plan: plan.id,
+    tables: controller === filed ? first.tables : plan.tables,
+    controller: withLongestTimes(controller, timings),
   });
-  const timings = others.map((other) => withLongestTimes(other, versions));
-  const { description, parts, remarks } = convertController([first, ...timings], lamps);
-  for (const message of remarks) warn({ place: id, message });
+  const main = toVersion(first, filed);
+  const others = later.map((plan) => toVersion(plan, plan.controllers.get(id) ?? filed));
+  const versions = [main, ...others] as const;
+  const shared = buildSharedGroups(versions);
+  const lanes = readSignalisedLanes(main.controller, streets, warn);
+  const lamps = shared.groups.map((one) => startOnLanes(withSpeed(one, streets), lanes));
+  const { description, parts, remarks } = convertController(
+    [main.controller, ...others.map(({ controller }) => controller)],
+    lamps,
+    others.length > 0 || isScheduled ? choosePlannedControl(versions) : undefined,
+  );
+  for (const message of [...remarks, ...shared.remarks, ...findStreetDifferences(versions)])
+    warn({ place: id, message });
   const detected = lanes.length > 0 && { lanes: lanes.map(({ lane }) => lane) };
   return { id, nodes, lamps, description: { ...description, ...detected }, parts };
+};
+
+/** Turning traffic slows down, so only a through movement has the speed of its approach. */
+const withSpeed = (phased: PhasedGroup, streets: Streets): PhasedGroup => {
+  const through = phased.movements.find(({ turn }) => turn === 's');
+  const speedMps = through && streets.readSpeedMps(through);
+  return speedMps
+    ? { ...phased, group: { ...phased.group, speedMps: +speedMps.toFixed(2) } }
+    : phased;
 };

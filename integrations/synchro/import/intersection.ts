@@ -4,6 +4,7 @@
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import {
+  type Control,
   type Intersection,
   type NumberedIntersection,
   type Program,
@@ -23,7 +24,7 @@ import {
 import { checkTimetable, findLateWalks } from '../../../protocol/district/timetable.ts';
 import { addNearSidePairs, withoutOpposedArrows } from '../../../runtime/import/near-side-rules.ts';
 import { addFlashFields, UNITED_STATES_FLASH } from '../../intersection-design/national-flash.ts';
-import type { Controller } from '../utdf/controllers.ts';
+import { type Controller, isActuated } from '../utdf/controllers.ts';
 import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
 import { changeOf, groupByBarrier, type Phase, selectPhases } from '../utdf/phases.ts';
 import { computeConflicts, computeIntergreens } from './conflicts.ts';
@@ -59,13 +60,16 @@ const buildTiming = (controller: Controller, lamps: readonly PhasedGroup[]): Tim
 
 /**
  * Converts a controller. `first` has the timing of the fixed-time program, and `later` the timings
- * of the other plans, which must have the same phases and movements.
+ * of the other plans, which must have the same phases and movements. With `plannedControl`, the
+ * intersection has that mode, and each plan keeps its own control type.
  */
 export const convertController = (
   [first, ...later]: readonly [Controller, ...Controller[]],
   lamps: readonly PhasedGroup[],
+  plannedControl?: Control,
 ): ConvertedController => {
-  const { id, phases, control } = first;
+  const { id, phases } = first;
+  const control = plannedControl ?? first.control;
   const main = buildTiming(first, lamps);
   const timings = [main, ...later.map((controller) => buildTiming(controller, lamps))];
   const stages = mergeStageOrders(timings.map(({ steps }) => steps.map(({ stage }) => stage)));
@@ -90,6 +94,13 @@ export const convertController = (
     programs: [buildProgram(main, { hasTimetable: problem === undefined })],
   };
   const intersection: Intersection = { ...description, position: [0, 0] };
+  const isFree = ({ controller }: Timing) => plannedControl && controller.control === 'actuated';
+  const planned = timings.map((timing) =>
+    isFree(timing)
+      ? buildFreePart(intersection, timing)
+      : { part: buildPlanPart(intersection, timing, lamps), held: [] },
+  );
+  const held = [...new Set(planned.flatMap((one) => one.held))];
   const lengthened = [...new Set(timings.flatMap((timing) => timing.lengthened))];
   const omitted = rules.groups.filter((group) => !main.timetable.greens[group.id]);
   const remarks = [
@@ -97,6 +108,8 @@ export const convertController = (
       `the timing cannot be reproduced exactly (${problem}); only the stage sequence is imported`,
     lengthened.length > 0 &&
       `the splits are too short for the minimum green of ${lengthened.join(', ')}, and were lengthened`,
+    held.length > 0 &&
+      `the maximum greens of a free plan are too short for ${held.join(', ')}, and were lengthened`,
     problem === undefined &&
       omitted.length > 0 &&
       `the splits are too short for ${omitted.map((group) => group.id).join(', ')}, ` +
@@ -106,8 +119,7 @@ export const convertController = (
         `the file has a yellow trap: the permitted turn ${turn} ends while ${oncoming} stays green`,
     ),
   ].filter((remark) => remark !== false);
-  const parts = timings.map((timing) => buildPlanPart(intersection, timing, lamps));
-  return { description, parts, remarks };
+  return { description, parts: planned.map(({ part }) => part), remarks };
 };
 
 /** Derives the signal groups and the rules between them. A rule holds for all timing plans. */
@@ -212,21 +224,42 @@ const buildProgram = (timing: Timing, { hasTimetable }: { hasTimetable: boolean 
     : { id: 'synchro', offsetS: computeStageOffsetS(timing), steps };
 };
 
+const buildFixedPart = (timing: Timing): IntersectionPlan => ({
+  id: timing.controller.id,
+  cycleS: sumSplits(timing.steps),
+  offsetS: computeStageOffsetS(timing),
+  splits: timing.steps.map(({ stage, splitS }) => ({ stage: stage.id, splitS })),
+});
+
+/**
+ * Builds the part of a plan that lets the intersection run free. A controller holds a green beyond
+ * its maximum until a crossing on recall has cleared, so such a split is lengthened. `held` has the
+ * signal groups that need this.
+ */
+const buildFreePart = (intersection: Intersection, timing: Timing) => {
+  const part = buildFixedPart(timing);
+  const short = findShortWindows(intersection, part);
+  const splits = part.splits.map((split) => ({ ...split }));
+  for (const window of short.toSorted((a, b) => a.splits.length - b.splits.length)) {
+    const own = window.splits.flatMap((k) => splits[k] ?? []);
+    const last = own.at(-1);
+    if (last) last.splitS = roundToMs(last.splitS + Math.max(0, window.requiredS - sumSplits(own)));
+  }
+  return {
+    part: { ...part, cycleS: sumSplits(splits), free: true, splits },
+    held: short.map(({ group }) => group.id),
+  };
+};
+
 const buildPlanPart = (
   intersection: Intersection,
   timing: Timing,
   lamps: readonly PhasedGroup[],
 ): IntersectionPlan => {
-  const { controller, steps } = timing;
-  const part = {
-    id: controller.id,
-    cycleS: sumSplits(steps),
-    offsetS: computeStageOffsetS(timing),
-    splits: steps.map(({ stage, splitS }) => ({ stage: stage.id, splitS })),
-  };
+  const { controller } = timing;
+  const part = buildFixedPart(timing);
   // Only actuated coordination can run a plan in which a crossing or a permitted turn does not fit.
-  const isActuated = controller.control === 'actuated' || controller.control === 'coordinated';
-  if (!isActuated && findShortWindows(intersection, part).length === 0) return part;
+  if (!isActuated(controller) && findShortWindows(intersection, part).length === 0) return part;
   const coordinated = findCoordinatedGroups(timing, lamps);
   const fixedForceOffs = lamps
     .filter(({ group }) => group.kind === 'vehicle' && !coordinated.includes(group.id))

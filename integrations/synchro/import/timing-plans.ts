@@ -1,8 +1,7 @@
 /**
  * Relates the timing plans in UTDF files to the first plan, which defines the intersections. All
  * plans of a district share the signal groups and their safety times, whereas each Synchro plan
- * defines its own. Every district plan covers every intersection, because the leader adopts no
- * other.
+ * defines its own. Every district plan covers every intersection.
  */
 import { appendTo } from '../../../protocol/collections.ts';
 import { PLANS_MAX } from '../../../protocol/district/district.ts';
@@ -43,8 +42,7 @@ export const makeIdsUnique = (plans: readonly TimingPlan[]): TimingPlan[] => {
 };
 
 /** A timing plan after the first. `controllers` has those that are compatible with the first. */
-export interface LaterPlan {
-  readonly id: string;
+export interface LaterPlan extends TimingPlan {
   readonly controllers: ReadonlyMap<string, Controller>;
 }
 
@@ -85,7 +83,7 @@ export const readLaterPlans = (
     if (unknownIds.length > 0) {
       warn(`omits ${formatIds(unknownIds)}: these controllers are not in the first plan`);
     }
-    if (controllers.size > 0) return { id, controllers };
+    if (controllers.size > 0) return { id, tables, controllers };
     warn('skipped because no part of the plan is compatible with the district');
     return [];
   });
@@ -183,10 +181,15 @@ export const findDifferingTimes = (versions: readonly Controller[]): string[] =>
     ([key]) => new Set(versions.map(({ phases }) => `${phases.map((one) => one[key])}`)).size > 1,
   ).map(([, record]) => record);
 
-/** Builds a district plan. Its cycle is the most frequent one, and only others are stated. */
+/**
+ * Builds a district plan. Its cycle is the most frequent one, and only others are stated. Free
+ * intersections count only if all are free.
+ */
 export const buildPlan = (id: string, parts: readonly IntersectionPlan[]): Plan => {
   const counts = new Map<number, number>();
-  for (const { cycleS = 0 } of parts) counts.set(cycleS, (counts.get(cycleS) ?? 0) + 1);
+  const cycling = parts.filter(({ free }) => !free);
+  for (const { cycleS = 0 } of cycling.length > 0 ? cycling : parts)
+    counts.set(cycleS, (counts.get(cycleS) ?? 0) + 1);
   const [cycleS] = [...counts].reduce((a, b) => (b[1] > a[1] ? b : a));
   const intersections = parts.map((part) => {
     const { cycleS: ownS, ...rest } = part;

@@ -31,6 +31,10 @@ export interface Controller {
   readonly movements: readonly Movement[];
 }
 
+/** True if detectors time a controller's greens, whether it runs free or is coordinated. */
+export const isActuated = ({ control }: Pick<Controller, 'control'>): boolean =>
+  control === 'actuated' || control === 'coordinated';
+
 /** The cycle lengths that a district plan allows. */
 export const CYCLE_RANGE_S = { min: 5, max: 600 };
 
@@ -98,10 +102,9 @@ export const readController = (tables: Tables, id: string, warn: Warn): Controll
     control === 'fixed' || control === 'coordinated'
       ? cells.required('Offset', offsetRange)
       : (readOffset('Offset', offsetRange, 'the offset is 0 s') ?? 0);
-  const isActuated = control === 'actuated' || control === 'coordinated';
   const stated = readPhases(
     tables,
-    { id, cycleS: statedCycleS, offsetS, isActuated, hasStarts },
+    { id, cycleS: statedCycleS, offsetS, isActuated: isActuated({ control }), hasStarts },
     warn,
   );
   // `Reference Phase` packs two phases into one number: 206 means phases 2 and 6.

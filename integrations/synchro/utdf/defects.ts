@@ -148,11 +148,11 @@ export const listingAllDefects = <T>(tables: Tables, read: () => T): T => {
 };
 
 /** Describes the defects that do not stop a study: first their nodes, and then each defect. */
-export const describeOtherDefects = (defects: readonly Defect[]): Warning[] =>
+export const describeOtherDefects = (defects: readonly Defect[], job = 'the study'): Warning[] =>
   (defects.length === 0
     ? []
     : [
-        `these cells at ${formatNodes(defects)} are defective, but the study does not need them`,
+        `these cells at ${formatNodes(defects)} are defective, but ${job} does not need them`,
         ...listMessages(defects),
       ]
   ).map((message) => ({ place: OTHER_SIGNALS, message }));

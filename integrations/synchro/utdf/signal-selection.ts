@@ -1,7 +1,7 @@
 /** Selects the controllers of a UTDF file by street name or by node number. */
 
 import { formatList } from '../../../protocol/list-text.ts';
-import type { Controller } from './controllers.ts';
+import { type Controller, listControllerIds, readControllerNodes } from './controllers.ts';
 import { ALL_HEADINGS } from './movements.ts';
 import { SynchroError, type Tables } from './tables.ts';
 
@@ -13,6 +13,10 @@ export interface SignalSelection {
   /** Node numbers, or ranges such as `5..9`. Any node of a controller selects the controller. */
   readonly signals?: readonly string[] | undefined;
 }
+
+/** Lists the controllers of a file with their nodes, including placeholders. Never throws. */
+export const listSignals = (tables: Tables): SignalNodes[] =>
+  listControllerIds(tables).map((id) => ({ id, nodes: readControllerNodes(tables, id, () => {}) }));
 
 const ABBREVIATIONS = new Map(
   Object.entries({

@@ -2,9 +2,9 @@
  * Tests that `greenwave import` either writes a complete district file, or reports the error and
  * writes nothing.
  */
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
 import { type ImportArguments, importCommand, runImport } from '../../../cli/commands/import.ts';
@@ -174,6 +174,10 @@ describe('greenwave import', () => {
       '--main-street-priority',
       '--scenario-root',
       '--plan',
+      '--street',
+      '--signals',
+      '--time-zone',
+      '--timetable',
       '--json',
       '--timing-warnings',
     ]);
@@ -199,6 +203,7 @@ describe('greenwave import of several Synchro files', () => {
   );
   const filed = readFileSync(morning, 'utf8');
   const writePlanFile = (name: string, text: string) => {
+    mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
     return { planFiles: [join(folder, name)] };
   };
@@ -222,12 +227,70 @@ describe('greenwave import of several Synchro files', () => {
     expect(plansIn(text).map(({ id }) => id)).toEqual(['main-street1', 'main-street2']);
   });
 
+  const runPeriods = (texts: Readonly<Record<string, string>>, options: ImportArguments) => {
+    const [first = '', ...planFiles] = Object.entries(texts).flatMap(
+      ([name, text]) => writePlanFile(name, text).planFiles,
+    );
+    return run(first, { ...options, planFiles });
+  };
+
+  test('names the plans after their directories, and schedules them in a time zone', async () => {
+    const night = filed.replaceAll(/(Control Type,\d),3/g, '$1,2');
+    const { text, stderr } = await runPeriods(
+      { 'AM/UTDF.csv': filed, 'PM/UTDF.csv': filed, 'late night.csv': night },
+      {
+        timeZone: 'America/Phoenix',
+        timetable: ['daily 06:00 AM', 'daily 15:00 PM', 'daily 19:00 AM', 'daily 22:00 late night'],
+      },
+    );
+    const { timeZone, timetable } = JSON.parse(text) as DistrictFile;
+    expect(timeZone).toBe('America/Phoenix');
+    expect(timetable?.tables[0]?.switches).toHaveLength(4);
+    expect(stderr).toContain('2 of 2 intersections; starts daily 06:00 and daily 19:00');
+    expect(stderr).toContain('plan late night: free, 2 of 2 intersections; starts daily 22:00');
+  });
+
+  test('lets a pretimed signal follow its only plan if that is scheduled', async () => {
+    const pretimed = filed.replace('Control Type,1,3', 'Control Type,1,0');
+    const { text } = await runPeriods({ 'day.csv': pretimed }, { timetable: ['daily 06:00 day'] });
+    expect((JSON.parse(text) as DistrictFile).intersections[0]?.control).toBe('coordinated');
+  });
+
+  test('imports the chosen signals, whatever the defects of the others', async () => {
+    const damaged = filed
+      .replace('Yellow,1,3,', 'Yellow,1,#REF!,')
+      .replace('Speed,3,,,40', 'Speed,3,,,fast');
+    const texts = { 'AM.csv': damaged, 'PM.csv': damaged };
+    const { text, stderr } = await runPeriods(texts, { signals: ['2'] });
+    expect(plansIn(text)).toMatchObject(
+      ['AM', 'PM'].map((id) => ({ id, intersections: [{ id: '2' }] })),
+    );
+    expect(stderr).toContain('these cells at node 3 are defective, but the import does not need');
+  });
+
+  test.each([
+    [{ signals: ['7'] }, 'no signal has the number 7; the file has 1, 2'],
+    [{ timeZone: 'phoenix' }, 'did you mean America/Phoenix?'],
+    [{ timetable: ['daily 06:00 AM'] }, 'unknown plan AM; the district file has main-street'],
+  ])('refuses the options %j', async (options, message) => {
+    expect(await importError(morning, options)).toContain(message);
+  });
+
+  test('says what runs if a later file has other lanes', async () => {
+    const reversed = filed.replace('Lanes,2,0,1,0,0,1,0,1,2', 'Lanes,2,0,1,0,0,1,0,1,3');
+    const { stderr } = await run(morning, writePlanFile('PM.csv', reversed));
+    expect(stderr).toContain(
+      '2: plan PM differs in Lanes; it runs with the streets of main-street',
+    );
+  });
+
   test('accepts a plan whose file omits a turning movement', async () => {
     const { stderr } = await run(
       morning,
       writePlanFile('PM.csv', filed.replace('Dest Node,2,3,', 'Dest Node,2,,')),
     );
     expect(stderr).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
+    expect(stderr).toContain('plan PM lacks NBL, which still gets green as in main-street');
   });
 
   test('keeps the first plan’s timing where the phases serve different movements', async () => {

@@ -4,7 +4,9 @@ import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts'
 import { importNode, LEAD_LAG, mainStreet, withRows } from './utdf-fixture.ts';
 
 /** Returns the file with the plans AM and PM. `rows` are the rows that differ in PM. */
-const withEvening = (...rows: readonly string[]): string => {
+const withEvening = (...rows: readonly string[]): string => withPlans([], rows);
+
+const withPlans = (morning: readonly string[], evening: readonly string[]): string => {
   const timingOf = (text: string, id: string) =>
     text
       .slice(text.indexOf('[Timeplans]'))
@@ -12,7 +14,7 @@ const withEvening = (...rows: readonly string[]): string => {
         node === 'INTID,' ? `${name}${node}PLANID,` : `${name}${node}${id},`,
       );
   const network = mainStreet.slice(0, mainStreet.indexOf('[Timeplans]'));
-  return network + timingOf(mainStreet, 'AM') + timingOf(withRows(...rows), 'PM');
+  return network + timingOf(withRows(...morning), 'AM') + timingOf(withRows(...evening), 'PM');
 };
 
 const HALF_CYCLE = ['Cycle Length,2,45', 'Start,2,40,20', 'End,2,20,40', 'LocalStart,2,0,25'];
@@ -75,6 +77,69 @@ test('a later plan with a damaged cell is skipped, and the cell is named', () =>
   const { parts, messages } = importNode(withEvening('Cycle Length,1,'));
   expect(parts).toHaveLength(1);
   expect(messages.at(-1)).toContain('skipped because node 1 has no Cycle Length');
+});
+
+const CONTROL_TYPES = { pretimed: 0, 'semi-actuated': 1, free: 2, coordinated: 3 };
+const types = Object.entries(CONTROL_TYPES);
+
+test.each(types.flatMap((first) => types.map((second) => [...first, ...second] as const)))(
+  'a signal follows each plan with the plan’s own control type: %s (%i), then %s (%i)',
+  (_first, morning, _second, evening) => {
+    const text = withPlans([`Control Type,2,${morning}`], [`Control Type,2,${evening}`]);
+    const { intersection, parts, messages } = importNode(text, '2');
+    expect(intersection?.control).toBe('coordinated');
+    expect(parts.map((part) => [part?.free === true, part?.coordinated !== undefined])).toEqual(
+      [morning, evening].map((type) => [type === 1 || type === 2, type === 3]),
+    );
+    expect(messages.filter((message) => message.includes('recall'))).toEqual(
+      importNode(mainStreet).messages.filter((message) => message.includes('recall')),
+    );
+  },
+);
+
+test.each([
+  [0, 'fixed'],
+  [2, 'actuated'],
+])('a single plan of control type %i keeps the mode %s', (type, control) => {
+  const { intersection, parts } = importNode(withRows(`Control Type,1,${type}`));
+  expect(intersection?.control).toBe(control);
+  expect(parts[0]).not.toHaveProperty('free');
+});
+
+test('recalls and passage times come from the first plan that uses them', () => {
+  const text = withPlans(
+    ['Control Type,2,0', 'Recall,2,3,3'],
+    ['Control Type,2,2', 'VehExt,2,3,4'],
+  );
+  const { group, messages } = importNode(text, '2');
+  expect(group('S-srl')).toMatchObject({ passageS: 4 });
+  expect(group('S-srl')).not.toHaveProperty('recall');
+  expect(messages.join()).not.toContain('cannot have its own');
+});
+
+test.each([
+  ['Recall,1,3,3,0,0,0,3,0,0', 'E-l (phase 1) runs with no recall instead of maximum recall'],
+  ['Recall,1,0,3,0,2,0,3,0,0', '(phase 4) runs with walk on call instead of pedestrian recall'],
+  ['VehExt,2,3,4', 'runs with a passage time of 2.5 s instead of a passage time of 4 s'],
+  ['Control Type,1,0', 'N-ped (phase 4) runs with walk on call instead of pedestrian recall'],
+])('a warning says what runs if a later plan has %s', (row, outcome) => {
+  const lost = importNode(withEvening(row)).messages.filter((one) => one.startsWith('plan PM'));
+  expect(lost).toEqual([expect.stringContaining(outcome)]);
+});
+
+test('a free plan is lengthened for a crossing on recall, with a warning', () => {
+  const recalls = 'Recall,1,0,3,0,2,0,3,0,2';
+  const short = [
+    'End,1,25.5,63,90,12.5,27.5,63,90,12.5',
+    'Start,1,12.5,25.5,63,90,12.5,27.5,63,90',
+  ];
+  const starts = 'LocalStart,1,0,13,50.5,77.5,0,15,50.5,77.5';
+  const text = withPlans([recalls], [recalls, 'Control Type,1,2', ...short, starts]);
+  const { parts, messages } = importNode(text);
+  // Walk, pedestrian clearance, amber and red clearance.
+  expect(parts[1]?.splits.at(-1)).toEqual({ stage: '4+8', splitS: 7 + 14 + 3.5 + 1 });
+  expect(parts[1]).toMatchObject({ free: true, cycleS: 103 });
+  expect(messages.join()).toContain('the maximum greens of a free plan are too short');
 });
 
 test('a selected plan is imported alone', () => {

@@ -21,6 +21,12 @@ test('days with the same rows share a day table, regardless of the row order', (
   ]);
 });
 
+test('the name of a plan may contain spaces', () => {
+  const named = plans.map((plan) => ({ ...plan, id: `${plan.id} hour` }));
+  const timetable = parseTimetable(['mon 07:00 rush hour'], { plans: named });
+  expect(formatTimetableRows(timetable)).toEqual([['mon', '07:00', 'rush hour']]);
+});
+
 test.each([
   ['mon 07:00', 'is not a valid row: expected days, time and plan, such as "mon-fri 07:00 rush"'],
   ['mon 24:00 rush', 'is not a valid row'],

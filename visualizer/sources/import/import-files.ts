@@ -4,11 +4,8 @@
  */
 import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
 import { NetworkError, readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
-import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
-import {
-  listTimingPlans,
-  type TimingPlan,
-} from '../../../integrations/synchro/import/timing-plans.ts';
+import { importFileTables } from '../../../integrations/synchro/import/import-utdf.ts';
+import { listTimingPlans } from '../../../integrations/synchro/import/timing-plans.ts';
 import { readTables, SynchroError } from '../../../integrations/synchro/utdf/tables.ts';
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
@@ -107,14 +104,14 @@ const importSumoFile = (file: File): Promise<Draft> =>
 /** Each of `planFiles` adds its timing plans to the streets of `file`. */
 const importSynchroFiles = async (file: File, planFiles: readonly File[]): Promise<Draft> => {
   const readText = async (one: File) => decodeText(await readFileBytes(one, SYNCHRO_BYTES_MAX));
-  const plans: TimingPlan[] = [];
-  for (const planFile of planFiles) {
-    const tables = await withFileName(planFile, async () => readTables(await readText(planFile)));
-    plans.push(...listTimingPlans(tables, toDistrictName(planFile.name)));
-  }
+  const read = (one: File) => withFileName(one, async () => readTables(await readText(one)));
   const name = toDistrictName(file.name);
+  const tables = await read(file);
+  const plans = listTimingPlans(tables, name);
+  for (const planFile of planFiles)
+    plans.push(...listTimingPlans(await read(planFile), toDistrictName(planFile.name)));
   return withFileName(file, async () =>
-    toDraft('synchro', importUtdf(await readText(file), { name, more: { ownId: name, plans } })),
+    toDraft('synchro', importFileTables(tables, { name, plans })),
   );
 };
 

@@ -1,0 +1,127 @@
+/**
+ * Decides the settings that all plans of a district share, although each Synchro plan has its own:
+ * the control mode, recalls, passage times and streets. Says what runs wherever a plan loses its own.
+ */
+import { normaliseName } from '../../../protocol/csv-line.ts';
+import type { Control, Group } from '../../../protocol/district/district.ts';
+import { formatList } from '../../../protocol/list-text.ts';
+import { type Controller, isActuated } from '../utdf/controllers.ts';
+import type { Tables } from '../utdf/tables.ts';
+import { buildSignalGroups, type PhasedGroup } from './signal-groups.ts';
+
+/** A controller as one timing plan describes it. */
+export interface ControllerVersion {
+  readonly plan: string;
+  readonly tables: Tables;
+  readonly controller: Controller;
+}
+
+type Versions = readonly [ControllerVersion, ...ControllerVersion[]];
+
+/**
+ * Returns the mode of a signal that changes plans. Only `coordinated` follows a plan, whose entry
+ * then makes the signal pretimed, actuated-coordinated or free.
+ */
+export const choosePlannedControl = (versions: Versions): Control | undefined =>
+  versions.some(({ controller }) => controller.control) ? 'coordinated' : undefined;
+
+/** Returns `base` with the control type, recalls and passage times of `source`. */
+const withActuationOf = (base: Controller, source: Controller): Controller => ({
+  ...base,
+  control: source.control,
+  phases: base.phases.map((phase) => {
+    const { recall, gapS, hasPushButton } =
+      source.phases.find(({ number }) => number === phase.number) ?? phase;
+    return { ...phase, recall, gapS, hasPushButton };
+  }),
+});
+
+const describeService = ({ kind, recall, onCall, restInWalk }: Group): string => {
+  if (kind !== 'pedestrian') return `${recall ?? 'no'} recall`;
+  if (onCall) return 'walk on call';
+  return restInWalk ? 'rest in walk' : 'pedestrian recall';
+};
+
+const describePassage = ({ passageS }: Group): string =>
+  passageS === undefined ? 'the default passage time' : `a passage time of ${passageS} s`;
+
+/**
+ * Builds the signal groups of all plans. A pretimed plan uses no recall or passage time of a vehicle
+ * movement, so these come from the first actuated plan. All else comes from the first plan.
+ */
+export const buildSharedGroups = (
+  versions: Versions,
+): { readonly groups: PhasedGroup[]; readonly remarks: string[] } => {
+  const [{ controller: first }] = versions;
+  const built = versions.map(({ plan, controller }) => ({
+    plan,
+    isActuated: isActuated(controller),
+    groups: buildSignalGroups(withActuationOf(first, controller)),
+  }));
+  const actuated = built.find((one) => one.isActuated);
+  const groups = (built[0]?.groups ?? []).map((phased, k): PhasedGroup => {
+    const source = actuated?.groups[k]?.group;
+    if (!source || source === phased.group || phased.movements.length === 0) return phased;
+    const { recall: _recall, passageS: _passageS, ...rest } = phased.group;
+    const { recall, passageS } = source;
+    const group = {
+      ...rest,
+      ...(passageS !== undefined && { passageS }),
+      ...(recall && { recall }),
+    };
+    return { ...phased, group };
+  });
+  const remarks = built.flatMap((version) => {
+    const lost = groups.flatMap(({ group, movements }, k) => {
+      const filed = version.groups[k]?.group ?? group;
+      const pretimed = movements.length === 0 ? [describeService] : [];
+      const name = group.number ? `${group.id} (phase ${group.number})` : group.id;
+      return (version.isActuated ? [describeService, describePassage] : pretimed)
+        .filter((describe) => describe(group) !== describe(filed))
+        .map((describe) => `${name} runs with ${describe(group)} instead of ${describe(filed)}`);
+    });
+    return lost.length === 0
+      ? []
+      : `plan ${version.plan} cannot have its own recalls or passage times: ${lost.join('; ')}`;
+  });
+  return { groups, remarks };
+};
+
+/** The records that the import reads of a node's streets. */
+const STREET_RECORDS = [
+  ['lanes', 'Lanes'],
+  ['lanes', 'Shared'],
+  ['links', 'Speed'],
+  ['links', 'Distance'],
+] as const;
+
+/** Describes the movements, lanes and links that differ from those of the first plan. */
+export const findStreetDifferences = ([first, ...later]: Versions): string[] =>
+  later.flatMap((other) => {
+    const records = STREET_RECORDS.filter(([table, record]) =>
+      first.controller.nodes.some((node) => {
+        const [ours, theirs] = [first, other].map(({ tables }) =>
+          [...(tables[table].get(node)?.get(normaliseName(record)) ?? [])]
+            .flatMap(([key, cell]) => (tables.number(cell) ? `${key} ${tables.number(cell)}` : []))
+            .sort(),
+        );
+        return `${ours}` !== `${theirs}`;
+      }),
+    ).map(([, record]) => record);
+    const [added, dropped] = [listOnlyIn(other, first), listOnlyIn(first, other)];
+    return [
+      records.length > 0 &&
+        `plan ${other.plan} differs in ${records.join(', ')}; it runs with the streets of ${first.plan}`,
+      added && `${added} of plan ${other.plan} gets no signal, because ${first.plan} lacks it`,
+      dropped && `plan ${other.plan} lacks ${dropped}, which still gets green as in ${first.plan}`,
+    ].flatMap((remark) => remark || []);
+  });
+
+const listOnlyIn = (one: ControllerVersion, other: ControllerVersion): string => {
+  const [ours = [], theirs = []] = [one, other].map(({ controller: { id, movements } }) =>
+    movements.map(
+      ({ node, column }) => `${column.toUpperCase()}${node === id ? '' : ` at ${node}`}`,
+    ),
+  );
+  return formatList(ours.filter((name) => !theirs.includes(name)));
+};
