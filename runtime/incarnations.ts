@@ -10,7 +10,7 @@ import {
   type NodeFactory,
   type PreviousIncarnation,
 } from '../actors/node/incarnations.ts';
-import type { AlarmKind } from '../protocol/alarms.ts';
+import type { AlarmKind } from '../protocol/alarm-table.ts';
 import { newIncarnation, newStoreId } from './store/level-store.ts';
 import { isRetained, retainStore } from './store/retained-store.ts';
 import { isDirectoryStore, openLevelStore } from './store/store-opening.ts';

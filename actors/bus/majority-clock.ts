@@ -15,9 +15,6 @@ import type { Clock } from './clock.ts';
 
 /** A clock that shows an earlier date has never been set. Boards start in 1970, 2000 or 2010. */
 const SET_FROM_MS = Date.UTC(2025, 0, 1);
-/** Interval at which the clocks are compared for alarms. */
-export const COMPARISON_INTERVAL_MS = 5_000;
-
 export interface MajorityClockOptions {
   readonly id: string;
   readonly clock: Clock;

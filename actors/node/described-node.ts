@@ -1,6 +1,6 @@
 /**
- * Connects the `description` and `startup` machines to the district file, the alarm list and the
- * node's peers. All decisions are made in those machines.
+ * Connects the `description` and `startup` machines to the district file and the node's peers.
+ * All decisions are made in those machines.
  */
 
 import type { ActorRefFrom } from 'xstate';
@@ -34,17 +34,11 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
 import { resolveSchedule } from '../../protocol/district/schedule.ts';
-import {
-  describeRemedy,
-  describeStartupStatus,
-  type LossStatus,
-  mayHaveLostOrder,
-} from '../../protocol/startup-status.ts';
 import { DriverSupport } from '../io/driver-support.ts';
 import { startVerifier, type Verifier } from '../verification/command-verifier.ts';
-import { readKeys } from '../verification/verifier-wiring.ts';
-import type { GreenwaveNode, NodeDescription } from './node-types.ts';
+import type { NodeDescription } from './node-types.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+import { readKeys } from './verifier-wiring.ts';
 
 /** Returns the agreed description as the previous incarnation or the store has it. */
 const findAgreed = (
@@ -85,7 +79,7 @@ export const withRunningDescription = (options: ResolvedNodeOptions): ResolvedNo
   const { verifier, agreed } = verifyStore(options, file);
   const { running } = selectDescription(file, bindingOf(agreed));
   const intersections = district.intersections.map((one) => (one === file ? running : one));
-  const driver = new DriverSupport(file.id);
+  const driver = new DriverSupport();
   return {
     ...options,
     district: running === file ? district : { ...district, intersections },
@@ -192,34 +186,4 @@ export const connectDescription = (
       wiring.send(changed);
     },
   };
-};
-
-const describeLoss = (status: LossStatus, intersection: string): string =>
-  `${status}: ${describeStartupStatus(status)}, so it shows no green; ${describeRemedy(status, intersection)}`;
-
-/** Raises and clears the alarms about the node's description and its lamp driver. */
-export const watchCabinetAlarms = (
-  { watch }: NodeWiring,
-  { id, cabinet }: ResolvedNodeOptions,
-  alarms: GreenwaveNode['alarms'],
-): void => {
-  if (!cabinet) return;
-  const about = cabinet.file.id;
-  cabinet.driver.attach({ watch, alarms });
-  let loss: LossStatus | undefined;
-  watch((event) => {
-    if (event.type === 'description.compared') {
-      if (event.reason === undefined) alarms.end('descriptionDiffers', about);
-      else alarms.raise('descriptionDiffers', event.reason, about);
-    } else if (event.type === 'startup.changed' && event.status !== loss) {
-      loss = mayHaveLostOrder(event.status) ? event.status : undefined;
-      if (loss) alarms.raise('ordersUnknown', describeLoss(loss, about), about);
-      else alarms.end('ordersUnknown', about);
-    } else if (event.type === 'startup.held' && !loss) {
-      const reason =
-        `${id} shows no green until it has compared its file with the district; check its network ` +
-        `and key, or start it without --wait-for-district if ${about} is a new intersection`;
-      alarms.raise('descriptionUnchecked', reason, about);
-    } else if (event.type === 'orders.checked') alarms.end('descriptionUnchecked', about);
-  });
 };

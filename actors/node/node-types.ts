@@ -8,7 +8,6 @@ import type {
 import type { concerns } from '../../machines/node.ts';
 import type { Forecast } from '../../machines/vehicle-detection/platoon-forecast.ts';
 import type { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { NodeFeature } from '../../protocol/cluster/features.ts';
 import type { DescriptionStatus } from '../../protocol/cluster/intersection-change.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
@@ -21,6 +20,7 @@ import type { Transport } from '../../transport/transport.ts';
 import type { AlarmTracker } from '../alarms/alarm-tracker.ts';
 import type { Stopwatch } from '../bus/bus.ts';
 import type { Clock, WatchSuspension } from '../bus/clock.ts';
+import type { BusListener } from '../bus/node-bus.ts';
 import type { OpenLamps } from '../io/lamps.ts';
 import type { OpenSensors } from '../io/sensors.ts';
 import type { Store } from '../io/storage.ts';
@@ -181,8 +181,7 @@ export interface NodeDescription {
   updateFile(district: District): void;
 }
 
-/** Receives every event on a node's bus, with the name of the actor that emitted it. */
-export type BusListener = (event: Emitted & { at: number }, by?: string) => void;
+export type { BusListener };
 
 /**
  * Options for the status query {@link GreenwaveNode.survey}. They select which data is requested in

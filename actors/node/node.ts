@@ -15,19 +15,15 @@ import { createJournal } from '../observability/journal.ts';
 import { attachLeaseReasons } from '../observability/lease-reasons.ts';
 import { CommandSubmitter } from '../requests/command-submitter.ts';
 import { RequestClient } from '../requests/request-client.ts';
-import { serveState } from '../requests/state-responder.ts';
-import { createStatusClient } from '../requests/status-client.ts';
-import { createStatusResponder } from '../requests/status-responder.ts';
-import { connectVerifier } from '../verification/verifier-wiring.ts';
 import { findSigningProblem } from '../wire/command-signature.ts';
-import {
-  connectDescription,
-  watchCabinetAlarms,
-  withRunningDescription,
-} from './described-node.ts';
+import { connectDescription, withRunningDescription } from './described-node.ts';
 import { createLifecycle, reportFailures, watchForRestart } from './node-lifecycle.ts';
 import type { GreenwaveNode, NodeOptions, Reading } from './node-types.ts';
 import { NodeWiring, type ResolvedNodeOptions } from './node-wiring.ts';
+import { serveState } from './state-responder.ts';
+import { createStatusClient } from './status-client.ts';
+import { createStatusResponder } from './status-responder.ts';
+import { connectVerifier } from './verifier-wiring.ts';
 
 export type { GreenwaveNode, NodeOptions };
 
@@ -73,7 +69,7 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
   watchForRestart(wiring, options);
   const statusClient = createStatusClient(wiring, options.district.name);
   const description = connectDescription(wiring, options);
-  const { alarms, forecast } = createStatusResponder(wiring, options, description);
+  const { alarms, forecast, watchers } = createStatusResponder(wiring, options, description);
   if (!options.isObserver) serveState(wiring, options.id);
   const requests = new RequestClient(wiring.sendTimeSensitive);
   wiring.watch(requests.onEvent);
@@ -84,8 +80,7 @@ const compose = (options: ResolvedNodeOptions, machines: NodeMachines): Greenwav
   });
   wiring.watch(submitter.onEvent);
   wiring.onStop(() => submitter.close());
-  watchCabinetAlarms(wiring, options, alarms);
-  connectVerifier(wiring, options, alarms);
+  connectVerifier(wiring, options, watchers);
   options.onSupervisorCreated?.(wiring.supervisor);
   return {
     id: options.id,

@@ -18,7 +18,7 @@ import {
   type ListedCall,
   type ListedDetector,
 } from '../../protocol/journal/activity-lines.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../node/node-wiring.ts';
+import type { NodeBus, NodeEnvironment } from '../bus/node-bus.ts';
 import { computeNodeForecast } from './node-forecast.ts';
 
 /** All changes within this interval produce one line, after the machines have handled them. */
@@ -34,8 +34,8 @@ type DetectorReading = ListedDetector & { readonly isOccupied: boolean };
 
 /** Starts writing `activity` lines. Does nothing on a node without an intersection. */
 export const attachActivityJournal = (
-  wiring: NodeWiring,
-  options: ResolvedNodeOptions,
+  wiring: NodeBus,
+  options: NodeEnvironment,
   listLeaseHolds: () => Hold[],
 ): void => {
   const { id: node, clock, wall } = options;

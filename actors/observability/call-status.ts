@@ -1,4 +1,4 @@
-/** Reports the calls that a node counts down, and raises an alarm for each that it drops. */
+/** Reports the calls that a node counts down. */
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Context as Calls } from '../../machines/orders/calls.ts';
 import { computeLeftMs } from '../../machines/orders/countdowns.ts';
@@ -6,15 +6,10 @@ import { type CountedCall, isPreemption, kindOf } from '../../machines/orders/co
 import { rightOf } from '../../machines/replicated-state/right-of-way.ts';
 import type { Context as Phases } from '../../machines/signal-control/phases-context.ts';
 import type { CallStatus } from '../../protocol/cluster/calls.ts';
-import type { AlarmTracker } from '../alarms/alarm-tracker.ts';
-import { createTransientAlarm } from '../alarms/transient-alarm.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../node/node-wiring.ts';
-
-/** How long the alarm `callDropped` lasts. */
-const DROPPED_ALARM_MS = 600_000;
+import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** True if the node's own signals follow a call that has begun. */
-const isServed = (stateOf: NodeWiring['stateOf'], call: CountedCall): boolean => {
+const isServed = (stateOf: GetSnapshot, call: CountedCall): boolean => {
   const { id, intersection } = call.command;
   const phases = stateOf('phases')?.context as Phases | undefined;
   const state = (stateOf('replica')?.context as Replica | undefined)?.state;
@@ -26,7 +21,7 @@ const isServed = (stateOf: NodeWiring['stateOf'], call: CountedCall): boolean =>
 };
 
 /** Lists the calls at the node's intersection, or all calls if the node is the leader. */
-export const readCalls = (stateOf: NodeWiring['stateOf'], at: number): CallStatus[] => {
+export const readCalls = (stateOf: GetSnapshot, at: number): CallStatus[] => {
   const context = stateOf('calls')?.context as Calls | undefined;
   return (context?.calls ?? []).flatMap((call) => {
     const { command, countdown, status } = call;
@@ -45,19 +40,5 @@ export const readCalls = (stateOf: NodeWiring['stateOf'], at: number): CallStatu
       ...(startsInMs > 0 && { startsInMs }),
       ...(leftMs !== undefined && { leftMs }),
     };
-  });
-};
-
-export const watchDroppedCalls = (
-  wiring: NodeWiring,
-  { clock }: ResolvedNodeOptions,
-  alarms: AlarmTracker,
-): void => {
-  const raise = createTransientAlarm('callDropped', DROPPED_ALARM_MS, { wiring, clock, alarms });
-  wiring.watch((event) => {
-    if (event.type !== 'calls.dropped') return;
-    const { intersection, group } = event;
-    const reason = `no node knew how long ago ${group} was called; call again if it is still needed`;
-    raise(reason, intersection);
   });
 };

@@ -24,7 +24,7 @@ import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Hold, Termination } from '../../protocol/green-reasons.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../node/node-wiring.ts';
+import type { NodeBus, NodeEnvironment } from '../bus/node-bus.ts';
 
 /** Clock corrections can make the lamp driver switch this much before the scheduled time. */
 const EARLY_MS_MAX = 500;
@@ -142,8 +142,8 @@ class LeaseReasons {
 
 /** Journals the terminations at a shared intersection. Returns a function that lists its holds. */
 export const attachLeaseReasons = (
-  wiring: NodeWiring,
-  { id: node, clock, wall }: ResolvedNodeOptions,
+  wiring: NodeBus,
+  { id: node, clock, wall }: NodeEnvironment,
 ): (() => Hold[]) => {
   const reasons = new LeaseReasons();
   const readView = (): View | undefined => {

@@ -1,24 +1,17 @@
 /** Reads the roster and the live nodes from a node's machines, for alarms and status reports. */
 
+import type { RosterView } from '../../machines/alarms/watcher.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Context as Electorate } from '../../machines/consensus/electorate.ts';
 import { type Replica, tentativeState, votersOf } from '../../machines/consensus/replica-state.ts';
 import type { Context as Membership } from '../../machines/membership/membership.ts';
-import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
+import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { listOutdatedMembers } from '../../protocol/cluster/roster.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
-import type { GreenwaveNode } from '../node/node-types.ts';
-
-export interface RosterView {
-  /** The state after the whole log, because a node without a leader cannot know what is committed. */
-  readonly state: State;
-  readonly voters: readonly Voter[];
-  /** Returns the store with which a node is running, or undefined if it is not in the view. */
-  readonly liveStoreOf: (node: string) => string | undefined;
-}
+import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** Returns undefined while the node belongs to no cluster. */
-export const readRosterView = (stateOf: GreenwaveNode['getSnapshot']): RosterView | undefined => {
+export const readRosterView = (stateOf: GetSnapshot): RosterView | undefined => {
   const replica = stateOf('replica')?.context as Replica | undefined;
   const membership = stateOf('membership')?.context as Membership | undefined;
   const voters = replica ? votersOf(replica).voters : [];
@@ -32,18 +25,13 @@ export const readRosterView = (stateOf: GreenwaveNode['getSnapshot']): RosterVie
 };
 
 /** Returns `HOST:PORT` of a peer, or undefined if it is not in the membership view. */
-export const readPeerAddress = (
-  stateOf: GreenwaveNode['getSnapshot'],
-  id: string,
-): string | undefined => {
+export const readPeerAddress = (stateOf: GetSnapshot, id: string): string | undefined => {
   const membership = stateOf('membership')?.context as Membership | undefined;
   const peer = membership && valueAt(membership.view, id);
   return peer && `${peer.host}:${peer.port}`;
 };
 
-export const readQuorumStatus = (
-  stateOf: GreenwaveNode['getSnapshot'],
-): QuorumStatus | undefined => {
+export const readQuorumStatus = (stateOf: GetSnapshot): QuorumStatus | undefined => {
   const view = readRosterView(stateOf);
   if (!view) return undefined;
   const { state, voters, liveStoreOf } = view;

@@ -3,18 +3,14 @@ import type { Context as Timetable } from '../../machines/coordination/timetable
 import type { Context as Timebase } from '../../machines/time-base/timebase.ts';
 import { listLacking } from '../../protocol/cluster/features.ts';
 import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
-import type { GreenwaveNode } from '../node/node-types.ts';
+import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** Maximum number of outdated members that one report names. */
 const OUTDATED_MAX = 50;
 
-const readTimebase = (stateOf: GreenwaveNode['getSnapshot']) =>
-  stateOf('timebase')?.context as Timebase | undefined;
+const readTimebase = (stateOf: GetSnapshot) => stateOf('timebase')?.context as Timebase | undefined;
 
-export const readTimeBaseStatus = (
-  stateOf: GreenwaveNode['getSnapshot'],
-  nowMs: number,
-): TimeBaseStatus => {
+export const readTimeBaseStatus = (stateOf: GetSnapshot, nowMs: number): TimeBaseStatus => {
   const timebase = readTimebase(stateOf);
   const { source, local } = timebase?.published ?? {};
   const choice = (stateOf('timetable')?.context as Timetable | undefined)?.choice;
@@ -28,10 +24,7 @@ export const readTimeBaseStatus = (
 };
 
 /** Returns the time in which the offsets of the district's plan count, if the node knows it. */
-export const readPlanTimeMs = (
-  stateOf: GreenwaveNode['getSnapshot'],
-  nowMs: number,
-): number | undefined => {
+export const readPlanTimeMs = (stateOf: GetSnapshot, nowMs: number): number | undefined => {
   const offsetMs = readTimebase(stateOf)?.published?.planOffsetMs;
   return offsetMs === undefined ? undefined : nowMs + offsetMs;
 };

@@ -20,6 +20,7 @@
  * times, so their states would differ.
  */
 
+import type { Findings } from '../../machines/alarms/watcher.ts';
 import { replayLog } from '../../machines/consensus/stored-log.ts';
 import type { AgreedDescription } from '../../machines/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
@@ -64,12 +65,6 @@ export interface Keys extends Pick<Evidence, 'isAuthorised' | 'isEnforced'> {
 }
 
 /** What the cabinet does not follow, and what it follows although its key is revoked. */
-export interface Findings {
-  readonly refusedOrders: readonly Order[];
-  readonly refused: DescriptionVerdict['refused'];
-  readonly revoked: readonly Command[];
-}
-
 const commandCheck = schemaCheck(commandSchema);
 const validity = new WeakMap<Command, boolean>();
 

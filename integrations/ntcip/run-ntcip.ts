@@ -6,7 +6,7 @@
 import { AlarmTracker } from '../../actors/alarms/alarm-tracker.ts';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node-types.ts';
-import type { AlarmKind } from '../../protocol/alarms.ts';
+import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { stripIntersectionLabels } from '../../protocol/district/numbers.ts';
@@ -176,11 +176,10 @@ export const runNtcip = async (options: NtcipOptions): Promise<RunningNtcip> => 
 };
 
 /** Keeps the alarms of the controller, in the node's list as soon as there is a node. */
-const createAlarms = ({ id: node, intersection, journal }: NtcipOptions) => {
+const createAlarms = ({ id: node, journal }: NtcipOptions) => {
   const active = new Map<string, Parameters<GreenwaveNode['alarms']['raise']>>();
   let tracker: GreenwaveNode['alarms'] = new AlarmTracker({
     node,
-    intersection: intersection.id,
     wall: Date.now,
     onChange: (change) => journal({ t: Date.now(), kind: 'alarm', ...change }),
   });

@@ -4,7 +4,7 @@
  * any time. A lost controller may come back as another one, so it is not steered before that reading.
  */
 import type { Clock } from '../../actors/bus/clock.ts';
-import type { AlarmKind } from '../../protocol/alarms.ts';
+import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { createGapMarker, type GapMarker } from '../event-log/log-gaps.ts';

@@ -4,7 +4,7 @@
  */
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
-import type { AlarmKind } from '../../protocol/alarms.ts';
+import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import type { Fault } from './fault-reports.ts';
 
 type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;

@@ -21,14 +21,14 @@ export const adoptKeys = (keyring: Keyring, options: Options, reporter: NodeRepo
   if (unread) throw unread;
   persistRegistry(keyring, {
     ...(!isObserver && { name: id }),
-    report: (problem) => reporter.setFileAlarm('keysNotStored', problem),
-    onRecovered: () => reporter.setFileAlarm('keysNotStored', undefined),
+    report: (problem) => reporter.setAlarm('keysNotStored', problem),
+    onRecovered: () => reporter.setAlarm('keysNotStored', undefined),
   });
   const checkOwnKey = () => {
     const reason = `the key of ${id} is revoked, so its peers refuse it: give it a new key file`;
     const isRevoked = keyring.holder?.isRevoked === true;
-    if (isRevoked !== reporter.hasFileAlarm('revokedKey'))
-      reporter.setFileAlarm('revokedKey', isRevoked ? reason : undefined);
+    if (isRevoked !== reporter.isActive('revokedKey'))
+      reporter.setAlarm('revokedKey', isRevoked ? reason : undefined);
   };
   keyring.records.onChange(checkOwnKey);
   checkOwnKey();
@@ -42,7 +42,7 @@ export const watchKeys = (
 ): (() => void) => {
   if (!keyring || keyFile === undefined) return () => {};
   return watchKeyFile(keyring, keyFile, reporter.report, (problem) =>
-    reporter.setFileAlarm(
+    reporter.setAlarm(
       'keyFileUnusable',
       problem && `correct the key file, or ${id} cannot restart: ${problem}`,
     ),

@@ -33,7 +33,7 @@ export const createNodeStores = (options: Options) => {
       // After a failure, writes never complete, and the more specific alarm is already active.
       if (reporter.isActive('storeFailed')) return;
       if (state === 'slow') report(describeSlowWrites(data), 'storeSlow');
-      else reporter.endAlarm('storeSlow');
+      else reporter.setAlarm('storeSlow', undefined);
     };
     return monitorWrites(store, { clock, onChange });
   };

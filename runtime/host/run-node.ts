@@ -171,7 +171,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const locationWarning =
     data === undefined || isSupervised() ? undefined : checkStoreLocation(data);
   if (locationWarning !== undefined) reporter.report(locationWarning);
-  reporter.setFileAlarm('descriptionDiffers', options.fileProblem);
+  reporter.setAlarm('descriptionDiffers', options.fileProblem);
   const io = new CabinetIo(host, options, intersection);
   const monitoring = createCabinetMonitoring(host, options, intersection.id);
   const running = await startNode(host, {
@@ -198,16 +198,16 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     district,
     onChange: (changed) => {
       io.district = changed;
-      reporter.setFileAlarm('descriptionDiffers', undefined);
+      reporter.setAlarm('descriptionDiffers', undefined);
       getNode().description?.updateFile(changed);
     },
-    onError: (message) => reporter.setFileAlarm('descriptionDiffers', message),
+    onError: (message) => reporter.setAlarm('descriptionDiffers', message),
   });
   const unwatchTimeZone = watchTimeZoneRules({
     timeZone: district.timeZone,
     clock: options.clock ?? realClock,
     wall: () => Date.now(),
-    onChange: (reason) => reporter.setFileAlarm('timeZoneRulesDiffer', reason),
+    onChange: (reason) => reporter.setAlarm('timeZoneRulesDiffer', reason),
   });
   monitoring.serve(getNode);
   const startup = serveStartup({

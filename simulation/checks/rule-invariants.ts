@@ -3,7 +3,8 @@
  * that has seen it, and a file is never a command. The checker compares the ledger of commands with
  * what people can see: the lamps, the alarms, and the description and plan that a node reports.
  */
-import { type Alarm, alarmTable } from '../../protocol/alarms.ts';
+import { isUrgent } from '../../protocol/alarm-rows.ts';
+import type { Alarm } from '../../protocol/alarms.ts';
 import type { LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { CommandLedger, type Holdings, type LedgerEntry, listCurrent } from './command-ledger.ts';
 import { DRIFT_RATIO_MAX } from './order-invariants.ts';
@@ -62,10 +63,6 @@ type Display = 'dark' | 'flash' | 'green' | 'other';
 
 /** The simulated lamp driver outlives its board, and may start a green that the old one had sent. */
 const LAST_SEQUENCE_MS = 8_000;
-
-const URGENT_ALARMS = new Set(
-  Object.entries(alarmTable).flatMap(([alarm, severity]) => (severity === 'urgent' ? alarm : [])),
-);
 
 const classifyLamps = ({ lamps, byOrder }: LampObservation): Display => {
   const states = Object.values(lamps);
@@ -151,7 +148,7 @@ export class RuleChecker {
   /** Returns a finding if there is a `cause` for an urgent alarm, but none of the nodes has one. */
   findMissingAlarm(nodes: readonly string[], cause: string | undefined): Finding | undefined {
     const alarms = nodes.flatMap((node) => this.#options.readReport(node).alarms);
-    if (cause === undefined || alarms.some(({ alarm }) => URGENT_ALARMS.has(alarm))) return;
+    if (cause === undefined || alarms.some(({ alarm }) => isUrgent(alarm))) return;
     const message = `${cause}, but no urgent alarm stands`;
     return { invariant: 'conflicts raise an alarm', node: 'city', message };
   }

@@ -1,6 +1,7 @@
 /** Tests what a cabinet follows through a sequence of states that a leader presents. */
 import { expect, test } from 'vitest';
 import { emptyStoredState } from '../../actors/io/storage.ts';
+import { readKeys } from '../../actors/node/verifier-wiring.ts';
 import {
   listFindings,
   reconsider,
@@ -8,7 +9,6 @@ import {
   stepVerifier,
 } from '../../actors/verification/command-verifier.ts';
 import { admitDescription } from '../../actors/verification/description-verification.ts';
-import { readKeys } from '../../actors/verification/verifier-wiring.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
 import { findAssignment } from '../../machines/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';

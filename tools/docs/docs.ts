@@ -40,6 +40,7 @@ import {
 import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
+import { alarmKinds } from './alarm-page.ts';
 import { formatChartTables } from './chart-tables.ts';
 import { commandList, commandReference } from './command-pages.ts';
 import {
@@ -226,6 +227,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   factTables,
   journalCommands,
   metrics,
+  alarmKinds,
   rsmpStatuses,
   rsmpCommands,
   rsmpAlarms,
@@ -237,6 +239,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
 };
 
 export const GENERATED_FILES: readonly string[] = [
+  'docs/reference/alarms.md',
   'docs/reference/district-file.md',
   'docs/reference/protocol.md',
   'docs/reference/journal.md',

@@ -8,6 +8,7 @@ import { statuses } from '../../integrations/rsmp/exchange-list/statuses.ts';
 import type { VersionRange } from '../../integrations/rsmp/exchange-list/versions.ts';
 import { alarmMachine } from '../../integrations/rsmp/session/alarm.ts';
 import { sessionMachine } from '../../integrations/rsmp/session/session.ts';
+import { alarmTable } from '../../protocol/alarm-table.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { formatMermaid } from './mermaid.ts';
 
@@ -42,8 +43,16 @@ const isRefused = (row: Row): boolean => 'isRefused' in row;
 
 export const rsmpStatuses = (): string => formatTable('Status', statuses, isRefused);
 export const rsmpCommands = (): string => formatTable('Command', commands, isRefused);
-export const rsmpAlarms = (): string =>
-  formatTable('Alarm', alarms, (row) => 'isNeverRaised' in row);
+
+export const rsmpAlarms = (): string => {
+  const rows = Object.entries(alarms).map(([code, row]) => {
+    const kinds = Object.entries(alarmTable).flatMap(([kind, { rsmp }]) =>
+      rsmp === code ? `\`${kind}\`` : [],
+    );
+    return [code, kinds.length > 0 ? { ...row, how: `${row.how} (${kinds.join(', ')})` } : row];
+  });
+  return formatTable('Alarm', Object.fromEntries(rows), (row) => 'isNeverRaised' in row);
+};
 
 export const rsmpCharts = (): string =>
   [

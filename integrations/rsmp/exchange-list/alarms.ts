@@ -24,45 +24,43 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'controller',
     title: 'Serious hardware error',
     priority: 2,
-    how: 'No lamp driver is connected (`lampsLost`), or a peer cannot reach a node of this intersection (`nodeLost`).',
+    how: 'No lamp driver is connected, or a peer cannot reach a node of this intersection.',
   },
   A0002: {
     componentKind: 'controller',
     title: 'Less serious hardware error',
     priority: 3,
-    how: 'The store of a node has failed or is slow (`storeFailed`, `storeSlow`), or all sensors have stopped reporting (`sensorsSilent`).',
+    how: 'The store of a node has failed or is slow, or all sensors have stopped reporting.',
   },
   A0003: {
     componentKind: 'controller',
     title: 'Serious configuration error',
     priority: 2,
-    how: 'A node and its lamp driver use different district files (`lampsMismatched`).',
+    how: 'A node and its lamp driver use different district files.',
   },
   A0004: {
     componentKind: 'controller',
     title: 'Less serious configuration error',
     priority: 3,
-    how: 'The district file of a node differs from the description in the district (`descriptionDiffers`), its key file cannot be used (`keyFileUnusable`), or the lamp driver is too old for overrides (`driverTooOld`).',
+    how: 'The district file of a node differs from the description in the district, its keys cannot be read or stored, or the lamp driver is too old for overrides.',
   },
   A0005: {
     componentKind: 'controller',
     title: 'Synchronisation error',
     priority: 3,
-    how: 'A node has no leader (`leaderless`), or has found none since it started.',
+    how: 'A node has no leader, or has found none since it started.',
   },
   A0006: {
     componentKind: 'controller',
     title: 'Safety error',
     priority: 2,
-    how:
-      'The signals are latched after a fault, until an operator runs `greenwave clear` ' +
-      '(`lampsLatched`).',
+    how: 'The signals are latched after a fault, until an operator runs `greenwave clear`.',
   },
   A0007: {
     componentKind: 'controller',
     title: 'Communication error',
     priority: 3,
-    how: 'No node of the intersection has responded to the gateway for 30 s (protocol `rsmp`), or the clock of a host is wrong (`clockDiffers`, `clockJumped`; protocol `ntp`).',
+    how: 'No node of the intersection has responded to the gateway for 30 s (protocol `rsmp`), or the clock of a host is wrong (protocol `ntp`).',
   },
   A0008: {
     componentKind: 'group',
@@ -75,7 +73,7 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'controller',
     title: 'Other error',
     priority: 3,
-    how: 'Any other alarm of a node, such as `entriesLost` or `orderExpiryInDoubt`.',
+    how: 'Any other alarm of a node.',
   },
   A0010: {
     componentKind: 'controller',
@@ -116,7 +114,7 @@ export const alarms: Readonly<Record<string, AlarmRow>> = {
     componentKind: 'detector',
     title: 'Detector error (logic)',
     priority: 3,
-    how: 'A detector shows no activity, is permanently occupied or reports erratic counts (`sensorFailed`), or an input named by `--alarm-input` is forced on.',
+    how: 'A detector shows no activity, is permanently occupied or reports erratic counts, or an input named by `--alarm-input` is forced on.',
   },
   A0303: {
     componentKind: 'detector',

@@ -2,18 +2,11 @@
  * The active alarms of the district, from the reports that the nodes push. The alarms of a node
  * that has stopped reporting stay active, because nothing is known about their end.
  */
+import { definitionOf } from '../../../protocol/alarm-table.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { AlarmWatch, type TimedAlarmChange } from '../../../runtime/operator/alarm-watch.ts';
 import { CONTACT_TIMEOUT_MS } from './node-reports.ts';
-
-/** The alarms that one node raises about another, whose id is in the `about` field. */
-const PEER_ALARMS: readonly string[] = [
-  'nodeLost',
-  'nodeUnreachable',
-  'nodeOutsideCluster',
-  'clockDiffers',
-];
 
 /** Returns the node at whose intersection an alarm is reported. */
 export const affectedNodeOf = ({
@@ -21,7 +14,7 @@ export const affectedNodeOf = ({
   about,
   node,
 }: Pick<DistrictAlarm, 'alarm' | 'about' | 'node'>): string =>
-  PEER_ALARMS.includes(alarm) ? (about ?? node) : node;
+  definitionOf(alarm)?.subject === 'peer' ? (about ?? node) : node;
 
 type Report = Pick<InboundMessageOf<'node.alarms'>, 'from' | 'alarms' | 'ended' | 'wallMs'>;
 

@@ -1,4 +1,5 @@
 /** Maps the active alarms of a district to the SXL alarms of one intersection. */
+import { definitionOf } from '../../../protocol/alarm-table.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import {
   CROSSING_SENSOR_PREFIX,
@@ -16,23 +17,6 @@ import type { IntersectionView } from './intersection-view.ts';
 
 const MAIN_COMPONENT: Component = { kind: 'controller', number: 0 };
 
-/** SXL codes of the district alarms that apply to the whole controller. */
-const CONTROLLER_ALARM_CODES: ReadonlyMap<string, string> = new Map([
-  ['lampsLost', 'A0001'],
-  ['nodeLost', 'A0001'],
-  ['storeFailed', 'A0002'],
-  ['storeSlow', 'A0002'],
-  ['sensorsSilent', 'A0002'],
-  ['lampsMismatched', 'A0003'],
-  ['descriptionDiffers', 'A0004'],
-  ['keyFileUnusable', 'A0004'],
-  ['keysNotStored', 'A0004'],
-  ['driverTooOld', 'A0004'],
-  ['leaderless', 'A0005'],
-  ['lampsLatched', 'A0006'],
-  ['clockDiffers', 'A0007'],
-  ['clockJumped', 'A0007'],
-]);
 const OTHER_ERROR_CODE = 'A0009';
 
 const LOGIC_ERRORS: Readonly<Record<SensorFault, string>> = {
@@ -90,7 +74,7 @@ export const toSxlAlarms = (
 /** Returns the SXL alarm that represents a district alarm. */
 export const toSxlAlarm = (alarm: DistrictAlarm, numbering: Numbering): DescribedAlarm => {
   if (alarm.alarm === 'sensorFailed') return toSensorAlarm(alarm, numbering);
-  const code = CONTROLLER_ALARM_CODES.get(alarm.alarm) ?? OTHER_ERROR_CODE;
+  const code = definitionOf(alarm.alarm)?.rsmp ?? OTHER_ERROR_CODE;
   return controllerAlarm(code, code === 'A0007' ? { protocol: 'ntp' } : {});
 };
 

@@ -10,7 +10,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { controllerMetricTable } from '../../../integrations/ntcip/monitoring/controller-metrics.ts';
 import { metricTable } from '../../../integrations/prometheus/metric-table.ts';
 import { isUrgent } from '../../../protocol/alarm-rows.ts';
-import { type AlarmKind, alarmTable } from '../../../protocol/alarms.ts';
+import { type AlarmKind, alarmTable } from '../../../protocol/alarm-table.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';
 import { promtool, runPromtool } from './prometheus-tools.ts';
@@ -41,18 +41,18 @@ const tiles = panels.filter(
     type === 'stat' && fieldConfig.defaults.thresholds.steps.some(({ color }) => color === 'green'),
 );
 
-/** The alarms without a rule of their own, and the alert that fires for the same fault. */
-const EXEMPTIONS: Partial<Record<AlarmKind, string>> = {
-  lampsLatched: 'GreenwaveLampsLatched',
-  leaderless: 'GreenwaveLeaderless',
-  sensorFailed: 'GreenwaveSensorFailed',
-  fallbackActive: 'GreenwaveNodeLost',
-};
+/** The alarms whose alert reads another metric, or another alarm of the same fault. */
+const INDIRECT: readonly string[] = [
+  'lampsLatched',
+  'leaderless',
+  'sensorFailed',
+  'fallbackActive',
+] satisfies AlarmKind[];
 
-test('every alarm has either an alert rule or an exemption', () => {
-  const covered = [...new Set(listAlarms(rules)), ...Object.keys(EXEMPTIONS)];
-  expect(covered.sort()).toEqual(Object.keys(alarmTable).sort());
-  expect(alerts).toEqual(expect.arrayContaining(Object.values(EXEMPTIONS)));
+test.each(Object.entries(alarmTable))('%s has the alert that its row names', (kind, { alert }) => {
+  const rule = rules.split('- alert: ').find((text) => text.startsWith(`${alert}\n`));
+  expect(rule).toBeDefined();
+  expect(listAlarms(rule ?? '').includes(kind)).toBe(!INDIRECT.includes(kind));
 });
 
 test('the dashboard counts every urgent alarm as critical', () => {

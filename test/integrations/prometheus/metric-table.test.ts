@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { exposition } from '../../../integrations/prometheus/exposition.ts';
 import type { HostReading } from '../../../integrations/prometheus/host-reader.ts';
 import { metricTable } from '../../../integrations/prometheus/metric-table.ts';
-import { alarmTable } from '../../../protocol/alarms.ts';
+import { alarmTable } from '../../../protocol/alarm-table.ts';
 import type { NodeStatus, ProcessMetrics } from '../../../protocol/host-status.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { ROOT } from '../../source-text.ts';

@@ -13,19 +13,9 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { REPORTED_ORDERS_MAX } from '../../protocol/cluster/messages.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { isWaiting } from '../../protocol/startup-status.ts';
+import type { AlarmRunner } from '../alarms/alarm-runner.ts';
 import { AlarmTracker } from '../alarms/alarm-tracker.ts';
-import { watchClocks } from '../alarms/clock-alarms.ts';
-import { watchCommits } from '../alarms/commit-alarm.ts';
-import { watchFollowerLinks } from '../alarms/follower-link-alarm.ts';
-import { watchRevokedKeys } from '../alarms/key-alarms.ts';
-import { watchLeaderContact } from '../alarms/leader-contact-alarm.ts';
-import { watchMerges } from '../alarms/merge-alarms.ts';
-import { watchOutsiders } from '../alarms/outsider-alarms.ts';
-import { watchPauses } from '../alarms/pause-alarm.ts';
-import { watchRoster } from '../alarms/roster-alarms.ts';
-import type { GreenwaveNode } from '../node/node-types.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../node/node-wiring.ts';
-import { readCalls, watchDroppedCalls } from '../observability/call-status.ts';
+import { readCalls } from '../observability/call-status.ts';
 import { ForecastPublisher } from '../observability/forecast-publisher.ts';
 import { IntersectionStatus } from '../observability/intersection-status.ts';
 import { computeNodeForecast } from '../observability/node-forecast.ts';
@@ -34,6 +24,9 @@ import { readRetimingExclusions } from '../observability/retiming-view.ts';
 import { readQuorumStatus } from '../observability/roster-view.ts';
 import { readServedPreemption } from '../observability/served-preemption.ts';
 import { readTimeBaseStatus } from '../observability/time-base-view.ts';
+import { connectWatchers } from './alarm-wiring.ts';
+import type { GreenwaveNode } from './node-types.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 
 interface ReplyAddress {
   readonly host: string;
@@ -44,7 +37,7 @@ export const createStatusResponder = (
   wiring: NodeWiring,
   options: ResolvedNodeOptions,
   description: GreenwaveNode['description'],
-): Pick<GreenwaveNode, 'alarms' | 'forecast'> => {
+): Pick<GreenwaveNode, 'alarms' | 'forecast'> & { readonly watchers: AlarmRunner } => {
   const { id, clock, wall } = options;
   const district = options.district.name;
   const intersection = intersectionOf(options.district, id)?.id;
@@ -53,7 +46,6 @@ export const createStatusResponder = (
   let subscribers: readonly Subscriber[] = [];
   const alarms = new AlarmTracker({
     node: id,
-    intersection,
     wall,
     onChange: (change) => {
       wiring.writeJournal({ t: wall(), kind: 'alarm', ...change });
@@ -139,27 +131,17 @@ export const createStatusResponder = (
     }
   };
 
+  const watchers = connectWatchers(wiring, options, alarms);
   if (!options.isObserver) {
-    watchClocks(wiring, options, alarms);
-    watchDroppedCalls(wiring, options, alarms);
-    watchCommits(wiring, options, alarms);
-    watchRevokedKeys(wiring, options, alarms);
-    watchRoster(wiring, options, alarms);
-    watchMerges(wiring, alarms);
-    watchOutsiders(wiring, options, alarms);
-    watchLeaderContact(wiring, options, alarms);
-    watchFollowerLinks(wiring, options, alarms);
-    watchPauses(wiring, options, alarms);
     wiring.watch((emitted) => {
       // The bus also carries messages from other nodes, although the listener's TypeScript type
       // does not include them.
       const event = emitted as BusEvent;
-      alarms.onEvent(event);
       intersectionStatus.onEvent(event);
       storedOrders.onEvent(event);
       forecastPublisher.onEvent(event);
       respond(event);
     });
   }
-  return { alarms, forecast };
+  return { alarms, forecast, watchers };
 };

@@ -1,42 +1,17 @@
 /** Runs a cabinet's verifier (`verification/`) on its node's bus, key records and alarms. */
-import type { AlarmKind } from '../../protocol/alarms.ts';
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import { formatOverride } from '../../protocol/cluster/order-text.ts';
-import type { GreenwaveNode } from '../node/node-types.ts';
-import type { NodeWiring, ResolvedNodeOptions } from '../node/node-wiring.ts';
-import { isAuthorised } from '../wire/command-signature.ts';
+import type { AlarmRunner } from '../alarms/alarm-runner.ts';
 import {
-  type Findings,
   type Keys,
   listFindings,
   reconsider,
   stepVerifier,
   VERIFIED_MACHINES,
-} from './command-verifier.ts';
-
-/** A node that catches up passes old states, whose commands no revocation lists. */
-const ALARM_DELAY_MS = 1_000;
-
-const describeRefusals = ({ refusedOrders, refused }: Findings): string | undefined => {
-  const items = [
-    ...refused.map((one) => (one === 'description' ? 'another description' : 'its retirement')),
-    ...refusedOrders.map((order) => `the order ${formatOverride(order)}`),
-  ];
-  if (items.length === 0) return undefined;
-  return (
-    'no valid key has signed this, or it has already ended; give the command that should apply, ' +
-    `and revoke the leader's key if nobody gave this one: ${items.join('; ')}`
-  );
-};
-
-const describeRevoked = ({ revoked }: Findings): string | undefined =>
-  revoked.length === 0
-    ? undefined
-    : 'it is unsigned or its key is revoked, but it stays in force; check it, then give it again, replace it or end it: ' +
-      revoked.map(formatLogCommand).join('; ');
+} from '../verification/command-verifier.ts';
+import { isAuthorised } from '../wire/command-signature.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 
 /** Returns the keys as they are now. Each command's signature is checked once. */
 export const readKeys = (seal: MessageAuthenticator | undefined): Keys => {
@@ -59,26 +34,16 @@ export const readKeys = (seal: MessageAuthenticator | undefined): Keys => {
 export const connectVerifier = (
   wiring: NodeWiring,
   { cabinet, clock, seal }: ResolvedNodeOptions,
-  alarms: GreenwaveNode['alarms'],
+  alarms: AlarmRunner,
 ): void => {
   if (!cabinet?.verifier) return;
   let { verifier } = cabinet;
   let keys = readKeys(seal);
-  let alarmTimer: unknown;
   let recheckTimer: unknown;
-  const setAlarm = (alarm: AlarmKind, reason: string | undefined) => {
-    if (reason === undefined) alarms.end(alarm, cabinet.file.id);
-    else alarms.raise(alarm, reason, cabinet.file.id);
-  };
-  const updateAlarms = () => {
-    alarmTimer = undefined;
-    const findings = listFindings(verifier, keys);
-    setAlarm('commandRefused', describeRefusals(findings));
-    setAlarm('commandRevoked', describeRevoked(findings));
-  };
   const publish = (emits: readonly Emitted[]) => {
     for (const event of emits) wiring.send(event, 'verifier');
-    if (keys.isEnforced) alarmTimer ??= clock.setTimeout(updateAlarms, ALARM_DELAY_MS);
+    if (keys.isEnforced)
+      alarms.observe({ type: 'verifier.judged', findings: listFindings(verifier, keys) });
   };
   const recheck = () => {
     recheckTimer = undefined;
@@ -104,8 +69,5 @@ export const connectVerifier = (
     verifier = next;
     publish(emits);
   });
-  wiring.onStop(() => {
-    clock.clearTimeout(alarmTimer);
-    clock.clearTimeout(recheckTimer);
-  });
+  wiring.onStop(() => clock.clearTimeout(recheckTimer));
 };

@@ -1,6 +1,6 @@
 /** Sends status queries and alarm acknowledgements to other nodes. See `status-responder.ts`. */
-import type { GreenwaveNode, SurveyOptions } from '../node/node-types.ts';
-import type { NodeWiring } from '../node/node-wiring.ts';
+import type { GreenwaveNode, SurveyOptions } from './node-types.ts';
+import type { NodeWiring } from './node-wiring.ts';
 
 export const createStatusClient = (
   wiring: NodeWiring,

@@ -4,8 +4,8 @@
  */
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { CHUNK_CHARS_MAX } from '../../protocol/cluster/messages.ts';
-import type { NodeWiring } from '../node/node-wiring.ts';
 import { readRosterView } from '../observability/roster-view.ts';
+import type { NodeWiring } from './node-wiring.ts';
 
 export const serveState = (wiring: NodeWiring, id: string): void =>
   wiring.watch((emitted) => {

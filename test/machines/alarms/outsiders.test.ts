@@ -1,35 +1,22 @@
 /** Tests which announcements from outside a node's cluster raise `nodeOutsideCluster`. */
 import { expect, test } from 'vitest';
-import { AlarmTracker } from '../../actors/alarms/alarm-tracker.ts';
-import { watchOutsiders } from '../../actors/alarms/outsider-alarms.ts';
-import type { BusListener } from '../../actors/node/node-types.ts';
-import type { ResolvedNodeOptions } from '../../actors/node/node-wiring.ts';
-import type { Fact, FactOf } from '../../protocol/cluster/event.ts';
-import { lan } from '../../protocol/district/timing.ts';
-import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
+import type { FactOf } from '../../../protocol/cluster/event.ts';
+import { lan } from '../../../protocol/district/timing.ts';
+import { createWatchedNode } from './watched-node.ts';
 
 type Peer = Partial<FactOf<'membership.sighted'>>;
 
 const setUp = (cluster: string) => {
-  const clock = new VirtualClock();
-  const alarms = new AlarmTracker({ node: 'n1', intersection: 'x1', wall: () => 0, onChange() {} });
-  let listener: BusListener = () => {};
-  const district = { timing: lan(), expect: 5 } as ResolvedNodeOptions['district'];
-  const watch = (added: BusListener) => {
-    listener = added;
-  };
-  watchOutsiders(
-    { watch, onStop() {}, stateOf: () => undefined },
-    { id: 'n1', clock, district },
-    alarms,
-  );
-  const see = (event: Fact) => listener({ ...event, at: clock.now() });
-  if (cluster !== '') see({ type: 'genesis.formed', group: cluster, voters: [] });
+  const { alarms, see } = createWatchedNode();
+  if (cluster !== '') {
+    see({ type: 'genesis.formed', group: cluster }, { type: 'election.elected', term: 1 });
+    see({ type: 'replica.appended', index: 1, commit: 1, term: 1 });
+  }
   const announce = (rounds: number, ...peers: Peer[]) => {
     for (let k = 0; k < rounds; k += 1) {
       const defaults = { peer: 'n2', store: 's', group: 'b', phase: 'member', host: 'h', port: 6 };
       for (const peer of peers) see({ ...defaults, ...peer, type: 'membership.sighted' });
-      clock.run(clock.now() + district.timing.announceMs);
+      see(lan().announceMs);
     }
   };
   return { alarms, announce, subjects: () => alarms.standing().map(({ about }) => about) };

@@ -2,11 +2,9 @@
  * Explains why a node has no leader: what it has observed of the voters, and then the likely causes.
  * An application's members pass the text on, so it names neither lamps nor commands.
  */
-import type { Context as Membership } from '../../machines/membership/membership.ts';
 import { formatNames } from '../../protocol/alarm-rows.ts';
 import type { VoterStatus } from '../../protocol/quorum-status.ts';
-import type { GreenwaveNode } from '../node/node-types.ts';
-import { readPeerAddress, readQuorumStatus } from '../observability/roster-view.ts';
+import type { NodeView } from './watcher.ts';
 
 /** Further voters are listed without their addresses, so that the advice fits in a reason. */
 const ADDRESSES_MAX = 3;
@@ -19,17 +17,13 @@ interface VoterContact extends VoterStatus {
 }
 
 /** A node without a log takes its peers for voters. */
-const readVoterContacts = (
-  stateOf: GreenwaveNode['getSnapshot'],
-  heard: ReadonlySet<string>,
-): VoterContact[] => {
-  const { id, view = [] } = (stateOf('membership')?.context ?? {}) as Partial<Membership>;
+const readVoterContacts = (node: NodeView, heard: readonly string[]): VoterContact[] => {
   const voters =
-    readQuorumStatus(stateOf)?.voters ?? view.map(([node]) => ({ node, isLive: true }));
+    node.readQuorum()?.voters ?? node.listPeers().map((peer) => ({ node: peer, isLive: true }));
   return voters.map((voter) => ({
     ...voter,
-    address: readPeerAddress(stateOf, voter.node),
-    isHeard: voter.node === id || heard.has(voter.node),
+    address: node.readAddress(voter.node),
+    isHeard: voter.node === node.id || heard.includes(voter.node),
   }));
 };
 
@@ -55,11 +49,8 @@ const describeMissingMajority = (missing: readonly VoterContact[]): string => {
 };
 
 /** @param heard The senders of recent datagrams. */
-export const describeMissingLeader = (
-  stateOf: GreenwaveNode['getSnapshot'],
-  heard: ReadonlySet<string>,
-): string => {
-  const voters = readVoterContacts(stateOf, heard);
+export const describeMissingLeader = (node: NodeView, heard: readonly string[]): string => {
+  const voters = readVoterContacts(node, heard);
   if (voters.length === 0)
     return 'no member of the cluster is heard; check the network, then the other hosts';
   const missing = voters.filter(({ isLive }) => !isLive);
@@ -73,7 +64,7 @@ export const describeMissingLeader = (
       'the network forwards multicast (IGMP snooping needs a querier)'
     );
   }
-  const advice = readQuorumStatus(stateOf)
+  const advice = node.readQuorum()
     ? 'check that the network and its firewalls pass TCP and UDP in both directions'
     : 'this node does not know the voters yet: see whether the others report missing voters, then check that the network passes TCP';
   const absent = missing.length > 0 ? `; missing voters: ${formatIds(missing)}` : '';

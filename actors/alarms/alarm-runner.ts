@@ -1,0 +1,89 @@
+/**
+ * Runs the watchers of `machines/alarms`: it keeps their states, owns their timers, and applies their
+ * changes to the node's list of alarms. It makes no decision of its own.
+ */
+import {
+  type AnyWatcher,
+  type Change,
+  type NodeView,
+  type Observation,
+  stepWatcher,
+  type WatchedEvent,
+} from '../../machines/alarms/watcher.ts';
+import { watchers } from '../../machines/alarms/watchers.ts';
+import { alarmTable } from '../../protocol/alarm-table.ts';
+import { appendTo } from '../../protocol/collections.ts';
+import type { Clock } from '../bus/clock.ts';
+import type { AlarmTracker } from './alarm-tracker.ts';
+
+/** The watchers that handle each type of event. */
+const routes = new Map<string, AnyWatcher[]>();
+for (const watcher of Object.values(watchers))
+  for (const type of Object.keys(watcher.on)) appendTo(routes, type, watcher);
+
+export class AlarmRunner {
+  readonly #tracker: AlarmTracker;
+  readonly #clock: Clock;
+  readonly #node: NodeView;
+  readonly #states = new Map<AnyWatcher, unknown>(
+    Object.values(watchers).map((watcher) => [watcher, watcher.initial]),
+  );
+  /** The timer of each watcher, and of each active alarm that has `quietMs`. */
+  readonly #timers = new Map<AnyWatcher | string, unknown>();
+
+  constructor(tracker: AlarmTracker, clock: Clock, node: NodeView) {
+    this.#tracker = tracker;
+    this.#clock = clock;
+    this.#node = node;
+  }
+
+  onEvent(event: WatchedEvent): void {
+    const receivers = routes.get(event.type);
+    if (receivers) for (const watcher of receivers) this.#step(watcher, event);
+  }
+
+  observe(observation: Observation): void {
+    this.onEvent({ ...observation, at: this.#clock.now() });
+  }
+
+  stop(): void {
+    for (const timer of this.#timers.values()) this.#clock.clearTimeout(timer);
+    this.#timers.clear();
+  }
+
+  #step(watcher: AnyWatcher, event: WatchedEvent): void {
+    const step = stepWatcher(watcher, this.#states.get(watcher), event, this.#node);
+    if (!step) return;
+    // A change is reported over the bus, which calls the watchers again. So the state comes first.
+    if (step.state !== undefined) this.#states.set(watcher, step.state);
+    if (step.timeoutMs !== undefined) {
+      this.#setTimer(watcher, step.timeoutMs, () =>
+        this.#step(watcher, { type: 'timeout', at: this.#clock.now() }),
+      );
+    }
+    for (const change of step.changes ?? []) this.#apply(change);
+  }
+
+  #apply(change: Change): void {
+    const { alarm, about } = change;
+    if (change.type === 'end') {
+      this.#tracker.end(alarm, about);
+      return;
+    }
+    this.#tracker.raise(alarm, change.reason, about);
+    const { lifetime } = alarmTable[alarm];
+    if (typeof lifetime === 'string') return;
+    this.#setTimer(`${alarm} ${about}`, lifetime.quietMs, () => this.#tracker.end(alarm, about));
+  }
+
+  #setTimer(key: AnyWatcher | string, delayMs: number | null, onTimeout: () => void): void {
+    this.#clock.clearTimeout(this.#timers.get(key));
+    this.#timers.delete(key);
+    if (delayMs === null) return;
+    const fire = () => {
+      this.#timers.delete(key);
+      onTimeout();
+    };
+    this.#timers.set(key, this.#clock.setTimeout(fire, delayMs));
+  }
+}

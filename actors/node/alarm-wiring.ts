@@ -1,0 +1,48 @@
+/** Connects the watchers of alarms to a node's bus, and gives them their view of the node. */
+import type { NodeView } from '../../machines/alarms/watcher.ts';
+import type { Context as Membership } from '../../machines/membership/membership.ts';
+import type { BusEvent } from '../../protocol/cluster/event.ts';
+import { intersectionOf } from '../../protocol/district/queries.ts';
+import { AlarmRunner } from '../alarms/alarm-runner.ts';
+import type { AlarmTracker } from '../alarms/alarm-tracker.ts';
+import { readPeerAddress, readQuorumStatus, readRosterView } from '../observability/roster-view.ts';
+import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
+
+export const connectWatchers = (
+  wiring: NodeWiring,
+  { id, district, store, clock, cabinet, isObserver }: ResolvedNodeOptions,
+  tracker: AlarmTracker,
+): AlarmRunner => {
+  const { stateOf } = wiring;
+  let { timing } = district;
+  const node: NodeView = {
+    id,
+    intersection: intersectionOf(district, id)?.id,
+    district,
+    store: { id: store.id, isRetired: store.recovered.isRetired === true },
+    get timing() {
+      return timing;
+    },
+    get alarms() {
+      return tracker.active;
+    },
+    get driverLacksFlash() {
+      return cabinet?.driver.lacksFlash === true;
+    },
+    readRoster: () => readRosterView(stateOf),
+    readQuorum: () => readQuorumStatus(stateOf),
+    listPeers: () =>
+      (stateOf('membership')?.context as Membership | undefined)?.view.map(([peer]) => peer) ?? [],
+    readAddress: (peer) => readPeerAddress(stateOf, peer),
+    compareClocks: () => wiring.majorityClock.compare(),
+  };
+  const runner = new AlarmRunner(tracker, clock, node);
+  if (isObserver) return runner;
+  wiring.watch((event) => {
+    if (event.type === 'contract.changed') ({ timing } = event);
+    // The bus also carries messages from other nodes.
+    runner.onEvent(event as BusEvent);
+  });
+  wiring.onStop(() => runner.stop());
+  return runner;
+};

@@ -1,0 +1,17 @@
+/** Raises the alarms about a store that cannot be written, or that has entries which the leader lacks. */
+import { end, raise, type Watcher } from './watcher.ts';
+
+export const storeWatcher: Watcher<'store'> = {
+  initial: null,
+  on: {
+    'storage.stalled': ({ reason }) => ({ changes: [raise('storeFailed', { reason })] }),
+    'storage.resumed': () => ({ changes: [end('storeFailed')] }),
+    // The leader emits this event too. Only the follower that has the entries raises the alarm.
+    'replica.refused': ({ code, peer, reason }, { id }) =>
+      code === 'entriesLost' && peer !== id
+        ? { changes: [raise('entriesLost', { reason })] }
+        : undefined,
+    'replica.diverged': ({ leaders }) =>
+      leaders.length === 0 ? { changes: [end('entriesLost')] } : undefined,
+  },
+};

@@ -1,0 +1,476 @@
+/**
+ * One row for each kind of alarm. The nodes, `greenwave status`, the web UI, the RSMP gateway, the
+ * manual and the check of the Prometheus rules all read this table.
+ */
+
+export interface AlarmDefinition {
+  /** An `urgent` alarm needs a person. The cause of a `passing` one may end by itself. */
+  readonly severity: 'urgent' | 'passing';
+  /**
+   * What the field `about` names. An alarm about a `peer` or a `peerIntersection` is shown at that
+   * peer's intersection, and any other at the intersection of its reporter.
+   */
+  readonly subject:
+    | 'none'
+    | 'reporter'
+    | 'intersection'
+    | 'sensor'
+    | 'peer'
+    | 'peerIntersection'
+    | 'holder'
+    | 'merge';
+  /**
+   * Every alarm ends when its owner ends it. An `incarnation` alarm also ends when the node restarts
+   * within its process, whereas a `process` alarm is raised again. An alarm with `quietMs` reports
+   * an event, and ends that long after a watcher last raised it.
+   */
+  readonly lifetime: 'incarnation' | 'process' | { readonly quietMs: number };
+  /**
+   * The only watcher in `machines/alarms` that may raise and end the alarm, or `host` if no watcher
+   * does. The process reports through `node.alarms` what its node cannot observe, such as a file.
+   */
+  readonly owner: string;
+  /** The alarm code in RSMP's signal exchange list. A0009 is "Other error". */
+  readonly rsmp: `A${number}`;
+  /** The rule in `docs/metrics/alerts.yml` that fires for this fault. */
+  readonly alert: `Greenwave${string}`;
+  /**
+   * Follows the name of the subject. A text with `{about}` follows the names of the reporters, and
+   * states only what they have observed: a node cannot tell a failed peer from a failed link.
+   */
+  readonly text: string;
+  /** The description in `docs/reference/alarms.md`, and a link from that page. */
+  readonly meaning: string;
+  readonly see: string;
+}
+
+export const alarmTable = {
+  callDropped: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: { quietMs: 600_000 },
+    owner: 'orders',
+    rsmp: 'A0009',
+    alert: 'GreenwaveCallDropped',
+    text: 'has had a preemption dropped',
+    meaning: 'The leader has dropped a preemption whose age no node knew.',
+    see: '[Expiry](../operate/traffic-control.md#expiry)',
+  },
+  clockDiffers: {
+    severity: 'passing',
+    subject: 'peer',
+    lifetime: 'incarnation',
+    owner: 'clocks',
+    rsmp: 'A0007',
+    alert: 'GreenwaveClockDiffers',
+    text: 'found that the clock of {about} differs from the district’s time',
+    meaning: "The clock of that node's host differs from the district's time.",
+    see: '[Clock](#clock)',
+  },
+  clockJumped: {
+    severity: 'passing',
+    subject: 'reporter',
+    lifetime: 'incarnation',
+    owner: 'clocks',
+    rsmp: 'A0007',
+    alert: 'GreenwaveClockJumped',
+    text: 'saw the time of day jump',
+    meaning: "The district's time has jumped.",
+    see: '[Clock](#clock)',
+  },
+  commandRefused: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'verification',
+    rsmp: 'A0009',
+    alert: 'GreenwaveCommandUnverified',
+    text: 'does not follow a command',
+    meaning:
+      'The cabinet does not follow an order, a description or a retirement, because no valid key has signed it, or the cabinet has already seen that command end.',
+    see: '[Verification](../operate/security.md#what-a-cabinet-verifies)',
+  },
+  commandRevoked: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'verification',
+    rsmp: 'A0009',
+    alert: 'GreenwaveCommandUnverified',
+    text: 'follows a command of a revoked key',
+    meaning:
+      'The cabinet still follows an order or a description whose key is revoked, although the revocation does not list it as valid.',
+    see: '[Verification](../operate/security.md#what-a-cabinet-verifies)',
+  },
+  commitsStalled: {
+    severity: 'passing',
+    subject: 'none',
+    lifetime: 'incarnation',
+    owner: 'leadership',
+    rsmp: 'A0009',
+    alert: 'GreenwaveCommitsStalled',
+    text: 'sees no commits',
+    meaning:
+      'The node has had a leader, but nothing was committed for 10 s although entries are waiting.',
+    see: '[No commits](#no-commits)',
+  },
+  controllerLost: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: 'process',
+    owner: 'host',
+    rsmp: 'A0009',
+    alert: 'GreenwaveControllerLost',
+    text: 'has a signal controller that does not respond',
+    meaning: 'The controller that `greenwave ntcip` supervises does not respond.',
+    see: '[NTCIP](#ntcip-controllers)',
+  },
+  descriptionDiffers: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'process',
+    owner: 'description',
+    rsmp: 'A0004',
+    alert: 'GreenwaveDescriptionDiffers',
+    text: 'has a district file that differs from the district’s description',
+    meaning: "The node's district file differs from the agreed description, or cannot be read.",
+    see: '[Files](../operate/intersections.md#if-a-file-differs)',
+  },
+  descriptionUnchecked: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'description',
+    rsmp: 'A0009',
+    alert: 'GreenwaveDescriptionUnchecked',
+    text: 'shows no green until its file has been compared with the district',
+    meaning: 'The node shows no green until it has compared its file with the district.',
+    see: '[Boards](../operate/intersections.md#replace-a-board)',
+  },
+  driverTooOld: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'lamps',
+    rsmp: 'A0004',
+    alert: 'GreenwaveDriverTooOld',
+    text: 'has a lamp driver that is too old for the override',
+    meaning: 'The lamp driver cannot carry out the active flash or dark override.',
+    see: '[Upgrade](../operate/installation.md#upgrade)',
+  },
+  entriesLost: {
+    severity: 'urgent',
+    subject: 'none',
+    lifetime: 'incarnation',
+    owner: 'store',
+    rsmp: 'A0009',
+    alert: 'GreenwaveEntriesLost',
+    text: 'has committed entries that the leader lacks',
+    meaning: 'This node does not follow a leader, because that leader lacks committed entries.',
+    see: '[Backups](../operate/installation.md#back-up)',
+  },
+  fallbackActive: {
+    severity: 'passing',
+    subject: 'peerIntersection',
+    lifetime: 'incarnation',
+    owner: 'roster',
+    rsmp: 'A0009',
+    alert: 'GreenwaveNodeLost',
+    text: 'cannot reach the node of {about}',
+    meaning:
+      'The reporter cannot reach its node, so orders and preemption from there cannot either. If the node is down, the signals may be on their fallback cycle.',
+    see: '[Fallback](../operate/flash.md#fallback-cycle)',
+  },
+  fallbackUnavailable: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'lamps',
+    rsmp: 'A0009',
+    alert: 'GreenwaveFallbackUnavailable',
+    text: 'will flash if its node fails',
+    meaning:
+      'The lamp driver lacks or has rejected the fallback cycle, so a node failure causes flashing.',
+    see: '[Fallback](../operate/flash.md#fallback-cycle)',
+  },
+  keyFileUnusable: {
+    severity: 'urgent',
+    subject: 'none',
+    lifetime: 'process',
+    owner: 'host',
+    rsmp: 'A0004',
+    alert: 'GreenwaveKeyFileUnusable',
+    text: 'cannot restart with its key file',
+    meaning: 'The node could not start again with its key file.',
+    see: '[Files](../operate/installation.md#unusable-files)',
+  },
+  keysNotStored: {
+    severity: 'urgent',
+    subject: 'none',
+    lifetime: 'process',
+    owner: 'host',
+    rsmp: 'A0004',
+    alert: 'GreenwaveKeysNotStored',
+    text: 'cannot store revocations',
+    meaning: 'The node cannot store grants and revocations, so a restart would forget them.',
+    see: '[Keys](../operate/security.md)',
+  },
+  lampsLatched: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'lamps',
+    rsmp: 'A0006',
+    alert: 'GreenwaveLampsLatched',
+    text: 'is latched after a fault',
+    meaning: 'The lamps are latched after a fault.',
+    see: '[Lamp fault](#lamp-fault)',
+  },
+  lampsLost: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'lamps',
+    rsmp: 'A0001',
+    alert: 'GreenwaveLampsLost',
+    text: 'has no lamp driver',
+    meaning: 'The lamp driver is not connected.',
+    see: '[Connection](#lamp-driver-connection)',
+  },
+  lampsMismatched: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'lamps',
+    rsmp: 'A0003',
+    alert: 'GreenwaveLampsMismatched',
+    text: 'has a lamp driver with a different district file',
+    meaning: 'The node and the lamp driver have different district files.',
+    see: '[Mismatch](#district-file-mismatch)',
+  },
+  leaderStalled: {
+    severity: 'passing',
+    subject: 'reporter',
+    lifetime: 'incarnation',
+    owner: 'leadership',
+    rsmp: 'A0009',
+    alert: 'GreenwaveNetworkPartlyBlocked',
+    text: 'could not commit as the leader',
+    meaning: 'The node stepped down because it could not commit.',
+    see: '[Networks](#half-broken-networks)',
+  },
+  leaderUnreachable: {
+    severity: 'passing',
+    subject: 'reporter',
+    lifetime: 'incarnation',
+    owner: 'leaderContact',
+    rsmp: 'A0009',
+    alert: 'GreenwaveNetworkPartlyBlocked',
+    text: 'cannot reach its leader',
+    meaning: 'The node hears its leader, but has had no response for 10 s.',
+    see: '[Networks](#half-broken-networks)',
+  },
+  leaderless: {
+    severity: 'passing',
+    subject: 'none',
+    lifetime: 'incarnation',
+    owner: 'leadership',
+    rsmp: 'A0005',
+    alert: 'GreenwaveLeaderless',
+    text: 'has no leader',
+    meaning: 'The node has no leader.',
+    see: '[Leader loss](#leader-loss)',
+  },
+  mergeBlocked: {
+    severity: 'urgent',
+    subject: 'none',
+    lifetime: 'incarnation',
+    owner: 'merges',
+    rsmp: 'A0009',
+    alert: 'GreenwaveMergeIncomplete',
+    text: 'stays apart from another cluster',
+    meaning: 'The node cannot join another cluster of its district without discarding commands.',
+    see: '[Merges](../design/merging.md#blocked-merges)',
+  },
+  mergeConflict: {
+    severity: 'urgent',
+    subject: 'merge',
+    lifetime: 'incarnation',
+    owner: 'merges',
+    rsmp: 'A0009',
+    alert: 'GreenwaveMergeIncomplete',
+    text: 'of two clusters needs an operator’s decision',
+    meaning:
+      'Two clusters that merged had different values for one setting, such as an order, or one had a command without a valid signature, which was not applied.',
+    see: '[Merges](../design/merging.md#registers)',
+  },
+  nodeLost: {
+    severity: 'passing',
+    subject: 'peer',
+    lifetime: 'incarnation',
+    owner: 'roster',
+    rsmp: 'A0001',
+    alert: 'GreenwaveNodeLost',
+    text: 'cannot reach {about}',
+    meaning:
+      'The reporter cannot reach a node of the roster, which has failed, is stopped or is cut off.',
+    see: '[Nodes](#failed-and-departed-nodes)',
+  },
+  nodeOutsideCluster: {
+    severity: 'passing',
+    subject: 'peer',
+    lifetime: 'incarnation',
+    owner: 'outsiders',
+    rsmp: 'A0009',
+    alert: 'GreenwaveNetworkPartlyBlocked',
+    text: 'can hear {about}, but not form one cluster with it',
+    meaning: 'The reporter has heard that node for 10 s, but they form no common cluster.',
+    see: '[Networks](#half-broken-networks)',
+  },
+  nodeRetired: {
+    severity: 'urgent',
+    subject: 'reporter',
+    lifetime: 'incarnation',
+    owner: 'roster',
+    rsmp: 'A0009',
+    alert: 'GreenwaveNodeRetired',
+    text: 'is retired, but still running',
+    meaning: 'The node is retired, but still runs.',
+    see: '[Retirement](../operate/installation.md#retire-a-node-or-an-intersection)',
+  },
+  nodeUnreachable: {
+    severity: 'passing',
+    subject: 'peer',
+    lifetime: 'incarnation',
+    owner: 'links',
+    rsmp: 'A0009',
+    alert: 'GreenwaveNetworkPartlyBlocked',
+    text: 'cannot fully reach {about}',
+    meaning: 'The node runs, but TCP or UDP between it and the reporter fails.',
+    see: '[Networks](#half-broken-networks)',
+  },
+  orderExpiryInDoubt: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'orders',
+    rsmp: 'A0009',
+    alert: 'GreenwaveOrderExpiryInDoubt',
+    text: 'has an order whose end is in doubt',
+    meaning:
+      "The countdown of an order is still running, but the time of day lies outside the order's period.",
+    see: '[Clock](#clock)',
+  },
+  ordersUnknown: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'description',
+    rsmp: 'A0009',
+    alert: 'GreenwaveOrdersUnknown',
+    text: 'shows no green, because it may have lost an order',
+    meaning:
+      'The cabinet shows no green, because it may have lost an order. The reason begins with its start-up status.',
+    see: '[Start-up](../operate/start-up.md)',
+  },
+  processPaused: {
+    severity: 'passing',
+    subject: 'none',
+    lifetime: { quietMs: 20_000 },
+    owner: 'pauses',
+    rsmp: 'A0009',
+    alert: 'GreenwaveProcessPaused',
+    text: 'was paused, and lost the leadership',
+    meaning: 'The node lost the leadership within the last 20 s, because its process was paused.',
+    see: '[Leader loss](#leader-loss)',
+  },
+  revokedKey: {
+    severity: 'passing',
+    subject: 'holder',
+    lifetime: { quietMs: 60_000 },
+    owner: 'keys',
+    rsmp: 'A0009',
+    alert: 'GreenwaveRevokedKey',
+    text: 'saw a revoked key of {about} in use',
+    meaning:
+      "A process has used a revoked key within the last minute, or the node's own key is revoked.",
+    see: '[Keys](../operate/security.md)',
+  },
+  sensorFailed: {
+    severity: 'passing',
+    subject: 'sensor',
+    lifetime: 'incarnation',
+    owner: 'sensors',
+    rsmp: 'A0302',
+    alert: 'GreenwaveSensorFailed',
+    text: 'has failed',
+    meaning: 'The sensor is unresponsive, is stuck occupied, or reports implausible values.',
+    see: '[Sensors](#sensors-and-adaptive-control)',
+  },
+  sensorsSilent: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'sensors',
+    rsmp: 'A0002',
+    alert: 'GreenwaveSensorsSilent',
+    text: 'receives no sensor readings',
+    meaning: 'All sensors at the intersection have stopped reporting.',
+    see: '[Sensors](#sensors-and-adaptive-control)',
+  },
+  steeringSuspended: {
+    severity: 'passing',
+    subject: 'intersection',
+    lifetime: 'process',
+    owner: 'host',
+    rsmp: 'A0009',
+    alert: 'GreenwaveSteeringSuspended',
+    text: 'is not steered',
+    meaning: '`greenwave ntcip` cannot steer the controller, which runs its own program.',
+    see: '[NTCIP](#ntcip-controllers)',
+  },
+  storeFailed: {
+    severity: 'urgent',
+    subject: 'none',
+    lifetime: 'incarnation',
+    owner: 'store',
+    rsmp: 'A0002',
+    alert: 'GreenwaveStoreFailed',
+    text: 'cannot use its store',
+    meaning: 'The node cannot read or write its store, or its disk hangs.',
+    see: '[On site](#on-site-action-required)',
+  },
+  storeSlow: {
+    severity: 'passing',
+    subject: 'none',
+    lifetime: 'incarnation',
+    owner: 'host',
+    rsmp: 'A0002',
+    alert: 'GreenwaveStoreSlow',
+    text: 'writes slowly to its store',
+    meaning: 'Writes to the store are slow.',
+    see: '[Store](#store)',
+  },
+  timeZoneRulesDiffer: {
+    severity: 'passing',
+    subject: 'none',
+    lifetime: 'process',
+    owner: 'host',
+    rsmp: 'A0009',
+    alert: 'GreenwaveTimeZoneRulesDiffer',
+    text: 'has time zone rules that differ from its host’s',
+    meaning: 'Node.js and the host disagree on the local time, now or within 14 days.',
+    see: '[Time zones](#time-zone-rules)',
+  },
+} as const satisfies Record<string, AlarmDefinition>;
+
+export type AlarmKind = keyof typeof alarmTable;
+export type AlarmOwner = (typeof alarmTable)[AlarmKind]['owner'];
+export type KindOwnedBy<Owner extends AlarmOwner> = {
+  [Kind in AlarmKind]: (typeof alarmTable)[Kind]['owner'] extends Owner ? Kind : never;
+}[AlarmKind];
+
+const DEFINITIONS: ReadonlyMap<string, AlarmDefinition> = new Map(Object.entries(alarmTable));
+
+/** Returns undefined for a kind that a later release has added. */
+export const definitionOf = (kind: string): AlarmDefinition | undefined => DEFINITIONS.get(kind);
