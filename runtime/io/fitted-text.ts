@@ -12,10 +12,15 @@ const JSON_LINE = /^\[?\{"/;
 /** The programs that messages tell the user to run, with any opening quotation mark. */
 const PROGRAM =
   /^\(?(["`“]?)(greenwave|npm|npx|sudo|ssh|apt-get|brew|chmod|chronyc|rm|netconvert|nats-server)$/;
-const CLOSING_QUOTE = /["`”]\W*$/;
-const CLAUSE_END = /\S[,;.)]$/;
-/** The words with which a sentence goes on after a command that has no quotation marks. */
-const PROSE = /^(a|an|and|for|from|in|is|it|on|or|that|the|to|will|with|\(.*)$/;
+/** The last word of a command, by its opening mark. Without a mark, the whole clause is kept. */
+const COMMAND_ENDS: Readonly<Record<string, RegExp>> = {
+  '`': /(?<!\\)`\W*$/,
+  '"': /"\W*$/,
+  '“': /”\W*$/,
+  '': /\S[,;.)]$/,
+};
+/** An indented line that holds only a command. */
+const COMMAND_LINE = /^ +greenwave /;
 
 /** Returns the width of a stream's terminal, or infinity for a pipe or a file. */
 export const columnsOf = (stream: StreamName): number =>
@@ -27,21 +32,20 @@ export const splitWords = (line: string): string[] => {
   let commandEnd: RegExp | undefined;
   for (const word of line.split(' ')) {
     const plain = stripVTControlCharacters(word);
-    if (commandEnd === CLAUSE_END && PROSE.test(plain)) commandEnd = undefined;
     if (commandEnd) {
       words.push(`${words.pop()} ${word}`);
       if (commandEnd.test(plain)) commandEnd = undefined;
     } else {
       words.push(word);
       const program = PROGRAM.exec(plain);
-      if (program) commandEnd = program[1] ? CLOSING_QUOTE : CLAUSE_END;
+      if (program) commandEnd = COMMAND_ENDS[program[1] ?? ''];
     }
   }
   return words;
 };
 
 const wrapLine = (line: string, columns: number, hangingIndent: string): string[] => {
-  if (JSON_LINE.test(line) || widthOf(line) <= columns) return [line];
+  if (JSON_LINE.test(line) || COMMAND_LINE.test(line) || widthOf(line) <= columns) return [line];
   const indent = `${/^ */.exec(stripVTControlCharacters(line))?.[0]}${hangingIndent}`;
   const lines: string[] = [];
   const [first = '', ...rest] = splitWords(line);

@@ -10,7 +10,7 @@ test.each([
   ['"greenwave flash a FILE"', ' at the cabinet'],
   ['`npm rebuild classic-level`,', ' then retry'],
   ['greenwave key add --out ./keys --key-file root.key', ''],
-  ['greenwave key list', ' on the network'],
+  ['greenwave order x1 input preempt:N on --insecure', ''],
   ['(greenwave key init),', ' then retry'],
   ['\u001B[33mgreenwave clear a1\u001B[39m.', ' Then retry'],
 ])('%j is not split, unlike the sentence around it', (whole, rest) => {

@@ -1,0 +1,45 @@
+/**
+ * Builds the commands that messages suggest. A command is built from its arguments, so that a name
+ * with spaces or quotation marks reaches our parser unchanged. In a sentence it stands between
+ * backticks, which tell the terminal's printer not to wrap it (`runtime/io/fitted-text.ts`).
+ */
+
+export interface SuggestedCommand {
+  /** The command of `greenwave`, such as `order` or `key revoke`. */
+  readonly name: string;
+  readonly operands?: readonly string[];
+  /** The options by their long flags, such as `{ '--for': '2h', '--all': true }`. */
+  readonly options?: Readonly<Record<string, string | true | undefined>>;
+}
+
+/** How the printing process has reached its district. A command for the same host repeats this. */
+export interface Invocation {
+  /** The district file, as the user gave it. Absent for the default district. */
+  readonly file?: string | undefined;
+  readonly options?: SuggestedCommand['options'];
+}
+
+/** Stands for the district file of another host, whose path this process does not know. */
+export const AT_CABINET: Invocation = { file: 'FILE' };
+
+/** Quotes an argument, so that a POSIX shell takes a user's text as text. */
+const quoteArgument = (word: string): string =>
+  /^[\w@%+=:,./-]+$/.test(word) ? word : `"${word.replace(/["$`\\]/g, '\\$&')}"`;
+
+/** Formats a command for a line of its own. */
+export const formatCommand = (command: SuggestedCommand, invocation: Invocation = {}): string => {
+  const { file } = invocation;
+  const operands = [...(command.operands ?? []), ...(file === undefined ? [] : [file])];
+  const options = Object.entries({ ...command.options, ...invocation.options }).flatMap(
+    ([flag, value]) => (value === undefined ? [] : value === true ? flag : [flag, value]),
+  );
+  // The parser would take such an operand for an option.
+  const words = operands.some((operand) => operand.startsWith('-'))
+    ? [...options, '--', ...operands]
+    : [...operands, ...options];
+  return ['greenwave', command.name, ...words.map(quoteArgument)].join(' ');
+};
+
+/** Formats a command for use within a sentence. */
+export const suggestCommand = (command: SuggestedCommand, invocation?: Invocation): string =>
+  `\`${formatCommand(command, invocation)}\``;
