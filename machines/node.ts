@@ -10,6 +10,7 @@ import { VOLATILE_STORE } from '../protocol/cluster/roster.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection, Link } from '../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../protocol/district/plan.ts';
+import { followsPlan } from '../protocol/district/queries.ts';
 import type { Contract, Timing } from '../protocol/district/timing.ts';
 import { contractMachine } from './consensus/contract.ts';
 import { electionMachine } from './consensus/election.ts';
@@ -46,7 +47,6 @@ import { scheduleMachine } from './shared-intersection/schedule.ts';
 import { witnessMachine } from './shared-intersection/witness.ts';
 import { modeMachine } from './signal-control/mode.ts';
 import { phasesMachine } from './signal-control/phases.ts';
-import { followsPlan } from './signal-control/stages/splits.ts';
 import type { Stored } from './stored-state.ts';
 import { timebaseMachine } from './time-base/timebase.ts';
 import { arrivalsMachine } from './vehicle-detection/arrivals.ts';
@@ -140,8 +140,10 @@ export interface NodeInput {
    * `district` field.
    */
   readonly links: readonly Link[];
-  /** Signal plans from the district file. */
+  /** Signal plans from the district file, with its timetable as their `hours`. */
   readonly filedPlans: readonly ConfiguredPlan[];
+  /** The ids of the intersections in the district file. */
+  readonly filedIntersections?: readonly string[];
   /** Maximum duration of an operator override that forces a sensor or an input, in milliseconds. */
   readonly forcedMsMax?: number;
   /** True if the node arms its lamp driver with a fallback cycle. */
@@ -353,12 +355,17 @@ export const nodeMachine = setup({
             ...storedStateInput(context),
             ...intersectionInput(context),
             filed: context.filedPlans,
+            filedIntersections: context.filedIntersections,
           }),
         },
         {
           src: 'coordination',
           systemId: 'coordination',
-          input: ({ context }) => ({ ...baseInput(context), filed: context.filedPlans }),
+          input: ({ context }) => ({
+            ...baseInput(context),
+            filed: context.filedPlans,
+            filedIntersections: context.filedIntersections,
+          }),
         },
         {
           src: 'orders',

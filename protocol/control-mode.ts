@@ -16,6 +16,7 @@ export const MODE_REASONS = {
   override: 'operator override',
   preemption: 'preemption call',
   configured: 'set by the district file',
+  freePlan: 'runs free under the plan',
   noPlan: 'no plan covers the intersection',
   noClusterTime: 'no leader has given the time',
   noSensors: 'no working vehicle sensors',

@@ -5,6 +5,7 @@ const DESCRIPTIONS = {
   operatorPlan: 'an operator or a control centre has set the plan',
   timeOfDayPlan: 'a time-of-day plan is active',
   actuatedCoordination: 'the plan has actuated coordination',
+  freePlan: 'the plan has free intersections',
   controlMode: 'its control mode follows no plan',
   actuatedProgram: 'it runs an actuated program',
   innerStopLines: 'vehicles pass two stop lines in a row',

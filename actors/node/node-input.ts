@@ -53,6 +53,9 @@ export const createNodeInput = (
       [from, to].includes(intersection?.id ?? ''),
     ),
     filedPlans: resolveSchedule(district),
+    ...(district.plans.length > 0 && {
+      filedIntersections: district.intersections.map((one) => one.id),
+    }),
     forcedMsMax: forcedMsMax(district),
     // An external controller has no lamp driver, and falls back on its own program.
     ...(district.fallbackCycle && !options.signalControl && { fallbackCycle: true }),

@@ -69,10 +69,16 @@ export const computeStateForecast = (stateOf: StateOf, at: number): StateForecas
   const controllerState = controllerStateOf(context, at);
   if (!controllerState || !followsPhases(phases)) return undefined;
   const plans = (stateOf('coordination')?.context as Coordination | undefined)?.filed ?? [];
-  const hasActuatedPlan =
-    intersection.control === 'coordinated' &&
-    plans.some((plan) => findPlan({ plan, intersection })?.coordinated !== undefined);
+  const timings =
+    intersection.control === 'coordinated'
+      ? plans.flatMap((plan) => findPlan({ plan, intersection }) ?? [])
+      : [];
+  const hasFreePlan = timings.some(({ free }) => free);
+  const hasActuatedPlan = hasFreePlan || timings.some(({ coordinated }) => coordinated);
   // The controller treats a green as late until the driver confirms it, and then takes that back.
   const { current } = context;
-  return forecastStates({ ...controllerState, current, next, timing, shown, hasActuatedPlan }, at);
+  return forecastStates(
+    { ...controllerState, current, next, timing, shown, hasActuatedPlan, hasFreePlan },
+    at,
+  );
 };

@@ -41,8 +41,17 @@ export const formatPlanResult = (result: PlanResult): string => {
     : `${pending.join(', ')} did not confirm the plan.`;
   const head = ['node', 'intersection', 'received after', 'in effect after', 'first stage'];
   const rows: TableRow[] = [];
-  for (const { node, intersection, takenMs, litMs, stage, onCall, ignoresPlan } of nodes) {
-    const reason = ignoresPlan ? 'ignored' : onCall && 'on call';
+  for (const {
+    node,
+    intersection,
+    takenMs,
+    litMs,
+    stage,
+    onCall,
+    ignoresPlan,
+    runsFree,
+  } of nodes) {
+    const reason = ignoresPlan ? 'ignored' : runsFree ? 'runs free' : onCall && 'on call';
     const lit = (litMs === null && reason) || formatOptionalDuration(litMs);
     rows.push([node, intersection, formatOptionalDuration(takenMs), lit, stage ?? '–']);
   }

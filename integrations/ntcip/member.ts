@@ -19,6 +19,7 @@ import {
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import type { ModeReport } from '../../protocol/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -126,9 +127,9 @@ export class Member {
     } else if (event.type === 'timetable.selected') {
       this.#storePlan(event.plan);
     } else if (event.type === 'replica.restored' && event.state.plan) {
-      this.#storePlan(event.state.plan);
+      this.#storePlan(planOf(event.state) ?? null);
     } else if (event.type === 'replica.committed' && event.command.kind === 'plan.adopt') {
-      this.#storePlan(event.command.plan);
+      this.#storePlan(planOf(event.command));
       const { id: plan, intersections } = event.command.plan;
       const isPlanned = intersections.some(({ id }) => id === intersection);
       if (isPlanned) this.#notify(this.#subscribers, { moment: 'taken', plan });

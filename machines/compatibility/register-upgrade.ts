@@ -3,6 +3,7 @@
  * without them. The state therefore has registers only while every member and the leader support
  * them. When they begin, they inherit whatever is in force.
  */
+
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type {
@@ -15,6 +16,7 @@ import type {
 } from '../../protocol/cluster/registers.ts';
 import { kindOf } from '../../protocol/cluster/registers.ts';
 import { supportsRegisters, VACANT } from '../../protocol/cluster/roster.ts';
+import { createAdoptCommand } from '../../protocol/compatibility/free-plans.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { digestDescription } from '../replicated-state/file-values.ts';
 import { orderTargetOf } from '../replicated-state/order-values.ts';
@@ -47,7 +49,7 @@ const SETTINGS: Record<RegisterKind, (state: State) => [Target, Command][]> = {
       .map((call) => [['preemption', call.id], { ...call, kind: 'preempt.call' }]),
   plan: (state) => {
     const plan = operatorPlanOf(state);
-    return plan ? [[['plan'], { kind: 'plan.adopt', plan }]] : [];
+    return plan ? [[['plan'], createAdoptCommand(plan)]] : [];
   },
   timetable: ({ timetable }) =>
     timetable ? [[['timetable'], { kind: 'timetable.set', timetable }]] : [],

@@ -15,6 +15,7 @@
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../protocol/cluster/log-commands.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { applyEventToState, intersectionsOf } from '../replicated-state/apply-command.ts';
@@ -42,8 +43,8 @@ export interface Absence {
  */
 const ABSENCE_REVIEWS_MAX = 10;
 
-const intersectionPlanOf = ({ plan }: State, intersection: string) =>
-  plan?.intersections.find(({ id }) => id === intersection);
+const intersectionPlanOf = (state: State, intersection: string) =>
+  planOf(state)?.intersections.find(({ id }) => id === intersection);
 
 /**
  * Updates the list of members that recently left the cluster, in response to an event. The list is
@@ -95,7 +96,7 @@ export const restoreReturnedIntersections = (
   state: State,
   absences: readonly Absence[],
 ): Plan | undefined => {
-  const { plan } = state;
+  const plan = planOf(state);
   const served = intersectionsOf(state);
   const unplanned = served.filter(({ id }) => !intersectionPlanOf(state, id));
   if (!plan || unplanned.length === 0) return plan;

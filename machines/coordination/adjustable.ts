@@ -7,9 +7,9 @@ import {
   continuesOnSameStreet,
   hasInnerStopLines,
 } from '../../protocol/district/inner-stop-lines.ts';
+import { followsPlan } from '../../protocol/district/queries.ts';
 import type { ExclusionReason } from '../../protocol/retiming-exclusion.ts';
 import { findTimetable, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
-import { followsPlan } from '../signal-control/stages/splits.ts';
 import { computeGreenWindows, computeStageWindows } from './green-windows.ts';
 
 /** The green per cycle that vehicles may lose when stages replace a timetable. */

@@ -1,7 +1,7 @@
 /**
  * Proposes the district's signal plan while this node is the leader (`plan-selection.ts` selects
- * the plan). A plan is proposed when an intersection is added or removed, when the hours of a
- * configured plan start or end, when measured traffic makes another plan clearly better, and after
+ * the plan). A plan is proposed when an intersection is added or removed, when the schedule in
+ * force calls for another, when measured traffic makes another plan clearly better, and after
  * an election if the new leader's district file specifies a different plan.
  *
  * Plan changes are kept rare, because each change disrupts coordination for one or two cycles:
@@ -22,8 +22,10 @@
  * the last committed plan, and then keeps the timetable by itself (`timetable.ts`). The time of day
  * is that of `time-base/timebase.ts`.
  */
+
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { createAdoptCommand, planOf } from '../../protocol/compatibility/free-plans.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../protocol/district/schedule.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
@@ -48,6 +50,8 @@ export interface CoordinationInput {
   readonly id: string;
   readonly timing: Timing;
   readonly filed: readonly ConfiguredPlan[];
+  /** The ids of the intersections in the district file. */
+  readonly filedIntersections?: readonly string[] | undefined;
 }
 
 export interface Context extends CoordinationInput, PlanningState {
@@ -95,8 +99,8 @@ const CORRIDOR_EXPIRY_REVIEWS = 30;
 
 /** Returns a request to adopt `plan`, or undefined if the plan is empty or already active. */
 const createAdoptRequest = (plan: Plan | null, { state, count: ticket }: PlanningState) => {
-  if (!plan || plan.intersections.length === 0 || isSamePlan(state.plan, plan)) return undefined;
-  const command = { kind: 'plan.adopt' as const, plan };
+  if (!plan || plan.intersections.length === 0 || isSamePlan(planOf(state), plan)) return undefined;
+  const command = createAdoptCommand(plan);
   return { type: 'replica.request' as const, owner: 'coordination', ticket, command };
 };
 
@@ -158,6 +162,12 @@ export const coordinationMachine = setup({
       assertEvent(event, 'replica.committed');
       return event.command.kind === 'plan.adopt' && isPlanReleased(event.command.plan);
     },
+    /** The timetable decides which plan is due, and the members whether it can run. */
+    affectsSchedule: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      const { kind } = event.command;
+      return kind === 'timetable.set' || kind === 'district.admit' || kind === 'district.dismiss';
+    },
     isTimedChangeDue: ({ context, event }) => {
       assertEvent(event, 'clock.told');
       return isTimedChangeDue({ ...context, ...readTimeOfDay(event) });
@@ -179,8 +189,12 @@ export const coordinationMachine = setup({
     }),
     replacePlans: assign(({ context, event }) => {
       assertEvent(event, 'enrolment.replanned');
-      const { plans } = event;
-      return { configuredPlans: plans, filed: resolveSchedule({ plans }, context.state.timetable) };
+      const { plans, intersections: filedIntersections = context.filedIntersections } = event;
+      return {
+        configuredPlans: plans,
+        filedIntersections,
+        filed: resolveSchedule({ plans }, context.state.timetable),
+      };
     }),
     recordTerm: assign(({ event }) => {
       assertEvent(event, 'election.elected');
@@ -208,7 +222,9 @@ export const coordinationMachine = setup({
       return { clockOffsetMs: event.planOffsetMs ?? 0 };
     }),
     requestTimeOfDay: enqueueActions(({ context, enqueue }) => {
-      if (context.filed.some(({ hours }) => hours)) enqueue.emit({ type: 'clock.ask' });
+      // The answer also ends a plan that a removed schedule has left behind.
+      if (context.filed.some(({ hours }) => hours) || isTimedChangeDue(context))
+        enqueue.emit({ type: 'clock.ask' });
     }),
     proposePlan: enqueueActions(({ context, enqueue }) => {
       const planning = { ...context, count: context.count + 1 };
@@ -231,7 +247,8 @@ export const coordinationMachine = setup({
       const selectPlan = () => {
         if (isExpired) return selectNextPlan(planning);
         if (hasAbsenceExpired) return selectDesiredPlan(planning);
-        return isDue ? findBetterPlan(planning) : null;
+        // A plan whose time is over must not become the start of a retiming.
+        return isDue && !isTimedChangeDue(planning) ? findBetterPlan(planning) : null;
       };
       const request = createAdoptRequest(selectPlan(), planning);
       if (!request) return;
@@ -423,6 +440,11 @@ export const coordinationMachine = setup({
             target: 'planning',
             reenter: true,
             actions: 'applyEntry',
+          },
+          {
+            description: 'The timetable or a member has changed: asks for the time of day.',
+            guard: 'affectsSchedule',
+            actions: ['applyEntry', 'requestTimeOfDay'],
           },
           { description: 'Applies a committed entry.', actions: 'applyEntry' },
         ],

@@ -6,8 +6,10 @@
  * the other stages share the remaining time in their previous proportions, and none falls below its
  * minimum. Offsets keep their value in seconds, because an offset usually reflects the travel time
  * from a neighbouring intersection. A half cycle stays half of the common cycle, and the settings
- * of actuated coordination are kept.
+ * of actuated coordination are kept. The splits of a free intersection are maximum greens, so each
+ * changes alone, and the common cycle does not affect them.
  */
+import { roundToMs } from '../../protocol/arithmetic.ts';
 import { stageSecondsMin } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
@@ -40,6 +42,7 @@ export const applyPlanChanges = (
     id: deriveChangedId(plan),
     cycleS,
     intersections: plan.intersections.map((planned) => {
+      if (planned.free) return applyFreeChanges(planned, changes);
       const requested = offsets.findLast(({ intersection }) => intersection === planned.id);
       const ownS =
         planned.cycleS && rescaleOwnCycleS(planned.cycleS, { fromS: plan.cycleS, toS: cycleS });
@@ -49,6 +52,17 @@ export const applyPlanChanges = (
       return { ...planned, ...(ownS !== undefined && { cycleS: ownS }), offsetS, splits };
     }),
   };
+};
+
+const applyFreeChanges = (planned: IntersectionPlan, changes: PlanChanges): IntersectionPlan => {
+  const own = changes.splits.filter(({ intersection }) => intersection === planned.id);
+  const splits = planned.splits.map(({ stage, splitS }) => ({
+    stage,
+    splitS: own.findLast((one) => one.stage === stage)?.splitS ?? splitS,
+  }));
+  const cycleS = roundToMs(splits.reduce((sum, { splitS }) => sum + splitS, 0));
+  const requested = changes.offsets.findLast(({ intersection }) => intersection === planned.id);
+  return { ...planned, cycleS, offsetS: requested?.offsetS ?? planned.offsetS % cycleS, splits };
 };
 
 /** Derives the id of a changed plan: `rush` becomes `rush+1`, and `rush+1` becomes `rush+2`. */

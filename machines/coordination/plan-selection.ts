@@ -3,25 +3,26 @@
  * `timetable.ts`.
  *
  * A plan that an operator selected stays active until the operator returns to automatic selection.
- * A configured plan with a time-of-day schedule is active during its scheduled periods. At other
- * times, the leader starts with the configured plan that has no schedule, or else with the existing
+ * Otherwise the plan that is due runs, wherever it can (`configured-plans.ts`). If none is due,
+ * the leader starts with the default plan of its district file, or else with the existing
  * programs (`signal-control/plans/filed-timing.ts`). Other intersections get a computed timing. It
  * switches to another plan once measured flows promise clearly less delay. A district with existing
  * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
  *
  * Plans are compared by content, because several configured plans may be identical, and the active
- * plan must not be adopted again under another id. The schedule of the active plan is looked up by
- * id, however, because a plan with identical timings may have no schedule.
+ * plan must not be adopted again under another id. Only its id says where the active plan came
+ * from, however, and so whether it may stay while no plan is due.
  */
 
 import type { FactOf } from '../../protocol/cluster/event.ts';
-import { findUnsupported, isCommonFeature } from '../../protocol/cluster/features.ts';
+import { isCommonFeature } from '../../protocol/cluster/features.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import { computePrecedence, type Days } from '../../protocol/district/calendar.ts';
+import type { Days } from '../../protocol/district/calendar.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
-import { nodesOf } from '../../protocol/district/queries.ts';
+import { followsPlan, nodesOf } from '../../protocol/district/queries.ts';
 import type { ExclusionReason, RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { Pairs } from '../collections/immutable-map.ts';
 import {
@@ -29,11 +30,12 @@ import {
   hasAbsentMember,
   restoreReturnedIntersections,
 } from '../compatibility/short-absence.ts';
-import { intersectionsOf, validateCommand } from '../replicated-state/apply-command.ts';
+import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import {
   appendSuffix,
   isAutomaticPlan,
   isPlanReleased,
+  isSelectionOf,
   MEASURED_NAME,
   planNameOf,
   STRETCHING_NAME,
@@ -46,8 +48,8 @@ import {
   keepsFiledActuation,
   listTimings,
 } from '../signal-control/plans/filed-timing.ts';
-import { followsPlan } from '../signal-control/stages/splits.ts';
 import { findObstacle } from './adjustable.ts';
+import { findDefaultPlan, findDuePlan, isSupported, type PlanSources } from './configured-plans.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import {
   computeDesignFlows,
@@ -58,13 +60,9 @@ import {
 import { buildPlan } from './plan-builder.ts';
 import { refinePlan } from './plan-refinement.ts';
 
-export interface PlanningState {
-  /**
-   * The plans in this node's district file. A plan is used only if it is valid for the district's
-   * current intersections.
-   */
-  readonly filed: readonly ConfiguredPlan[];
-  readonly state: State;
+export interface PlanningState extends PlanSources {
+  /** All plans of the file, including those that an operator's timetable has dropped from `filed`. */
+  readonly configuredPlans?: readonly ConfiguredPlan[];
   readonly term: number;
   readonly count: number;
   /** Minutes since midnight, or null until the time of day is known. */
@@ -102,14 +100,17 @@ const DELAY_SAVING_MIN = 0.1;
 export const coversDistrict = (plan: Plan | undefined, state: State): boolean => {
   if (!plan) return false;
   const planned = new Set(plan.intersections.map(({ id }) => id));
-  const omitted = plan === state.plan && !isAutomaticPlan(plan) ? state.unplanned : undefined;
+  const omitted =
+    plan.id === state.plan?.id && !isAutomaticPlan(plan) ? state.unplanned : undefined;
   const served = intersectionsOf(state).filter(({ id }) => !omitted?.includes(id));
   return planned.size === served.length && served.every(({ id }) => planned.has(id));
 };
 
 /** Serialises a plan's timings without its id, for comparison. */
 const serialiseTimings = ({ cycleS, intersections }: Plan): string => {
-  const sorted = [...intersections].sort((a, b) => (a.id < b.id ? -1 : 1));
+  const sorted = intersections
+    .map((one) => ({ ...one, free: !!one.free }))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
   return canonicalJson({ cycleS, intersections: sorted });
 };
 
@@ -128,99 +129,49 @@ const isOperatorPlan = (plan: Plan, state: State): boolean =>
 const isMeasured = (plan: Plan): boolean =>
   [MEASURED_NAME, STRETCHING_NAME].includes(planNameOf(plan));
 
-/**
- * Restricts a configured plan to the district's current intersections, which may be fewer than the
- * file describes. Returns undefined if the result is incomplete or invalid.
- */
-const fitPlanToDistrict = (
-  { hours: _, ...plan }: ConfiguredPlan,
-  state: State,
-): Plan | undefined => {
-  const served = new Set(intersectionsOf(state).map(({ id }) => id));
-  const intersections = plan.intersections.filter(({ id }) => served.has(id));
-  const fitting = { ...plan, intersections };
-  const isValid = () => validateCommand(state, { kind: 'plan.adopt', plan: fitting }).length === 0;
-  return coversDistrict(fitting, state) && isValid() ? fitting : undefined;
-};
-
-/**
- * Returns the first configured plan that is valid for the district's current intersections. The
- * leader's term and a sequence number are appended to its id.
- */
-const findFirstFittingPlan = (
-  plans: readonly ConfiguredPlan[],
-  { state, term, count }: PlanningState,
-): Plan | undefined => {
-  for (const one of plans) {
-    const plan = fitPlanToDistrict(one, state);
-    if (plan) return { ...plan, id: appendSuffix(one.id, `t${term}.${count}`) };
-  }
-  return undefined;
-};
+/** Appends the leader's term and a sequence number to the id of a configured plan. */
+const withSuffix = (plan: Plan | undefined, { term, count }: PlanningState): Plan | undefined =>
+  plan && { ...plan, id: appendSuffix(plan.id, `t${term}.${count}`) };
 
 const NO_DAYS: Days = { today: [], yesterday: [] };
 
-/**
- * Returns the priority of a configured plan if it is scheduled for the current time of day,
- * otherwise undefined.
- */
-const precedenceOf = ({ hours }: ConfiguredPlan, { minute, days = NO_DAYS }: PlanningState) =>
-  hours && minute !== null ? computePrecedence(hours, minute, days) : undefined;
-
-/**
- * Returns the configured plan that is scheduled for the current time of day. If several are, the
- * plan with the most specific day type takes precedence.
- */
-const findDuePlan = (planning: PlanningState): Plan | undefined => {
-  const due = planning.filed.flatMap((plan) => {
-    const precedence = precedenceOf(plan, planning);
-    return precedence === undefined ? [] : [{ plan, precedence }];
-  });
-  due.sort((a, b) => b.precedence - a.precedence);
-  return findFirstFittingPlan(
-    due.map(({ plan }) => plan),
-    planning,
-  );
+const selectDuePlan = (planning: PlanningState): Plan | undefined => {
+  const { minute, days = NO_DAYS } = planning;
+  return minute === null ? undefined : withSuffix(findDuePlan(planning, minute, days), planning);
 };
 
 /**
- * True if a leader selected the plan from the time-of-day schedule and its scheduled period has
- * ended.
+ * True if the plan may not stay while none is due, because it is a configured or an initial computed
+ * plan, but not the default one. It does not matter why: its hours may have ended, or the timetable
+ * or the members may have changed. A plan that only another node's file has is left alone.
  */
-const haveHoursEnded = (plan: Plan, planning: PlanningState): boolean => {
-  const suffix = suffixOf(plan);
-  if (planning.minute === null || suffix === undefined) return false;
-  return planning.filed.some(
-    (one) =>
-      one.hours &&
-      precedenceOf(one, planning) === undefined &&
-      plan.id === appendSuffix(one.id, suffix),
-  );
+const isLeftOver = (plan: Plan, planning: PlanningState): boolean => {
+  const { filed, configuredPlans = filed, minute, absences, state } = planning;
+  if (minute === null && filed.some(({ hours }) => hours)) return false;
+  if (plan.id === suffixOf(plan))
+    return !hasAbsentMember(absences, state) && findDefaultPlan(planning) !== undefined;
+  const isConfigured = configuredPlans.some((one) => isSelectionOf(plan, one));
+  return isConfigured && !isSamePlan(findDefaultPlan(planning), plan);
 };
 
-/** True if the time of day requires a different plan from the active one. */
+/** True if the schedule in force requires a different plan from the active one. */
 export const isTimedChangeDue = (planning: PlanningState): boolean => {
-  const { state } = planning;
-  const { plan } = state;
-  if (!plan || isOperatorPlan(plan, state)) return false;
-  const due = findDuePlan(planning);
+  const plan = planOf(planning.state);
+  if (!plan || isOperatorPlan(plan, planning.state)) return false;
+  const due = selectDuePlan(planning);
   if (due) return !isSamePlan(plan, due);
-  return haveHoursEnded(plan, planning) && !isSamePlan(plan, selectNextPlan(planning));
+  return isLeftOver(plan, planning) && !isSamePlan(plan, selectNextPlan(planning));
 };
 
-/** Returns the plan that a leader starts with when no time-of-day plan is scheduled. */
+/** Returns the plan that a leader starts with when no plan is due. */
 const selectInitialPlan = (planning: PlanningState): Plan => {
   const { filed, state, term, count } = planning;
-  const untimed = filed.filter(({ hours }) => !hours);
+  const untimed = filed.find(({ hours }) => !hours);
   return (
-    findFirstFittingPlan(untimed, planning) ??
-    withFiledTimings(planning, buildPlan(state, `t${term}.${count}`, new Map(), untimed[0]))
+    withSuffix(findDefaultPlan(planning), planning) ??
+    withFiledTimings(planning, buildPlan(state, `t${term}.${count}`, new Map(), untimed))
   );
 };
-
-/** True if every member can run the plan. Earlier releases know only one cycle, for example. */
-const isSupported = (state: State, plan: Plan): boolean =>
-  findUnsupported(state, { kind: 'plan.adopt', plan }).length === 0;
 
 /**
  * Gives each intersection of a computed plan its existing timing, if it has one. An intersection
@@ -239,7 +190,7 @@ const withFiledTimings = ({ state, needsCommonCycle }: PlanningState, computed: 
 
 /** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
 export const selectNextPlan = (planning: PlanningState): Plan => {
-  const due = findDuePlan(planning);
+  const due = selectDuePlan(planning);
   if (due) return due;
   const first = selectInitialPlan(planning);
   return findBetterPlan(planning, first) ?? first;
@@ -251,13 +202,14 @@ export const selectNextPlan = (planning: PlanningState): Plan => {
  */
 export const selectDesiredPlan = (planning: PlanningState): Plan => {
   const { state, absences } = planning;
-  if (state.plan && isOperatorPlan(state.plan, state)) return state.plan;
+  const active = planOf(state);
+  if (active && isOperatorPlan(active, state)) return active;
   const current = restoreReturnedIntersections(state, absences);
   if (!current) return selectNextPlan(planning);
   if (isOperatorPlan(current, state)) return current;
-  const due = findDuePlan(planning);
+  const due = selectDuePlan(planning);
   if (due) return isSamePlan(current, due) ? current : due;
-  if (haveHoursEnded(current, planning) || isPlanReleased(current)) return selectNextPlan(planning);
+  if (isLeftOver(current, planning) || isPlanReleased(current)) return selectNextPlan(planning);
   if (isMeasured(current) || hasAbsentMember(absences, state)) return current;
   return isSamePlan(current, selectInitialPlan(planning)) ? current : selectNextPlan(planning);
 };
@@ -272,7 +224,8 @@ const nameMeasuredPlan = (state: State): string =>
 /** Returns why measured flows must not change any part of a plan, if that is so. */
 const findPlanObstacle = (planning: PlanningState, plan: Plan): ExclusionReason | undefined => {
   if (isOperatorPlan(plan, planning.state)) return 'operatorPlan';
-  if (findDuePlan(planning)) return 'timeOfDayPlan';
+  if (selectDuePlan(planning)) return 'timeOfDayPlan';
+  if (plan.intersections.some(({ free }) => free)) return 'freePlan';
   // Actuated coordination adapts its greens by itself, which the delay estimate cannot model.
   return plan.intersections.some(({ coordinated }) => coordinated)
     ? 'actuatedCoordination'
@@ -282,7 +235,7 @@ const findPlanObstacle = (planning: PlanningState, plan: Plan): ExclusionReason 
 /** Lists the intersections whose timing `findBetterPlan` keeps whatever their traffic, by reason. */
 export const listRetimingExclusions = (planning: PlanningState): RetimingExclusion[] => {
   const { state } = planning;
-  const { plan } = state;
+  const plan = planOf(state);
   if (!plan) return [];
   const planObstacle = findPlanObstacle(planning, plan);
   const timings = listTimings({ ...plan, id: nameMeasuredPlan(state) });
@@ -312,7 +265,7 @@ export const listRetimingExclusions = (planning: PlanningState): RetimingExclusi
  */
 export const findBetterPlan = (
   planning: PlanningState,
-  plan = planning.state.plan,
+  plan = planOf(planning.state),
 ): Plan | null => {
   const { state, term, count } = planning;
   const reports = listRecentReports(planning);
@@ -343,10 +296,7 @@ const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan 
     id,
     measured: new Map(reports.map(([of, report]) => [of, computeDesignFlows(report)])),
     wellMeasured: new Set(reports.flatMap(([of, report]) => (isWellMeasured(report) ? of : []))),
-    configured: findFirstFittingPlan(
-      planning.filed.filter(({ hours }) => !hours),
-      planning,
-    ),
+    configured: withSuffix(findDefaultPlan(planning), planning),
     nowS: estimateCycleTimeS(planning),
   };
   const refined = refinePlan(state, plan, { ...options, keepsCycles: false });

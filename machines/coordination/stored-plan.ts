@@ -7,6 +7,7 @@
  * The last entries may never have been committed. This is harmless, because safety does not depend
  * on the plan, and the committed plan replaces the recovered one as soon as it is known.
  */
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
@@ -28,5 +29,5 @@ export const recoverStoredPlan = (
   );
   const stored = intersectionsOf(state).find(({ id }) => id === intersection?.id);
   const isUnchanged = canonicalJson(stored) === canonicalJson(intersection);
-  return (isUnchanged && state.plan) || null;
+  return (isUnchanged && planOf(state)) || null;
 };

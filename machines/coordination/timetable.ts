@@ -10,10 +10,12 @@
  * Safety does not depend on the plan (`coordination.ts`). A shared intersection runs on the leases
  * of a leader, so its nodes select nothing.
  */
+
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../protocol/cluster/event.ts';
-import { isCommonFeature } from '../../protocol/cluster/features.ts';
+import { isCommonFeature, NODE_FEATURES } from '../../protocol/cluster/features.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan, Plan } from '../../protocol/district/plan.ts';
@@ -43,6 +45,8 @@ export interface TimetableInput {
   readonly intersection: Intersection | null;
   /** The plans of the district file. */
   readonly filed: readonly ConfiguredPlan[];
+  /** The ids of the intersections in the district file. */
+  readonly filedIntersections?: readonly string[] | undefined;
   /** The state at the end of the stored log. */
   readonly state: State;
   readonly storedEnd?: LogPosition;
@@ -70,18 +74,20 @@ const findOwnState = ({ id, intersection, state }: Context): State => {
   if (!intersection || canonicalJson(described) === canonicalJson(intersection)) return state;
   return {
     ...initialState([]),
-    members: [{ node: id, store: id, intersection, links: [] }],
+    members: [{ node: id, store: id, intersection, links: [], features: [...NODE_FEATURES] }],
     ...(state.timetable && { timetable: state.timetable }),
   };
 };
 
 /** Returns the plan that a leader would adopt at this time of day, if it would adopt one. */
 const selectOwnPlan = (context: Context, time: FactOf<'clock.told'>): Plan | undefined => {
-  const { filed, choice, count } = context;
+  const { filed, filedIntersections, choice, count } = context;
   const state = findOwnState(context);
   const planning: PlanningState = {
     ...readTimeOfDay(time),
     filed: resolveSchedule({ plans: filed }, state.timetable),
+    configuredPlans: filed,
+    filedIntersections,
     state: choice ? { ...state, plan: choice } : state,
     term: 0,
     count: count + 1,
@@ -135,9 +141,10 @@ export const timetableMachine = setup({
       assertEvent(event, 'timebase.changed');
       return { hasLocalTime: event.local !== undefined };
     }),
-    replacePlans: assign(({ event }) => {
+    replacePlans: assign(({ context, event }) => {
       assertEvent(event, 'enrolment.replanned');
-      return { filed: event.plans };
+      const { plans, intersections: filedIntersections = context.filedIntersections } = event;
+      return { filed: plans, filedIntersections };
     }),
     requestTimeOfDay: emit({ type: 'clock.ask' as const }),
     selectPlan: enqueueActions(({ context, event, enqueue }) => {
@@ -149,7 +156,8 @@ export const timetableMachine = setup({
     }),
     restoreCommittedPlan: enqueueActions(({ context: { state }, enqueue }) => {
       enqueue.assign({ choice: null });
-      if (state.plan) enqueue.emit({ type: 'timetable.selected', plan: state.plan });
+      const plan = planOf(state);
+      if (plan) enqueue.emit({ type: 'timetable.selected', plan });
     }),
   },
 }).createMachine({

@@ -19,6 +19,7 @@ import {
 } from '../../protocol/cluster/log-commands.ts';
 import { ORDERS_MAX, targetsOf } from '../../protocol/cluster/orders.ts';
 import { isRetired, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
+import { planOf, withPlan } from '../../protocol/compatibility/free-plans.ts';
 import { validateReservedId } from '../../protocol/compatibility/preempt-clear.ts';
 import { checkIntersection, checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -160,7 +161,7 @@ const applyValidCommand = (state: State, command: DecodedCommand): State => {
     case 'voters.change':
       return { ...state, voters: [...command.voters].sort(byNode) };
     case 'plan.adopt':
-      return applyPlan(state, command.plan);
+      return applyPlan(state, planOf(command));
     case 'timescale.open':
       return openTimescale(state, command);
     case 'right.enter':
@@ -232,7 +233,7 @@ const applyPlan = (state: State, plan: Plan): State => {
   const planned = new Set(plan.intersections.map(({ id }) => id));
   const unplanned = intersectionsOf(state).flatMap(({ id }) => (planned.has(id) ? [] : id));
   const isRecorded = unplanned.length > 0 && listOutdatedMembers(state).length === 0;
-  return { ...rest, plan, ...(isRecorded && { unplanned }) };
+  return { ...withPlan(rest, plan), ...(isRecorded && { unplanned }) };
 };
 
 /**
@@ -263,7 +264,7 @@ const findProblems = (state: State, command: DecodedCommand): string[] => {
     case 'voters.change':
       return validateVoterChange(state, command.voters);
     case 'plan.adopt':
-      return checkPlan(command.plan, intersectionsOf(state)).map(
+      return checkPlan(planOf(command), intersectionsOf(state)).map(
         ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
       );
     case 'timescale.open':

@@ -6,7 +6,9 @@
  * Every state before the end of the stored log has been superseded, so no machine may take a plan,
  * a preemption, an override or a description from it.
  */
+
 import type { FactOf } from '../../protocol/cluster/event.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { StoredLog } from './snapshot.ts';
 
@@ -44,6 +46,6 @@ export const findNewPlan = (
 ): Plan | undefined => {
   if (event.type === 'timetable.selected') return event.plan;
   const current = skipReplay(event, storedEnd);
-  if (current?.type === 'replica.restored') return current.state.plan ?? undefined;
-  return current?.command.kind === 'plan.adopt' ? current.command.plan : undefined;
+  if (current?.type === 'replica.restored') return planOf(current.state);
+  return current?.command.kind === 'plan.adopt' ? planOf(current.command) : undefined;
 };

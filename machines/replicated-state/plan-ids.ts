@@ -1,5 +1,7 @@
 /** Tells from its id whether a leader, an operator or a control centre selected a plan. */
+
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 
 /** Matches the suffix that a leader appends to its plan ids: its term and a sequence number. */
@@ -9,6 +11,12 @@ export const suffixOf = ({ id }: Plan): string | undefined => LEADER_SUFFIX.exec
 
 export const appendSuffix = (name: string, suffix: string): string =>
   `${name}.${suffix}`.slice(-64);
+
+/** True if a leader has adopted `plan` as its selection of a configured plan. */
+export const isSelectionOf = (plan: Plan, configured: Pick<Plan, 'id'>): boolean => {
+  const suffix = suffixOf(plan);
+  return suffix !== undefined && plan.id === appendSuffix(configured.id, suffix);
+};
 
 /**
  * Suffix that is appended to the plan id when an operator returns to automatic plan selection. It
@@ -62,4 +70,4 @@ export const stretchesTimetables = ({ id }: Plan): boolean => id.startsWith(STRE
 
 /** The plan that an operator selected. A control centre renews a corridor plan by itself. */
 export const operatorPlanOf = (state: State): Plan | undefined =>
-  state.plan && !isAutomaticPlan(state.plan) && !hasCorridorPlan(state) ? state.plan : undefined;
+  state.plan && !isAutomaticPlan(state.plan) && !hasCorridorPlan(state) ? planOf(state) : undefined;

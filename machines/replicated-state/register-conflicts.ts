@@ -1,9 +1,11 @@
 /** Finds the registers about which an operator must decide after a merge, and describes them. */
+
 import { readAudit } from '../../protocol/cluster/audit.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Target } from '../../protocol/cluster/registers.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { isRetiring, listCandidates } from './description-values.ts';
 import { digestDescription, toDescription } from './file-values.ts';
@@ -26,7 +28,7 @@ const contentOf = (value: Value | undefined): object | string | true | undefined
     case 'order.give':
       return [command.order, command.of, command.on, command.value, command.untilMs];
     case 'plan.adopt':
-      return isPlanReleased(command.plan) ? undefined : command.plan;
+      return isPlanReleased(command.plan) ? undefined : planOf(command);
     case 'timetable.set':
       return command.timetable;
     case 'contract.prepare':

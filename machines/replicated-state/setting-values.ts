@@ -2,7 +2,9 @@
  * Puts an operator's plan, timetable, timing or preemption in force after a merge. Of concurrent
  * values, the one with the highest command id applies. `command` is undefined if all have ended.
  */
+
 import { type Command, PREEMPTIONS_MAX, type State } from '../../protocol/cluster/log-commands.ts';
+import { planOf, withPlan } from '../../protocol/compatibility/free-plans.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
@@ -23,9 +25,9 @@ export const withUnplanned = (state: State, ids: readonly string[]): State => {
 export const selectPlan = (state: State, command: Command | undefined): State => {
   if (command?.kind !== 'plan.adopt' || isPlanReleased(command.plan)) {
     const present = operatorPlanOf(state);
-    return present ? { ...state, plan: markPlanReleased(present) } : state;
+    return present ? withPlan(state, markPlanReleased(present)) : state;
   }
-  const { plan } = command;
+  const plan = planOf(command);
   const intersections = plan.intersections.filter((timing) => {
     const description = descriptionOf(state, timing.id);
     return (
@@ -35,7 +37,7 @@ export const selectPlan = (state: State, command: Command | undefined): State =>
   const { unplanned: _, ...rest } = state;
   const ids = state.members.flatMap(({ intersection }) => intersection?.id ?? []);
   const omitted = ids.filter((id) => !plan.intersections.some((timing) => timing.id === id));
-  return withUnplanned({ ...rest, plan: { ...plan, intersections } }, omitted);
+  return withUnplanned(withPlan(rest, { ...plan, intersections }), omitted);
 };
 
 export const selectTimetable = (state: State, command: Command | undefined): State => {

@@ -37,6 +37,7 @@ export const assessConditions = (situation: Situation, at: number): Conditions =
     isSynced: situation.offsetMs !== null,
     keepsTimetable: !!plannedProgramOf(intersection, plan),
     keepsActuation: keepsFiledActuation(intersection, plan),
+    ...(findPlan(situation)?.free && { runsFree: true }),
   };
 };
 
@@ -48,4 +49,4 @@ const classifyDetection = (situation: Situation): Conditions['detection'] => {
 };
 
 export const areSameConditions = (a: Conditions, b: Conditions): boolean =>
-  (Object.keys(a) as (keyof Conditions)[]).every((name) => a[name] === b[name]);
+  (Object.keys({ ...a, ...b }) as (keyof Conditions)[]).every((name) => a[name] === b[name]);

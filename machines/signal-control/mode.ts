@@ -71,8 +71,8 @@ const isUnreliable = (now: Conditions): boolean =>
 const canUseSensors = (now: Conditions): boolean =>
   hasEstimate(now) && !now.hasFixedOrder && !isUnreliable(now);
 
-const canCoordinate = ({ control, hasPlan, isSynced }: Conditions): boolean =>
-  (control === 'adaptive' || control === 'coordinated') && hasPlan && isSynced;
+const canCoordinate = ({ control, hasPlan, runsFree, isSynced }: Conditions): boolean =>
+  (control === 'adaptive' || control === 'coordinated') && hasPlan && !runsFree && isSynced;
 
 const prefersActuation = (now: Conditions): boolean =>
   now.control === 'actuated' ||
@@ -98,6 +98,10 @@ export const modeMachine = setup({
     hasExternalController: and(['canAdapt', 'hasStageRequest']),
     canActuate: when((now) => prefersActuation(now) && canUseSensors(now)),
     canCoordinate: when(canCoordinate),
+    runsFree: when(({ runsFree = false }) => runsFree),
+    actuatesFreely: when(
+      (now) => now.control === 'coordinated' && !!now.runsFree && hasEstimate(now),
+    ),
     /** A program that replaces an unfit estimate is a fallback, even if the plan equals it. */
     isProgramPlanned: when(
       (now) =>
@@ -123,7 +127,7 @@ export const modeMachine = setup({
     ),
     lacksPlan: and(['wantsCoordination', not('hasPlan')]),
     isShared: when(({ control }) => control === 'shared'),
-    wantsCoordination: when(({ control }) => control === 'coordinated'),
+    wantsCoordination: when(({ control, runsFree }) => control === 'coordinated' && !runsFree),
     detectsNothing: when(({ detection }) => detection === 'noDetections'),
     detectsTooLittle: when(({ detection }) => detection === 'lowDetectionRate'),
     hasLostSensors: when(({ detection }) => detection === 'lost'),
@@ -156,7 +160,7 @@ export const modeMachine = setup({
     })),
     /** An unfit estimate cannot affect a program, but it must be withheld from a plan. */
     withholdEstimate: assign(({ context, event }) => ({
-      limit: { ...context.limit, ignoresSensors: !event.hasProgram },
+      limit: { ...context.limit, ignoresSensors: !event.hasProgram || !!event.runsFree },
     })),
     report: enqueueActions(({ context, enqueue }) => {
       const reported = buildReport(context);
@@ -200,6 +204,7 @@ export const modeMachine = setup({
             guard: 'canActuate',
             target: '.actuated',
           },
+          { description: 'The plan has no cycle here.', guard: 'runsFree', target: '.free' },
           {
             description: 'The plan keeps the program’s timetable.',
             guard: 'isProgramPlanned',
@@ -255,7 +260,7 @@ export const modeMachine = setup({
           entry: { type: 'setTiming', params: { mode: 'fixed' } },
         },
         free: {
-          description: 'The stages run in turn, with default times.',
+          description: 'The stages run in turn, for the splits of a free plan or default times.',
           entry: { type: 'setTiming', params: { mode: 'free' } },
         },
       },
@@ -289,6 +294,11 @@ export const modeMachine = setup({
             description: 'The district file sets another mode, which has its data.',
             guard: 'runsConfiguredMode',
             target: '.configured',
+          },
+          {
+            description: 'The plan lets it run free.',
+            guard: 'actuatesFreely',
+            target: '.freePlan',
           },
           { description: 'Coordination has no plan.', guard: 'lacksPlan', target: '.noPlan' },
           {
@@ -334,6 +344,10 @@ export const modeMachine = setup({
         configured: {
           description: 'The mode of the district file runs.',
           entry: { type: 'setLimit', params: { reason: 'configured' } },
+        },
+        freePlan: {
+          description: 'Actuated control runs until the plan changes.',
+          entry: { type: 'setLimit', params: { reason: 'freePlan' } },
         },
         noPlan: {
           description: 'Waits for a plan.',

@@ -4,7 +4,7 @@ import type { FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { greenGroupsOf } from '../../protocol/district/queries.ts';
+import { followsPlan, greenGroupsOf } from '../../protocol/district/queries.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import type { CallTiming } from '../intersection-model/active-calls.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
@@ -18,7 +18,7 @@ import type { Conditions } from './mode-conditions.ts';
 import { plannedProgramOf } from './plans/filed-timing.ts';
 import { ownProgramOf } from './plans/own-program.ts';
 import type { Call, CallEvent } from './stages/preemption-calls.ts';
-import { type ControllerState, followsPlan, planFromProgram } from './stages/splits.ts';
+import { type ControllerState, planFromProgram } from './stages/splits.ts';
 import type { Subscriber } from './status-subscribers.ts';
 
 export interface PhasesInput extends CallTiming {

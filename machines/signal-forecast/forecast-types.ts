@@ -13,6 +13,8 @@ export interface ForecastInput extends ControllerState {
   readonly timing: Pick<Timing, 'sequenceLeadMs'>;
   /** True if the leader may switch the intersection to a plan in which sensors end greens. */
   readonly hasActuatedPlan?: boolean;
+  /** True if one of them lets the intersection run free, where a walk may rest. */
+  readonly hasFreePlan?: boolean;
 }
 
 /**

@@ -1,5 +1,7 @@
 /** Formats a log command for display in journal output and at a city's control centre. */
 
+import { planOf } from '../compatibility/free-plans.ts';
+import { describeCycle } from '../district/plan.ts';
 import { decodeCommand } from './decoded-command.ts';
 import type { Command } from './log-commands.ts';
 import {
@@ -34,7 +36,7 @@ export const formatLogCommand = (written: Command): string => {
     case 'voters.change':
       return `voters are ${command.voters.map(({ node }) => node).join(', ')}`;
     case 'plan.adopt':
-      return `plan ${command.plan.id}, cycle ${command.plan.cycleS} s`;
+      return `plan ${command.plan.id}, ${describeCycle(planOf(command))}`;
     case 'timescale.open':
       return `sets the leader’s clock as the time reference for term ${command.term}`;
     case 'right.enter':

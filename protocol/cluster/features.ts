@@ -8,8 +8,10 @@
  * command. Extend an existing kind with optional fields instead, and add a feature for them here.
  * For the two kinds that only a leader writes, such an observer gets a snapshot (`catch-up.ts`).
  */
+
 import { usesFlashFeatures } from '../cabinet/driver-features.ts';
 import { hasSameNodes } from '../change/wiring.ts';
+import { planOf } from '../compatibility/free-plans.ts';
 import { stageSecondsMin } from '../district/check-intersection.ts';
 import type { Intersection } from '../district/district.ts';
 import type { Plan } from '../district/plan.ts';
@@ -33,6 +35,7 @@ const DESCRIPTIONS = {
   mainStreetPriority: 'intersections with main-street priority',
   roster: 'retirements and changes of nodes',
   registers: 'the origins of commands',
+  freePlans: 'plans with free intersections',
   // No command needs this. The leader checks it before it computes a plan.
   stretchedTimetables: 'timetables that are stretched to the splits of a plan',
   // No command needs this either. Each node checks it before it counts cycles from midnight.
@@ -61,6 +64,8 @@ const findNeededFeatures = (written: Command, { members }: State): NodeFeature[]
     case 'timetable.set':
       return ['timetables'];
     case 'plan.adopt':
+      // Every release with free plans also times by signal group.
+      if (planOf(command).intersections.some(({ free }) => free)) return ['freePlans'];
       return isTimedByGroup(command.plan, members) ? ['groupTiming'] : [];
     case 'description.change':
       return [

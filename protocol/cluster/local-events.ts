@@ -371,7 +371,10 @@ export const facts = {
   /** The leader rejected the description of this node's intersection. */
   'enrolment.refused': Type.Object({ reason }),
   /** An intersection was changed, and the node now uses the plans in its current district file. */
-  'enrolment.replanned': Type.Object({ plans: Type.Array(configuredPlanSchema) }),
+  'enrolment.replanned': Type.Object({
+    plans: Type.Array(configuredPlanSchema),
+    intersections: Type.Optional(Type.Array(text)),
+  }),
   /** Whether the description that the node runs may show green. Emitted again when that changes. */
   'description.checked': Type.Object({ allowsGreen: Type.Boolean() }),
   /** The file was compared with the agreed description. `reason` is set if they differ. */
@@ -635,6 +638,8 @@ export const facts = {
     /** True if no plan changes the timetable of a fixed-time program, or an actuated program. */
     keepsTimetable: Type.Boolean(),
     keepsActuation: Type.Boolean(),
+    /** True if the plan lets the intersection run free. */
+    runsFree: Type.Optional(Type.Boolean()),
   }),
   /**
    * The control mode or its reason has changed. `reason` says why the intersection is not under

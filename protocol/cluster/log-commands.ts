@@ -3,6 +3,7 @@
  * node id *and* its store id, so a node that has lost its disk is a different voter.
  */
 
+import { freeIntersectionsSchema } from '../compatibility/free-plans.ts';
 import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
 import { planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
@@ -193,7 +194,12 @@ export const commandTable = {
    * Adopts a plan for the intersections that the plan lists. `basedOn` is the digest of the plan that
    * it was derived from. The leader refuses the command if a third plan is active.
    */
-  'plan.adopt': Type.Object({ plan: planSchema, basedOn: Type.Optional(digest), ...auditFields }),
+  'plan.adopt': Type.Object({
+    plan: planSchema,
+    free: Type.Optional(freeIntersectionsSchema),
+    basedOn: Type.Optional(digest),
+    ...auditFields,
+  }),
   /**
    * Makes the current leader's clock the time reference for right-of-way leases at shared
    * intersections. The optional `to` field gives an upper bound on the offset between this clock
@@ -448,6 +454,7 @@ export const stateSchema = Type.Object(
       }),
     ),
     plan: Type.Optional(planSchema),
+    free: Type.Optional(freeIntersectionsSchema),
     unplanned: Type.Optional(
       Type.Array(idSchema, {
         maxItems: MEMBERS_MAX,

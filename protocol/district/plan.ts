@@ -170,3 +170,10 @@ export const hasCoordinatedGroups = (plans: readonly Plan[], intersection: strin
   plans.some(({ intersections }) =>
     intersections.some(({ id, coordinated }) => id === intersection && coordinated),
   );
+
+/** Describes the cycle of a plan, such as `cycle 90 s`, `cycle 90 s, 2 free` or `free`. */
+export const describeCycle = ({ cycleS, intersections }: Plan): string => {
+  const freeCount = intersections.filter(({ free }) => free).length;
+  if (freeCount === 0) return `cycle ${cycleS} s`;
+  return freeCount === intersections.length ? 'free' : `cycle ${cycleS} s, ${freeCount} free`;
+};

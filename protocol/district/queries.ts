@@ -97,3 +97,7 @@ export const forcedMsMax = ({
 }: {
   forcedHoursMax?: number;
 }) => forcedHoursMax * 3_600_000;
+
+/** True if the intersection's control mode follows the district's plans. */
+export const followsPlan = ({ control = 'adaptive' }: Pick<Intersection, 'control'>): boolean =>
+  control === 'adaptive' || control === 'coordinated';

@@ -6,6 +6,7 @@
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
 import { isAutomaticPlan } from '../../machines/replicated-state/plan-ids.ts';
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
+import { createAdoptCommand, planOf } from '../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
@@ -45,6 +46,8 @@ interface NodeResult {
   readonly onCall: boolean;
   /** True if the node's control mode ignores the plan, so that it can confirm only the receipt. */
   readonly ignoresPlan: boolean;
+  /** Set if the plan lets the intersection run free. Its greens belong to no cycle, so the receipt counts. */
+  readonly runsFree?: true;
 }
 
 export interface PlanResult {
@@ -69,8 +72,8 @@ export const listUncoordinated = (
     .filter((one) => !isShared(one) && one.control !== 'coordinated')
     .map(({ id, control = 'adaptive' }) => ({ intersection: id, control }));
 
-const isConfirmed = ({ takenMs, litMs, onCall, ignoresPlan }: NodeResult): boolean =>
-  onCall || litMs !== null || (ignoresPlan && takenMs !== null);
+const isConfirmed = ({ takenMs, litMs, onCall, ignoresPlan, runsFree }: NodeResult): boolean =>
+  onCall || litMs !== null || ((ignoresPlan || !!runsFree) && takenMs !== null);
 
 /** Returns the intersections at which a committed plan has not been seen to take effect. */
 export const findUnconfirmed = ({ plan, nodes, replacedBy }: PlanResult): string[] => [
@@ -78,6 +81,10 @@ export const findUnconfirmed = ({ plan, nodes, replacedBy }: PlanResult): string
     nodes.filter((one) => replacedBy === plan || !isConfirmed(one)).map((one) => one.intersection),
   ),
 ];
+
+/** Compares plans as the log holds them, where `"free": false` is omitted. */
+const isIdentical = (a: Plan | undefined, b: Plan): boolean =>
+  !!a && canonicalJson(createAdoptCommand(a)) === canonicalJson(createAdoptCommand(b));
 
 type Adoption = Omit<Extract<Command, { kind: 'plan.adopt' }>, 'kind'>;
 
@@ -127,8 +134,9 @@ export const adoptPlan = (
     ignoresPlan: listUncoordinated([site]).some(
       ({ control }) => control !== 'adaptive' || modes.get(node) === 'adaptive',
     ),
+    ...(plan.intersections.some(({ id, free }) => id === site.id && free) && { runsFree: true }),
   });
-  const { send, readCommit } = session.prepareEntries({ kind: 'plan.adopt', ...adoption });
+  const { send, readCommit } = session.prepareEntries({ ...adoption, ...createAdoptCommand(plan) });
   return {
     send,
     targets: [...new Set(nodes.map(({ site }) => site.id))],
@@ -162,17 +170,17 @@ export const listPlanUndo = ({ district }: DistrictSession, former: Plan | undef
  * leader of an earlier release commits both of two modifications, which get the same id.
  */
 const watchRivals = (observer: DistrictClient, plan: Plan) => {
-  const isOwn = (other: Plan | undefined) => canonicalJson(other ?? null) === canonicalJson(plan);
+  const isOwn = (other: Plan | undefined) => isIdentical(other, plan);
   const isNamesake = (other: Plan | undefined) => other?.id === plan.id && !isOwn(other);
   let rival: string | undefined;
   observer.onCommit((command, before) => {
-    if (command.kind !== 'plan.adopt' || isOwn(command.plan)) return;
+    if (command.kind !== 'plan.adopt' || isOwn(planOf(command))) return;
     // The leader's own plans have no request id.
-    const isReplacement = isOwn(before.plan) && requestIdOf(command) !== undefined;
-    if (isReplacement || isNamesake(command.plan)) rival ??= command.plan.id;
+    const isReplacement = isOwn(planOf(before)) && requestIdOf(command) !== undefined;
+    if (isReplacement || isNamesake(planOf(command))) rival ??= command.plan.id;
   });
   // A snapshot can deliver a plan without its command.
-  return () => (isNamesake(observer.state().plan) ? plan.id : rival);
+  return () => (isNamesake(planOf(observer.state())) ? plan.id : rival);
 };
 
 /**
@@ -203,9 +211,10 @@ const checkNotEmpty = (knownIntersections: readonly Intersection[], { intersecti
  * Rejects a new plan that reuses the id of the active plan, because nodes distinguish plans only by
  * id.
  */
-const checkIdIsNew = ({ plan: active }: State, plan: Plan) => {
+const checkIdIsNew = (state: State, plan: Plan) => {
+  const active = planOf(state);
   if (active?.id !== plan.id) return [];
-  const isSame = canonicalJson(active) === canonicalJson(plan);
+  const isSame = isIdentical(active, plan);
   const message = isSame
     ? `${plan.id} is already active`
     : `${plan.id} is the id of the active plan, which has different contents: choose another id`;

@@ -8,6 +8,7 @@ import { intersectionsOf } from '../../machines/replicated-state/apply-command.t
 import { isAutomaticPlan, markPlanReleased } from '../../machines/replicated-state/plan-ids.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { createAdoptCommand, planOf } from '../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { pluralise } from '../pluralise.ts';
@@ -20,7 +21,8 @@ import { listPlanUndo } from './plan-adoption.ts';
  */
 const SELECTION_TIMEOUT_MS = 2_000;
 
-const requireActivePlan = ({ plan }: State): Plan => {
+const requireActivePlan = (state: State): Plan => {
+  const plan = planOf(state);
   if (plan) return plan;
   throw new OperatorError('no plan is active yet: wait a few seconds and try again');
 };
@@ -88,7 +90,7 @@ export const releasePlan = (session: DistrictSession): Dispatch<PlanReleaseResul
   }
   const released = markPlanReleased(plan);
   const readActiveId = () => client.state().plan?.id ?? plan.id;
-  const { send, readCommit } = session.prepareEntries({ kind: 'plan.adopt', plan: released });
+  const { send, readCommit } = session.prepareEntries(createAdoptCommand(released));
   return {
     send,
     targets: ['leader'],

@@ -6,6 +6,7 @@
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import { buildPlan } from '../../machines/coordination/plan-builder.ts';
 import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
+import { createAdoptCommand } from '../../protocol/compatibility/free-plans.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import { isShared } from '../../protocol/district/queries.ts';
 import type { Simulation } from '../district/simulation.ts';
@@ -35,7 +36,7 @@ export const proposePlans = (simulation: Simulation, intervalMs: number): void =
       (one) => !one.hours && checkPlan(one, intersectionsOf(state)).length === 0,
     );
     const plan = configured ? { ...configured, id } : buildPlan(state, id);
-    simulation.node(proposer).propose({ kind: 'plan.adopt', plan });
+    simulation.node(proposer).propose(createAdoptCommand(plan));
   };
   simulation.at(simulation.now() + intervalMs, propose);
 };

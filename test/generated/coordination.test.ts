@@ -8,6 +8,16 @@ import { expect, test } from 'vitest';
 import { coordinationMachine } from '../../machines/coordination/coordination.ts';
 import { retold } from '../../simulation/test-generator/table.ts';
 
+const plans = {
+  id: 'x', cycleS: 6,
+  intersections: [
+    {
+      id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+      splits: [{ stage: 'x', splitS: 1 }],
+    },
+  ],
+  hours: { from: 'a', to: 'x', days: ['x'] },
+};
 const intersection = {
   id: 'x', position: [0, 0],
   groups: [
@@ -20,6 +30,34 @@ const intersection = {
   node: 'b',
 };
 const command = { kind: 'district.admit', node: 'b', store: 'sb', links: [], intersection };
+const command2 = {
+  kind: 'plan.adopt',
+  plan: {
+    id: 'plan', cycleS: 45,
+    intersections: [
+      {
+        id: 'x', offsetS: 0,
+        splits: [
+          { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
+        ],
+      },
+    ],
+  },
+};
+const command3 = {
+  kind: 'plan.adopt',
+  plan: {
+    id: 'plan.t0.0', cycleS: 45,
+    intersections: [
+      {
+        id: 'x', offsetS: 0,
+        splits: [
+          { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
+        ],
+      },
+    ],
+  },
+};
 
 const starts = {
   'a node': {
@@ -84,21 +122,7 @@ const usual = {
   },
   'election.elected': { type: 'election.elected', leader: 'b', term: 0 },
   'election.lost': { type: 'election.lost', term: 0, reason: 'a reason' },
-  'enrolment.replanned': {
-    type: 'enrolment.replanned',
-    plans: [
-      {
-        id: 'x', cycleS: 6,
-        intersections: [
-          {
-            id: 'x', cycleS: 6, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
-            splits: [{ stage: 'x', splitS: 1 }],
-          },
-        ],
-        hours: { from: 'a', to: 'x', days: ['x'] },
-      },
-    ],
-  },
+  'enrolment.replanned': { type: 'enrolment.replanned', plans: [plans], intersections: ['x'] },
   'replica.answered': {
     type: 'replica.answered', owner: 'coordination', ticket: 1, index: 1, problems: [],
     transient: true,
@@ -130,6 +154,9 @@ const events = {
   'clock.told, yesterday none': { ...usual['clock.told'], yesterday: [] },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 1': { ...usual['election.elected'], term: 1 },
+  'election.elected, term 2': { ...usual['election.elected'], term: 2 },
+  'enrolment.replanned, intersections none': { ...usual['enrolment.replanned'], intersections: [] },
+  'enrolment.replanned, no intersections': { type: 'enrolment.replanned', plans: [plans] },
   'enrolment.replanned, plans none': { ...usual['enrolment.replanned'], plans: [] },
   'replica.answered, index 0': { ...usual['replica.answered'], index: 0 },
   'replica.answered, owner other': { ...usual['replica.answered'], owner: 'other' },
@@ -154,38 +181,10 @@ const events = {
     command: { kind: 'district.dismiss', node: 'b' },
   },
   'replica.committed, command plan.adopt, index 3': {
-    ...usual['replica.committed'], index: 3,
-    command: {
-      kind: 'plan.adopt',
-      plan: {
-        id: 'plan', cycleS: 45,
-        intersections: [
-          {
-            id: 'x', offsetS: 0,
-            splits: [
-              { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
-            ],
-          },
-        ],
-      },
-    },
+    ...usual['replica.committed'], index: 3, command: command2,
   },
   'replica.committed, command plan.adopt, index 3 (2)': {
-    ...usual['replica.committed'], index: 3,
-    command: {
-      kind: 'plan.adopt',
-      plan: {
-        id: 'plan.t0.0', cycleS: 45,
-        intersections: [
-          {
-            id: 'x', offsetS: 0,
-            splits: [
-              { stage: 'P', splitS: 15 }, { stage: 'Q', splitS: 15 }, { stage: 'R', splitS: 15 },
-            ],
-          },
-        ],
-      },
-    },
+    ...usual['replica.committed'], index: 3, command: command3,
   },
   'replica.committed, command plan.adopt, index 3, term 1': {
     ...usual['replica.committed'], index: 3, term: 1,
@@ -204,6 +203,15 @@ const events = {
       },
     },
   },
+  'replica.committed, command plan.adopt, index 3, term 1 (2)': {
+    ...usual['replica.committed'], index: 3, term: 1, command: command2,
+  },
+  'replica.committed, command plan.adopt, index 3, term 1 (3)': {
+    ...usual['replica.committed'], index: 3, term: 1, command: command3,
+  },
+  'replica.committed, command timetable.set, index 3': {
+    ...usual['replica.committed'], index: 3, command: { kind: 'timetable.set' },
+  },
   'replica.committed, index 2, term 1': { ...usual['replica.committed'], index: 2, term: 1 },
   'replica.committed, term 1': { ...usual['replica.committed'], term: 1 },
 };
@@ -221,11 +229,17 @@ given('a node', `
   contract.changed → stays; timing.retryMs = 500
   timebase.changed → stays; clockOffsetMs = 0
   enrolment.replanned → stays
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x, days: [x]}}];
-      configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x],
+    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
       fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]
+      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
+      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
+      hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]
+  enrolment.replanned, no intersections → stays
+    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
+      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
+      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
+      hours: {from: a, to: x, days: [x]}}]
   election.elected → elected; says clock.ask
   election.elected, term 1 → elected; says clock.ask; term = 1
   election.elected, leader a → stays
@@ -246,6 +260,7 @@ given('a node; timebase.changed', `
 given('a node; enrolment.replanned', `
   in following
   enrolment.replanned → stays
+  enrolment.replanned, intersections none → stays; filedIntersections = []
 `);
 
 given('a node; enrolment.replanned, plans none', `
@@ -267,6 +282,7 @@ given('a node; election.elected', `
     state.members = 461 characters, digest 9845bab099f77ba6
   replica.committed, command plan.adopt, index 3 → stays
   replica.committed, command plan.adopt, index 3 (2) → stays
+  replica.committed, command timetable.set, index 3 → stays
 `);
 
 given('a node; replica.committed, command district.admit b, index 2', `
@@ -290,10 +306,9 @@ given('a node; enrolment.replanned, plans none; election.elected', `
   timebase.changed → stays; clockOffsetMs = 0
 `);
 
-given('a node; election.elected; clock.told', `
+given('a node; election.elected; clock.told, minute 720', `
   in elected
-  clock.told → stays
-  clock.told, today none → stays; days.today = []
+  clock.told, minute 720 → stays
 `);
 
 given('a node; election.elected; replica.committed', `
@@ -314,22 +329,21 @@ given('a node; election.elected; replica.committed', `
     gather of gathering in 600 ms; no gather of planning
   replica.committed, command plan.adopt, index 3 → stays
   replica.committed, command plan.adopt, index 3 (2) → stays; gather of planning in 600 ms
+  replica.committed, command timetable.set, index 3 → stays
   wait → gathering; gather of gathering in 600 ms; no gather of planning
 `);
 
-given('a node; election.elected; replica.committed, command district.admit b, index 2', `
+given('a node; replica.committed, command district.admit b, term 1; election.elected, term 1', `
   in elected
-  replica.committed → planning
+  replica.committed, index 2, term 1 → planning
     says replica.request {owner: coordination, ticket: 1, command: {kind: plan.adopt, plan: {id:
-      plan.t0.1, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 15},
+      plan.t1.1, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 15},
       {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}}}
     count = 1
     gather of planning in 600 ms
-  replica.committed, command district.dismiss b, index 4 → stays
-    state.members = []; absences = 498 characters, digest 1ea6e05496580b06
 `);
 
-given('a node; election.elected; clock.told; replica.committed', `
+given('a node; election.elected; replica.committed; clock.told', `
   in planning
   clock.told → stays
   clock.told, today none → stays; days.today = []
@@ -348,6 +362,7 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0',
     says clock.ask
     review of planned in 60000 ms
   replica.committed, command plan.adopt, index 3 (2) → planning; gather of planning in 600 ms
+  replica.committed, command timetable.set, index 3 → stays
 `);
 
 given('a node; election.elected; replica.committed; replica.committed, command district.admit b, index 2', `
@@ -360,33 +375,16 @@ given('a node; election.elected; replica.committed; replica.committed, command d
     gather of planning in 600 ms; no gather of gathering
 `);
 
-given('a node; election.elected; replica.committed; replica.restored', `
-  in planning
-  replica.committed, command district.admit b, index 2 → gathering
-    gather of gathering in 600 ms; no gather of planning
-  replica.committed, command plan.adopt, index 3 → stays
-    state.plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-  replica.committed, command plan.adopt, index 3 (2) → stays
-    state.plan = {id: plan.t0.0, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-    gather of planning in 600 ms
-  replica.committed, command district.dismiss b, index 4 → gathering
-    state.members = []; absences = 498 characters, digest 1ea6e05496580b06
-    gather of gathering in 600 ms; no gather of planning
-`);
-
 given('a node; election.elected; replica.committed; wait', `
   in gathering
   wait → planning; gather of planning in 600 ms; no gather of gathering
 `);
 
-given('a node; election.elected; replica.committed, command district.admit b, index 2; replica.committed', `
+given('a node; replica.committed, command district.admit b, term 1; election.elected, term 1; replica.committed, index 2, term 1', `
   in planning
-  election.elected → elected; says clock.ask; count = 0; no gather of planning
-  election.elected, term 1 → elected; says clock.ask; term = 1; count = 0; no gather of planning
-  replica.answered, index 0 → proposed; no gather of planning
-  replica.answered, transient false → proposed; no gather of planning
+  replica.committed, command plan.adopt, index 3, term 1 → stays
+    state.plan = {id: plan.t1.1, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P,
+      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
 `);
 
 given('a node; enrolment.replanned, plans none; election.elected; replica.committed; replica.answered, ticket 0', `
@@ -394,21 +392,27 @@ given('a node; enrolment.replanned, plans none; election.elected; replica.commit
   replica.committed, command plan.adopt, index 3 → planned; review of planned in 60000 ms
 `);
 
-given('a node; election.elected; clock.told; replica.committed; replica.answered, ticket 0', `
+given('a node; election.elected; replica.committed; replica.answered, ticket 0; clock.told, minute 720', `
   in proposed
-  clock.told → stays
-  clock.told, today none → stays; days.today = []
+  clock.told, minute 720 → stays
 `);
 
 given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
   timebase.changed → stays; says clock.ask; clockOffsetMs = 0
   enrolment.replanned → gathering
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x, days: [x]}}];
-      configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x],
+    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
       fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
-      days: [x]}}]
+      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
+      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
+      hours: {from: a, to: x, days: [x]}}]; filedIntersections = [x]
+    gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, no intersections → gathering
+    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
+      days: [x]}}]; configuredPlans = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free:
+      true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
+      hours: {from: a, to: x, days: [x]}}]
     gather of gathering in 600 ms; no review of planned
   clock.told → stays; minute = 480; days = {today: [x], yesterday: [x]}
   clock.told, minute 720 → stays; minute = 720; days = {today: [x], yesterday: [x]}
@@ -427,24 +431,8 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
   replica.committed, command plan.adopt, index 3 → stays
   replica.committed, command plan.adopt, index 3 (2) → planning
     gather of planning in 600 ms; no review of planned
+  replica.committed, command timetable.set, index 3 → stays; says clock.ask
   wait → stays; says clock.ask; reviews = 1; review of planned in 60000 ms
-`);
-
-given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.restored', `
-  in proposed
-  replica.committed, command district.admit b, index 2 → gathering; gather of gathering in 600 ms
-  replica.committed, command plan.adopt, index 3 → planned
-    says clock.ask
-    state.plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-    review of planned in 60000 ms
-  replica.committed, command plan.adopt, index 3 (2) → planning
-    state.plan = {id: plan.t0.0, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-    gather of planning in 600 ms
-  replica.committed, command district.dismiss b, index 4 → gathering
-    state.members = []; absences = 498 characters, digest 1ea6e05496580b06
-    gather of gathering in 600 ms
 `);
 
 given('a node; replica.committed, command district.admit b, term 1; election.elected, term 1; replica.committed, index 2, term 1; replica.committed, command plan.adopt, index 3, term 1', `
@@ -460,44 +448,28 @@ given('a node; timebase.changed; election.elected; replica.committed; replica.an
 given('a node; enrolment.replanned; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
   enrolment.replanned → gathering; gather of gathering in 600 ms; no review of planned
+  enrolment.replanned, intersections none → gathering
+    filedIntersections = []
+    gather of gathering in 600 ms; no review of planned
 `);
 
 given('a node; enrolment.replanned, plans none; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
   timebase.changed → stays; clockOffsetMs = 0
+  replica.committed, command timetable.set, index 3 → stays
   wait → stays; reviews = 1; review of planned in 60000 ms
 `);
 
-given('a node; election.elected; clock.told; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
+given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3; clock.told', `
   in planned
   clock.told → stays
   clock.told, today none → stays; days.today = []
 `);
 
-given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3; replica.restored', `
-  in planned
-  arrivals.tell → stays
-    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 0, history: {samples: [],
-      sampledMs: 0}}]]
-  arrivals.counted → stays
-    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 0, history: {samples: [],
-      sampledMs: 0}}]]
-  replica.committed, command district.admit b, index 2 → gathering
-    gather of gathering in 600 ms; no review of planned
-  replica.committed, command plan.adopt, index 3 → stays
-    state.plan = {id: plan, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-  replica.committed, command plan.adopt, index 3 (2) → planning
-    state.plan = {id: plan.t0.0, cycleS: 45, intersections: [{id: x, offsetS: 0, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}
-    gather of planning in 600 ms; no review of planned
-  replica.committed, command district.dismiss b, index 4 → gathering
-    state.members = []; absences = 498 characters, digest 1ea6e05496580b06
-    gather of gathering in 600 ms; no review of planned
-`);
-
 given('a node; replica.committed, command district.admit b, term 1; election.elected, term 1; replica.committed, index 2, term 1; replica.committed, command plan.adopt, index 3, term 1; wait', `
   in planned
+  election.elected, term 1 → elected; says clock.ask; count = 0; no review of planned
+  election.elected, term 2 → elected; says clock.ask; term = 2; count = 0; no review of planned
   clock.told → planning
     says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
       morning.t1.2, cycleS: 60, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 20},
@@ -534,8 +506,19 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
       {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
     count = 2; minute = 480; days = {today: [x], yesterday: [x]}
     gather of planning in 600 ms; no review of planned
-  replica.committed, command district.admit b, index 2, term 1 → stays
+  arrivals.tell → stays
+    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 600, history: {samples: [],
+      sampledMs: 600}}]]
+  arrivals.counted → stays
+    reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 600, history: {samples: [],
+      sampledMs: 600}}]]
+  replica.committed, command district.admit b, index 2, term 1 → stays; says clock.ask
+  replica.committed, command plan.adopt, index 3, term 1 (2) → stays; state.plan.id = plan
+  replica.committed, command plan.adopt, index 3, term 1 (3) → planning
+    state.plan.id = plan.t0.0
+    gather of planning in 600 ms; no review of planned
   replica.committed, command district.dismiss b, index 4, term 1 → stays
+    says clock.ask
     state.members = []; state.plan.intersections = []; absences = 595 characters, digest
       35f626e0ca25a627
 `);

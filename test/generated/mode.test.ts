@@ -39,6 +39,9 @@ const events = {
   'phases.assessed, control coordinated, isSynced false': {
     ...usual['phases.assessed'], control: 'coordinated', isSynced: false,
   },
+  'phases.assessed, control coordinated, runsFree true': {
+    ...usual['phases.assessed'], control: 'coordinated', runsFree: true,
+  },
   'phases.assessed, control fixed': { ...usual['phases.assessed'], control: 'fixed' },
   'phases.assessed, control shared': { ...usual['phases.assessed'], control: 'shared' },
   'phases.assessed, detection absent, hasPlan false': {
@@ -49,6 +52,9 @@ const events = {
   },
   'phases.assessed, detection absent, keepsTimetable true': {
     ...usual['phases.assessed'], detection: 'absent', keepsTimetable: true,
+  },
+  'phases.assessed, detection absent, runsFree true': {
+    ...usual['phases.assessed'], detection: 'absent', runsFree: true,
   },
   'phases.assessed, detection external': { ...usual['phases.assessed'], detection: 'external' },
   'phases.assessed, detection lost': { ...usual['phases.assessed'], detection: 'lost' },
@@ -180,6 +186,13 @@ given('a node', `
     says mode.changed {mode: actuated, reason: noClusterTime}
     greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noClusterTime;
       interrupt.reason = null; reported.mode = actuated; reported.reason = noClusterTime
+  phases.assessed, control coordinated, runsFree true → timing.actuated & limit.freePlan & interrupt.none
+    says mode.changed {mode: actuated, reason: freePlan}
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = freePlan; interrupt.reason
+      = null; reported.mode = actuated; reported.reason = freePlan
+  phases.assessed, detection absent, runsFree true → interrupt.none
+    says mode.changed {mode: free, reason: noSensors}
+    interrupt.reason = null; reported.reason = noSensors
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
@@ -284,6 +297,14 @@ given('a node; phases.assessed', `
     says mode.changed {mode: actuated, reason: noClusterTime}
     greens.mode = actuated; greens.sensorMode = actuated; limit.reason = noClusterTime;
       reported.mode = actuated; reported.reason = noClusterTime
+  phases.assessed, control coordinated, runsFree true → timing.actuated & limit.freePlan
+    says mode.changed {mode: actuated, reason: freePlan}
+    greens.mode = actuated; greens.sensorMode = actuated; limit.reason = freePlan; reported.mode =
+      actuated; reported.reason = freePlan
+  phases.assessed, detection absent, runsFree true → timing.free & limit.noSensors
+    says mode.changed {mode: free, reason: noSensors}
+    greens.mode = free; greens.sensorMode = null; limit.reason = noSensors; reported.mode = free;
+      reported.reason = noSensors
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.sensorMode = null; greens.runsProgram = true;
@@ -350,6 +371,10 @@ given('a node; phases.assessed, control shared', `
     says mode.changed {mode: dark, reason: override}
     greens.mode = adaptive; greens.sensorMode = adaptive; interrupt.mode = dark; interrupt.reason =
       override; reported.mode = dark; reported.reason = override
+  phases.assessed, detection absent, runsFree true → timing.free & limit.noSensors & interrupt.none
+    says mode.changed {mode: free, reason: noSensors}
+    greens.mode = free; limit.reason = noSensors; interrupt.mode = null; interrupt.reason = null;
+      reported.mode = free; reported.reason = noSensors
   phases.assessed, detection absent, keepsTimetable true → timing.timetable & limit.noSensors & interrupt.none
     says mode.changed {mode: coordinated, reason: noSensors}
     greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
@@ -413,6 +438,9 @@ given('a node; phases.assessed, control actuated', `
   phases.assessed, control coordinated, isSynced false → limit.noClusterTime
     says mode.changed {mode: actuated, reason: noClusterTime}
     limit.reason = noClusterTime; reported.reason = noClusterTime
+  phases.assessed, control coordinated, runsFree true → limit.freePlan
+    says mode.changed {mode: actuated, reason: freePlan}
+    limit.reason = freePlan; reported.reason = freePlan
 `);
 
 given('a node; phases.assessed, control coordinated', `
@@ -547,13 +575,31 @@ given('a node; phases.assessed, control coordinated, isSynced false', `
   phases.assessed, control coordinated, isSynced false → stays
 `);
 
-given('a node; phases.assessed, detection absent, keepsTimetable true', `
-  in timing.timetable & limit.noSensors & interrupt.none
-  phases.assessed, detection absent, keepsTimetable true → stays
+given('a node; phases.assessed, control coordinated, runsFree true', `
+  in timing.actuated & limit.freePlan & interrupt.none
+  phases.assessed, control coordinated, runsFree true → stays
+`);
+
+given('a node; phases.assessed, detection absent, runsFree true', `
+  in timing.free & limit.noSensors & interrupt.none
+  phases.assessed, detection absent, runsFree true → stays
+  phases.assessed, detection absent, keepsTimetable true → timing.timetable
+    says mode.changed {mode: coordinated, reason: noSensors}
+    greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
+      reported.mode = coordinated
   phases.assessed, detection absent, isSynced false → timing.fixed
     says mode.changed {mode: fixed, reason: noSensors}
-    greens.mode = fixed; greens.runsProgram = null; greens.followsPlannedProgram = null;
-      reported.mode = fixed
+    greens.mode = fixed; reported.mode = fixed
+  phases.assessed, detection absent, hasPlan false → stays
+`);
+
+given('a node; phases.assessed, detection absent, keepsTimetable true', `
+  in timing.timetable & limit.noSensors & interrupt.none
+  phases.assessed, detection absent, runsFree true → timing.free
+    says mode.changed {mode: free, reason: noSensors}
+    greens.mode = free; greens.runsProgram = null; greens.followsPlannedProgram = null;
+      reported.mode = free
+  phases.assessed, detection absent, keepsTimetable true → stays
   phases.assessed, detection absent, hasPlan false → timing.free
     says mode.changed {mode: free, reason: noSensors}
     greens.mode = free; greens.runsProgram = null; greens.followsPlannedProgram = null;
@@ -566,14 +612,5 @@ given('a node; phases.assessed, detection absent, isSynced false', `
     says mode.changed {mode: shared, reason: sharedIntersection}
     limit.reason = null; interrupt.mode = shared; interrupt.reason = sharedIntersection;
       reported.mode = shared; reported.reason = sharedIntersection
-  phases.assessed, detection absent, keepsTimetable true → timing.timetable
-    says mode.changed {mode: coordinated, reason: noSensors}
-    greens.mode = coordinated; greens.runsProgram = true; greens.followsPlannedProgram = true;
-      reported.mode = coordinated
   phases.assessed, detection absent, isSynced false → stays
-`);
-
-given('a node; phases.assessed, detection absent, hasPlan false', `
-  in timing.free & limit.noSensors & interrupt.none
-  phases.assessed, detection absent, hasPlan false → stays
 `);

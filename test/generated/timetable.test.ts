@@ -44,6 +44,16 @@ const state = {
     ],
   },
 };
+const plans = {
+  id: 'x', cycleS: 6,
+  intersections: [
+    {
+      id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+      splits: [{ stage: 'x', splitS: 1 }],
+    },
+  ],
+  hours: { from: 'a', to: 'x', days: ['x'] },
+};
 
 const starts = {
   'a node': {
@@ -121,21 +131,7 @@ const usual = {
   'clock.told': {
     type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'], wallMs: 0, isUnconfirmed: true,
   },
-  'enrolment.replanned': {
-    type: 'enrolment.replanned',
-    plans: [
-      {
-        id: 'x', cycleS: 6,
-        intersections: [
-          {
-            id: 'x', cycleS: 6, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
-            splits: [{ stage: 'x', splitS: 1 }],
-          },
-        ],
-        hours: { from: 'a', to: 'x', days: ['x'] },
-      },
-    ],
-  },
+  'enrolment.replanned': { type: 'enrolment.replanned', plans: [plans], intersections: ['x'] },
   'replica.committed': {
     type: 'replica.committed', index: 1, term: 1,
     command: {
@@ -164,6 +160,8 @@ const events = {
   'clock.told, no isUnconfirmed, no today, no wallMs, no yester': {
     type: 'clock.told', minute: 480,
   },
+  'enrolment.replanned, intersections none': { ...usual['enrolment.replanned'], intersections: [] },
+  'enrolment.replanned, no intersections': { type: 'enrolment.replanned', plans: [plans] },
   'timebase.changed, no local, source host': { type: 'timebase.changed', source: 'host' },
   'timebase.changed, source leader': { ...usual['timebase.changed'], source: 'leader' },
 };
@@ -179,8 +177,13 @@ given('a node', `
     choice = null; count = 0; hasLocalTime = false
     leaderless of leaderless.waiting in 60000 ms
   enrolment.replanned → stays
-    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x, days: [x]}}]
+    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
+      days: [x]}}]; filedIntersections = [x]
+  enrolment.replanned, no intersections → stays
+    filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
+      days: [x]}}]
   timebase.changed → stays; hasLocalTime = true
   timebase.changed, source leader → following
     handover of following in 70000 ms; no leaderless of leaderless.waiting
@@ -211,6 +214,7 @@ given('a node of a shared intersection', `
 given('a node; enrolment.replanned', `
   in leaderless.waiting
   enrolment.replanned → stays
+  enrolment.replanned, intersections none → stays; filedIntersections = []
 `);
 
 given('a node; timebase.changed', `

@@ -21,6 +21,7 @@ import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import { type Pairs, withPair } from '../../../machines/collections/immutable-map.ts';
 import { validateCommand } from '../../../machines/replicated-state/apply-command.ts';
 import { hasCorridorPlan, isAutomaticPlan } from '../../../machines/replicated-state/plan-ids.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
@@ -248,7 +249,7 @@ export const corridorMachine = setup({
       assertEvent(event, 'corridor.look');
       const { plan, own, filed, corridor } = context;
       const { state, atMs, aheadMs } = event;
-      const active = state.plan;
+      const active = planOf(state);
       if (!isValid(plan, atMs) || !own || !active || aheadMs === null) return;
       const isIncluded = plan.districts.some(
         ({ district, intersections }) => district === filed.name && intersections.length > 0,
@@ -257,7 +258,7 @@ export const corridorMachine = setup({
       const id = `corridor:${corridor}.${plan.number}`;
       const desired = deriveDistrictPlan(id, { plan, own, filed, state, aheadMs });
       if (active.id === id && maxOffsetDifferenceS(active, desired) <= TOLERANCE_S) return;
-      const problems = validateCommand(state, { kind: 'plan.adopt', plan: desired });
+      const problems = validateCommand(state, createAdoptCommand(desired));
       if (problems.length > 0) enqueue.emit({ type: 'corridor.refuse', by: plan.by, problems });
       else enqueue.emit({ type: 'corridor.adopt', plan: desired });
     }),

@@ -26,6 +26,7 @@ import { type CorridorPart, type CorridorPlan, STOPS_MAX } from './corridor-mess
 /** The fields of the district file that are needed to coordinate signals with other districts. */
 export interface DistrictConfig {
   readonly name: string;
+  readonly intersections?: readonly { readonly id: string }[];
   readonly links: readonly Link[];
   readonly plans: readonly ConfiguredPlan[];
   readonly timetable?: Timetable;
@@ -52,6 +53,7 @@ export const computeOwnPlan = (
 ): Plan =>
   selectNextPlan({
     filed: resolveSchedule(district, state.timetable),
+    filedIntersections: district.intersections?.map(({ id }) => id),
     state,
     minute,
     days,
@@ -81,7 +83,10 @@ export const computeCorridorPart = (
   { intersections: planned, cycleS }: Plan,
   { state, others }: { readonly state: State; readonly others: readonly string[] },
 ): CorridorPart => {
-  const served = intersectionsOf(state);
+  // A free intersection has no cycle, so a corridor ends before it.
+  const served = intersectionsOf(state).filter(
+    ({ id }) => !planned.some((one) => one.id === id && one.free),
+  );
   const isLocal = (id: string) => served.some((one) => one.id === id);
   const borders = (filed.borders ?? []).filter(
     ({ district, from, to }) => others.includes(district) && (isLocal(from) || isLocal(to)),
@@ -95,7 +100,10 @@ export const computeCorridorPart = (
   return {
     cycleS,
     intersections: served.filter(({ id }) => chosen.has(id)).sort(byId),
-    planned: planned.filter(({ id }) => chosen.has(id)).sort(byId),
+    planned: planned
+      .filter(({ id }) => chosen.has(id))
+      .map(({ free: _, ...timing }) => timing)
+      .sort(byId),
     links: filed.links.filter(({ from, to }) => chosen.has(from) && chosen.has(to)),
     borders: borders.filter(({ from, to }) => chosen.has(from) || chosen.has(to)),
   };
@@ -196,5 +204,11 @@ export const maxOffsetDifferenceS = (a: Plan, b: Plan): number => {
   );
 };
 
-const formatTiming = ({ cycleS, coordinated, fixedForceOffs, splits }: IntersectionPlan): string =>
-  JSON.stringify([cycleS, coordinated, fixedForceOffs, splits]);
+const formatTiming = ({
+  cycleS,
+  free,
+  coordinated,
+  fixedForceOffs,
+  splits,
+}: IntersectionPlan): string =>
+  JSON.stringify([cycleS, !!free, coordinated, fixedForceOffs, splits]);

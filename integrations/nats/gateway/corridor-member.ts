@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { type Actor, createActor } from 'xstate';
 import { createLocalTimeConverter, getDayNames } from '../../../actors/bus/clock.ts';
+import { createAdoptCommand } from '../../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';
@@ -111,7 +112,7 @@ export class CorridorMember {
     if (this.#isAdopting) return;
     this.#isAdopting = true;
     try {
-      const { index } = await this.#options.observer.commit({ kind: 'plan.adopt', plan });
+      const { index } = await this.#options.observer.commit(createAdoptCommand(plan));
       this.#log(`plan ${plan.id} committed as entry ${index}`);
     } catch (error) {
       this.#log((error as Error).message);

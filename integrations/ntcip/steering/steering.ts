@@ -86,7 +86,9 @@ export const findMode = ({
   plan,
   offsetMs,
 }: Context): SteeringMode | null => {
-  const hasPlan = plan !== null && offsetMs !== null;
+  // The controller has actuated control of its own, so free operation needs no steering.
+  if (plan?.free && intersection.control === 'coordinated') return null;
+  const hasPlan = plan !== null && !plan.free && offsetMs !== null;
   if (hasPlan && (intersection.control === 'coordinated' || !expected)) return 'coordinated';
   return expected ? 'adaptive' : null;
 };

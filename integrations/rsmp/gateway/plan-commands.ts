@@ -3,11 +3,13 @@
  * district file, changing the timings of the active plan, and returning plan selection to the
  * leader.
  */
+
 import { applyPlanChanges, type PlanChanges } from '../../../machines/coordination/plan-changes.ts';
 import { intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
 import { deriveFrom } from '../../../machines/replicated-state/derived-commands.ts';
 import { isAutomaticPlan, markPlanReleased } from '../../../machines/replicated-state/plan-ids.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
@@ -20,8 +22,6 @@ export interface PlanContext {
   readonly numbers: DistrictNumbers;
   readonly state: State;
 }
-
-const adopt = (plan: Plan): Command => ({ kind: 'plan.adopt', plan });
 
 /**
  * Returns the command that activates the plan with this number, or undefined if that plan is
@@ -43,7 +43,7 @@ export const buildActivatePlanCommand = (
   const active = state.plan;
   return active && !isAutomaticPlan(active) && basePlanId(active) === plan.id
     ? undefined
-    : adopt(plan);
+    : createAdoptCommand(plan);
 };
 
 /**
@@ -51,9 +51,11 @@ export const buildActivatePlanCommand = (
  * is forced.
  */
 export const buildReleasePlanCommand = ({
-  state: { plan },
-}: Pick<PlanContext, 'state'>): Command | undefined =>
-  plan && !isAutomaticPlan(plan) ? adopt(markPlanReleased(plan)) : undefined;
+  state,
+}: Pick<PlanContext, 'state'>): Command | undefined => {
+  const plan = planOf(state);
+  return plan && !isAutomaticPlan(plan) ? createAdoptCommand(markPlanReleased(plan)) : undefined;
+};
 
 export interface PlanChangeRequest extends PlanContext {
   /**
@@ -66,7 +68,7 @@ export interface PlanChangeRequest extends PlanContext {
 /** Returns the command that changes the timings of the active plan. */
 export const buildChangePlanCommand = (number: number, change: PlanChangeRequest): Command => {
   const { district, numbers, state, changes } = change;
-  const { plan } = state;
+  const plan = planOf(state);
   if (!plan) throw new OperatorError('No time plan is active yet');
   const activeNumber = numberOfPlan(numbers, plan);
   if (number !== activeNumber) {
@@ -83,5 +85,5 @@ export const buildChangePlanCommand = (number: number, change: PlanChangeRequest
   );
   const [problem] = checkPlan(changed, intersections);
   if (problem) throw new OperatorError(`Invalid time plan: ${problem.message}`);
-  return { kind: 'plan.adopt', plan: changed, ...deriveFrom(plan) };
+  return { ...createAdoptCommand(changed), ...deriveFrom(state.plan) };
 };

@@ -2,11 +2,13 @@
  * Converts the plans of a district to SXL time plans, which contain the timings of one
  * intersection.
  */
+
 import { planNameOf } from '../../../machines/replicated-state/plan-ids.ts';
-import { computePrecedence, type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
+import { type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
 import type { TimePlan, TimeTableEntry } from '../exchange-list/controller.ts';
 
 /**
@@ -82,12 +84,8 @@ export const buildWeekSchedule = (
   const minutes = [...new Set([0, ...boundaries])]
     .sort((a, b) => a - b)
     .filter((m) => m < MINUTES_PER_DAY);
-  const dueAt = (minute: number, days: Days): number | undefined => {
-    const due = scheduledPlans
-      .map(({ id, hours }) => ({ id, rank: computePrecedence(hours, minute, days) ?? -1 }))
-      .reduce((best, one) => (one.rank > best.rank ? one : best), { id: '', rank: -1 });
-    return numbers.plans.get(due.id);
-  };
+  const dueAt = (minute: number, days: Days): number | undefined =>
+    numbers.plans.get(findScheduledPlan(plans, minute, days)?.id ?? '');
   return Array.from({ length: 7 }, (_, day) => {
     const dayName = (k: number) => WEEKDAYS[(day + 1 + k + 7) % 7] ?? '';
     const days = { today: [dayName(0)], yesterday: [dayName(-1)] };

@@ -13,9 +13,9 @@ import type { PlanContext } from './plan-commands.ts';
 import { buildWeekSchedule } from './time-plans.ts';
 
 export const getCurrentTables = (
-  district: Pick<District, 'plans'>,
+  district: Pick<District, 'plans' | 'timetable'>,
   numbers: DistrictNumbers,
-  { timetable }: Pick<State, 'timetable'>,
+  { timetable = district.timetable }: Pick<State, 'timetable'>,
 ): WeekTables => {
   if (!timetable) return buildWeekTables(buildWeekSchedule(district, numbers));
   const toNumberedEntry = ({

@@ -10,7 +10,7 @@
 
 import { stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Stage } from '../../../protocol/district/district.ts';
-import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { followsPlan, greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { withRule } from '../../intersection-model/green-reasons.ts';
 import {
   createGreenTimes,
@@ -24,7 +24,7 @@ import {
   withoutGroups,
 } from '../../intersection-model/walks.ts';
 import { activePriority } from '../stages/preemption-calls.ts';
-import { type ControllerState, findPlan, followsPlan } from '../stages/splits.ts';
+import { type ControllerState, findPlan } from '../stages/splits.ts';
 import {
   carriesTurn,
   changeStage,
@@ -242,9 +242,11 @@ const applyChoice = (
   return canWait ? null : { ...next, fromMs: Math.max(next.fromMs, green.fromMs) };
 };
 
-/** Returns the field that names the plan of a green, unless it is the intersection's program. */
+/** Returns the field that names the plan of a green, unless it is a program or runs free. */
 export const planFieldOf = ({ plan, intersection }: ControllerState) =>
-  plan && followsPlan(intersection) ? { plan: plan.id } : {};
+  plan && followsPlan(intersection) && !findPlan({ plan, intersection })?.free
+    ? { plan: plan.id }
+    : {};
 
 /**
  * Returns the green that follows the current one, or that starts at `fromMs` after all-red. It

@@ -2,12 +2,14 @@
  * The state of the controller at a sensor update, and the timing of the stage changes that it may
  * send then. Pure helper functions for `sensor-control.ts` and `green-rules.ts`.
  */
+
 import type { Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { hasGreenAfter, lastGreenOf, openGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { endWalksAtMinimum } from '../../intersection-model/walks.ts';
+import { applyFreeTiming } from '../actuated/free-operation.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TimedView, TrafficView } from '../planner/planner-input.ts';
 import { listTransitArrivals } from '../plans/transit-priority.ts';
@@ -40,8 +42,9 @@ export interface DueChange {
 }
 
 export const createUpdate = (state: ControllerState, current: Green, at: number): Update | null => {
-  const { intersection, expected, walks } = state;
+  const { expected, walks } = state;
   if (!expected) return null;
+  const intersection = applyFreeTiming(state);
   const transit = listTransitArrivals(state.calls, at);
   const atMs = at + COMMAND_LEAD_MS;
   const mainStreet = findMainStreet(state);

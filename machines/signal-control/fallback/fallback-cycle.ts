@@ -16,7 +16,7 @@ import {
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import { greenGroupsOf } from '../../../protocol/district/queries.ts';
+import { followsPlan, greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { findFallbackWarnings } from '../../../protocol/district/sequence-limit.ts';
 import {
   type GreenTimes,
@@ -35,7 +35,7 @@ import {
 } from '../plans/filed-timing.ts';
 import { ownProgramOf } from '../plans/own-program.ts';
 import { decideNext, firstGreen } from '../plans/stage-choice.ts';
-import { type ControllerState, cycleMsOf, findPlan, followsPlan } from '../stages/splits.ts';
+import { type ControllerState, cycleMsOf, findPlan } from '../stages/splits.ts';
 
 /** Factors for the splits of a plan that has no room to serve every crossing in every cycle. */
 const STRETCH_FACTORS = [1.1, 1.25, 1.5, 2];

@@ -98,10 +98,6 @@ export interface Split {
   readonly greenMs?: number;
 }
 
-/** True if the intersection's control mode follows the district's plans. */
-export const followsPlan = ({ control = 'adaptive' }: Pick<Intersection, 'control'>): boolean =>
-  control === 'adaptive' || control === 'coordinated';
-
 const programPlans = new WeakMap<Intersection, Plan | null>();
 
 /**

@@ -48,6 +48,7 @@ export const coordination: EventDomain = {
     committedEvent(admit('b', soleIntersection), 2, Number(term)),
     committedEvent({ kind: 'plan.adopt', plan }, 3, Number(term)),
     committedEvent({ kind: 'plan.adopt', plan: markPlanReleased(plan) }, 3, Number(term)),
+    committedEvent({ kind: 'timetable.set' }, 3, Number(term)),
     ...((state as { members: readonly unknown[] }).members.length > 0
       ? [committedEvent({ kind: 'district.dismiss', node: 'b' }, 4, Number(term))]
       : []),

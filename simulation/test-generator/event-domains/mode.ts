@@ -37,6 +37,8 @@ const changes: readonly Partial<Conditions>[] = [
   { hasMispredicted: true },
   { control: 'coordinated', hasPlan: false },
   { control: 'coordinated', isSynced: false },
+  { control: 'coordinated', runsFree: true },
+  { detection: 'absent', runsFree: true },
   { detection: 'absent', keepsTimetable: true },
   { detection: 'absent', isSynced: false },
   { detection: 'absent', hasPlan: false },

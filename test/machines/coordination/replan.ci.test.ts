@@ -1,8 +1,10 @@
 /** Tests when measured traffic or the time of day causes the leader to propose a new plan. */
+
 import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../machines/coordination/coordination.ts';
 import { selectNextPlan } from '../../../machines/coordination/plan-selection.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Command, Member } from '../../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { lan } from '../../../protocol/district/timing.ts';
@@ -71,7 +73,8 @@ const startLeader = (plan: Plan | undefined, ...filed: ConfiguredPlan[]) => {
     index += 1;
     handle(runner.send({ type: 'replica.committed', index, term: 2, command }));
   };
-  const state = { voters: [], members, ...(plan && { plan }) };
+  const current = members.map((one) => ({ ...one, features: [...NODE_FEATURES] }));
+  const state = { voters: [], members: current, ...(plan && { plan }) };
   runner.send({ type: 'replica.restored', index, term: 1, state });
   runner.send({ type: 'election.elected', leader: 'n1', term: 2 });
   commit({ kind: 'term.open', leader: 'n1' });

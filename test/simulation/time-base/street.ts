@@ -22,5 +22,6 @@ export const createStreet = (
       }
     },
   });
-  return { simulation, ends };
+  const isGreen = (intersection: string, group: string) => wasGreen.has(`${intersection} ${group}`);
+  return { simulation, ends, isGreen };
 };

@@ -63,3 +63,27 @@ export const createTown = ({ count, timeZone, hours }: TownOptions): District =>
   intersections: Array.from({ length: count }, (_, k) => createIntersection(k)),
   plans: [createPlan('usual', 28, count), { ...createPlan('rush', 34, count), hours }],
 });
+
+export const FREE_SPLITS_S = { ns: 29, ew: 12 };
+
+/** The plan `night`, under which every intersection runs free. */
+export const createFreePlan = (count: number): ConfiguredPlan => ({
+  id: 'night',
+  cycleS: FREE_SPLITS_S.ns + FREE_SPLITS_S.ew,
+  intersections: Array.from({ length: count }, (_, k) => ({
+    id: `x${k + 1}`,
+    free: true,
+    offsetS: 0,
+    splits: Object.entries(FREE_SPLITS_S).map(([stage, splitS]) => ({ stage, splitS })),
+  })),
+});
+
+/** Returns the district file as it was before the last intersection was built. */
+export const withoutLast = (district: District): District => ({
+  ...district,
+  intersections: district.intersections.slice(0, -1),
+  plans: district.plans.map((plan) => ({
+    ...plan,
+    intersections: plan.intersections.slice(0, -1),
+  })),
+});
