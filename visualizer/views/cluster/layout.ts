@@ -45,24 +45,33 @@ const HEADING_PX = 42;
 const RING_HEIGHT_PX = 310;
 /** Three nodes need less, which leaves room for their table. */
 const TRIANGLE_HEIGHT_PX = 240;
+const STACKED_TRIANGLE_PX = 160;
 /** The ring is lower if small boxes and their caption follow. */
 const CAPTION_PX = 28;
 
 /** Returns the narrowest area that leaves room for arrows between the nodes of a ring. */
-const findMinimumWidth = ({ ring: { length } }: GroupPlan): number => {
+const findRoomyWidth = ({ ring: { length } }: GroupPlan): number => {
   const columns = length <= 2 ? 1 : length <= 4 ? 2.6 : length <= 7 ? 3 : 4;
   return columns * CARD.width + 2 * PADDING_PX + (length <= 2 ? 30 : 0);
 };
+
+/** Returns the narrowest area in which the cards do not overlap. */
+const findTightWidth = ({ ring: { length } }: GroupPlan): number =>
+  (length <= 2 ? CARD.width : 2 * CARD.width + 4) + 2 * PADDING_PX;
+
+const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
 
 /** Returns how many nodes a ring can hold at this width. */
 export const findRingCapacity = (width: number): number => (width >= 470 ? 9 : 7);
 
 export const layOut = (groups: readonly GroupPlan[], width: number): Layout => {
-  const minimums = groups.map(findMinimumWidth);
-  const total = minimums.reduce((sum, one) => sum + one, 0);
   const room = width - GAP_PX * (groups.length - 1);
+  // Short arrows are better than a group below the edge of the view.
+  const roomy = groups.map(findRoomyWidth);
+  const minimums = sum(roomy) <= room ? roomy : groups.map(findTightWidth);
+  const total = sum(minimums);
   const isStacked = total > room;
-  const count = groups.reduce((sum, { ring, small }) => sum + ring.length + small.length, 0);
+  const count = sum(groups.map(({ ring, small }) => ring.length + small.length));
   const fullHeight = count <= 3 ? TRIANGLE_HEIGHT_PX : RING_HEIGHT_PX;
   const places = new Map<string, Place>();
   const areas: Area[] = [];
@@ -73,7 +82,8 @@ export const layOut = (groups: readonly GroupPlan[], width: number): Layout => {
     const areaWidth = isStacked ? width : (room * (minimums[k] ?? 0)) / total;
     const isFlat = isStacked && groups.length > 1 && group.ring.length <= 2;
     const captionPx = group.small.length > 0 ? CAPTION_PX : 0;
-    const ringHeight = isFlat ? CARD.height : fullHeight - captionPx;
+    const isLow = isStacked && groups.length > 1 && group.ring.length === 3;
+    const ringHeight = isFlat ? CARD.height : isLow ? STACKED_TRIANGLE_PX : fullHeight - captionPx;
     const ring = {
       x,
       y: y + HEADING_PX,
