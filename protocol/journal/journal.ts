@@ -235,9 +235,19 @@ export const journalTable = {
   /**
    * An error or warning for operators. A line whose `node` field is `city` instead records a fault
    * that was injected by a simulation or from the web UI of `greenwave up`. For example, `cut n1 →
-   * n2` records a broken network link.
+   * n2` records a broken network link. With `violation`, it records why a simulation has stopped.
    */
-  error: Type.Object({ ...common, kind: Type.Literal('error'), message: text }),
+  error: Type.Object({
+    ...common,
+    kind: Type.Literal('error'),
+    message: text,
+    violation: Type.Optional(
+      Type.Object(
+        { invariant: text, nodes: Type.Array(text) },
+        { description: 'The name of the violated invariant, and the nodes that are involved.' },
+      ),
+    ),
+  }),
   /**
    * One of the node's alarms was raised (`raised`), acknowledged (`acknowledged`) or cleared
    * (`ended`). `by` names the operator who acknowledged the alarm.
@@ -367,7 +377,7 @@ export type JournalLine = CommonFields &
     | ({ kind: 'state'; machine: string; value: unknown } & CauseField)
     | ({ kind: 'log' } & LogTail)
     | { kind: 'refused'; reason: string; code?: string; peer?: string }
-    | { kind: 'error'; message: string }
+    | { kind: 'error'; message: string; violation?: { invariant: string; nodes: string[] } }
     | ({ kind: 'alarm' } & Omit<AlarmChange, 'node'>)
     | {
         kind: 'process';

@@ -22,13 +22,14 @@ export interface ClusterRecord {
   /** The node id and incarnation of each term's leader. */
   readonly leaders: Map<number, string>;
   readonly votes: Map<string, string>;
-  readonly committed: Map<number, { term: number; inTerm: number; command: string }>;
+  /** `node` is the first node that committed the entry. */
+  readonly committed: Map<number, { term: number; inTerm: number; command: string; node?: string }>;
   lastCommitted: number;
   /**
-   * For each log entry, the hash of its command and the term of the preceding entry. Keyed by index
-   * and term.
+   * For each log entry, the hash of its command, the term of the preceding entry, and the first node
+   * that had it. Keyed by index and term.
    */
-  readonly entries: Map<number, { command: string; prevTerm: number }>;
+  readonly entries: Map<number, { command: string; prevTerm: number; node?: string }>;
   readonly states: Map<number, string>;
   /** The highest log index that a lease-based read has returned. */
   readTo: number;

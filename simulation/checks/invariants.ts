@@ -72,6 +72,8 @@ export interface Violation {
   readonly t: number;
   readonly node: string;
   readonly message: string;
+  /** The node whose earlier action `node` contradicts, if there is one. */
+  readonly peer?: string;
 }
 
 type Message = Extract<Emitted, { type: 'wire.send' }>['message'];
@@ -180,8 +182,8 @@ export class Invariants {
   }
 
   /** Records a violation at the current virtual time. */
-  violate(invariant: InvariantName, node: string, message: string): void {
-    this.violations.push({ invariant, t: this.#now(), node, message });
+  violate(invariant: InvariantName, node: string, message: string, peer?: string): void {
+    this.violations.push({ invariant, t: this.#now(), node, message, ...(peer && { peer }) });
   }
 
   #reportWaits(node: string, waits: readonly SafetyViolation[]): void {
@@ -242,20 +244,19 @@ export class Invariants {
     { leader, term }: { leader: string; term: number },
   ): void {
     const recorded = cluster.leaders.get(term);
+    const rival = recorded?.slice(0, recorded.lastIndexOf(' '));
     if (leader !== node.id) {
-      if (recorded === undefined || recorded.startsWith(`${leader} `)) return;
-      const message = `follows ${leader} in term ${term}, but the leader of that term is ${recorded}`;
-      this.violate('one leader a term', node.id, message);
+      if (rival === undefined || rival === leader) return;
+      const message = `follows ${leader} in term ${term}, but the leader of that term is ${rival}`;
+      this.violate('one leader a term', node.id, message, rival);
       return;
     }
     const leaderKey = `${node.id} ${node.incarnation}`;
     cluster.leaders.set(term, recorded ?? leaderKey);
     if (recorded !== undefined && recorded !== leaderKey) {
-      this.violate(
-        'one leader a term',
-        node.id,
-        `is the leader of term ${term}, but so was ${recorded}`,
-      );
+      const name = rival === node.id ? 'an earlier incarnation of it' : rival;
+      const message = `is the leader of term ${term}, but so was ${name}`;
+      this.violate('one leader a term', node.id, message, rival);
     }
     const missingEntry = describeMissingEntry(cluster, term, node.replica()?.log);
     if (missingEntry !== undefined) {
@@ -276,12 +277,12 @@ export class Invariants {
     const recorded = cluster.committed.get(index);
     if (!recorded) {
       const inTerm = node.replica()?.term ?? term;
-      cluster.committed.set(index, { term, inTerm, command: checksum });
+      cluster.committed.set(index, { term, inTerm, command: checksum, node: node.id });
       cluster.lastCommitted = Math.max(cluster.lastCommitted, index);
       if (command.kind === 'voters.change') dropConfigurationsBefore(cluster.configurations, index);
     } else if (recorded.term !== term || recorded.command !== checksum) {
-      const message = `committed entry ${index} of term ${term}, but an entry of term ${recorded.term} was already committed at that index`;
-      this.violate('committed is final', node.id, message);
+      const message = `committed entry ${index} of term ${term}, but an entry of term ${recorded.term} was already committed at that index by ${recorded.node}`;
+      this.violate('committed is final', node.id, message, recorded.node);
     }
   }
 
@@ -331,7 +332,7 @@ export class Invariants {
       const command = fingerprint(entry.command);
       const key = entryKeyOf(index, entry.term);
       const recorded = cluster.entries.get(key);
-      if (!recorded) cluster.entries.set(key, { command, prevTerm });
+      if (!recorded) cluster.entries.set(key, { command, prevTerm, node: node.id });
       else if (recorded.command !== command || recorded.prevTerm !== prevTerm) {
         const difference =
           recorded.command === command
@@ -340,7 +341,8 @@ export class Invariants {
         this.violate(
           'logs match',
           node.id,
-          `has entry ${index} of term ${entry.term} ${difference}`,
+          `has entry ${index} of term ${entry.term} ${difference}, unlike ${recorded.node}`,
+          recorded.node,
         );
         return;
       }

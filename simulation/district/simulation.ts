@@ -6,6 +6,7 @@
  * A node opens its transport asynchronously. After a node starts, `run` therefore waits for pending
  * promises before it advances time. No other part of a node awaits a promise.
  */
+
 import type { Stopwatch } from '../../actors/bus/bus.ts';
 import { concerns } from '../../machines/node.ts';
 import { assert } from '../../protocol/assert.ts';
@@ -17,6 +18,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type Faults, MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { Invariants } from '../checks/invariants.ts';
+import { createViolationLine } from '../checks/violation-line.ts';
 import { compiledNodeMachines } from '../stepper/compiled-copies.ts';
 import { faultNotes } from './fault-notes.ts';
 import { createDistrict } from './generated-district.ts';
@@ -152,6 +154,7 @@ export class Simulation {
   readonly #isolated = new Set<string>();
   #sides: readonly (readonly string[])[] = [];
   #isOpening = false;
+  #isViolationRecorded = false;
 
   constructor({ seed, district, network = {}, clocks, journal, ...rest }: SimulationOptions) {
     this.#seed = seed;
@@ -259,6 +262,10 @@ export class Simulation {
       this.counts.events += 1;
       if (this.#isOpening) await this.#awaitPromises();
     }
+    const [violation] = this.violations;
+    if (!violation || this.#isViolationRecorded) return;
+    this.#isViolationRecorded = true;
+    this.#journal?.(createViolationLine(violation));
   }
 
   /**

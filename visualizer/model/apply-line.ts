@@ -30,6 +30,7 @@ import { isLateObservation } from './faults.ts';
 import { updateNotes } from './notes.ts';
 import { markSilentNodes, stampLine } from './silence.ts';
 import { applyTraffic } from './traffic-view.ts';
+import { updateViolation } from './violation.ts';
 
 type LineOf<K extends JournalLine['kind']> = Extract<JournalLine, { kind: K }>;
 
@@ -41,6 +42,8 @@ export const applyLine = (district: DistrictView, line: JournalLine): void => {
   district.t = Math.max(district.t, line.t);
   district.episodes = updateEpisodes(district, line);
   district.notes = updateNotes(district, line);
+  const violation = updateViolation(district, line);
+  if (violation) district.violation = violation;
   applyByKind(district, line);
 };
 

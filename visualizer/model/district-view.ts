@@ -26,6 +26,7 @@ import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Episode } from './episodes.ts';
 import { faultFreeNetwork, type NetworkView } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
+import type { ViolationView } from './violation.ts';
 import { compareIds } from './wording.ts';
 
 /** Maximum numbers of log entries and notable events that are retained for display. */
@@ -228,6 +229,8 @@ export interface DistrictView {
   electedTerms?: Readonly<Record<string, number>>;
   /** The latest episodes that can be replayed, oldest first. */
   episodes: readonly Episode[];
+  /** The first violated invariant. */
+  violation?: ViolationView | undefined;
   /** Active alarms, as reported by each node. */
   alarms: readonly DistrictAlarm[];
   /** Operator overrides from the replicated log, including expired ones. */
@@ -402,6 +405,15 @@ export const leaderOf = ({ nodes }: Pick<DistrictView, 'nodes'>): NodeView | und
     if (roleOf(node) === 'leader' && node.term >= (leader?.term ?? 0)) leader = node;
   }
   return leader;
+};
+
+/** Returns the leaders of the highest term. There are several only if an invariant is violated. */
+export const listLeaders = (district: Pick<DistrictView, 'nodes'>): NodeView[] => {
+  const leader = leaderOf(district);
+  return [...district.nodes.values()].filter(
+    (node) =>
+      roleOf(node) === 'leader' && node.term === leader?.term && node.group === leader.group,
+  );
 };
 
 /** Returns the voters in the leader's log, or without a leader those that were reported last. */

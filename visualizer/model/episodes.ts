@@ -30,7 +30,8 @@ export const LATE_REPORT_MS = 4000;
 /**
  * The kinds of episode, from the weakest explanation to the strongest. An episode has the title of
  * the strongest that is recorded, so the loss of a leader is an election only once a term begins.
- * An `attempt` is an operator's command that is refused, or not committed so far.
+ * An `attempt` is an operator's command that is refused, or not committed so far. A `violation` is
+ * not recorded, but spans the episodes that led to it (`violation.ts`).
  */
 const KINDS = [
   'leaderLoss',
@@ -40,6 +41,7 @@ const KINDS = [
   'attempt',
   'command',
   'retirement',
+  'violation',
 ] as const;
 
 /** What the title of an episode names. A retirement has the consequences of a fault. */
@@ -52,7 +54,7 @@ export interface Episode {
   readonly fromMs: number;
   /** The log index of the command. */
   readonly index?: number;
-  /** When its last fault was recorded, or its command was committed. */
+  /** When its last fault was recorded, its command was committed, or the violation occurred. */
   readonly settledMs?: number;
   /** The faults that the title names: the first of each node, and each kind of network fault. */
   readonly faults?: readonly Incident[];
@@ -106,6 +108,7 @@ export const findEpisodeEnd = (episode: Episode, episodes: readonly Episode[]): 
     index,
     settledMs = index === undefined ? fromMs : Number.POSITIVE_INFINITY,
   } = episode;
+  if (episode.kind === 'violation') return settledMs + 1;
   const interruptions = episodes.filter(
     (one) => one.fromMs > settledMs && !isCommand(one) && one.kind !== 'leaderLoss',
   );

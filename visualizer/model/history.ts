@@ -110,6 +110,11 @@ export class History {
     return this.#lastMs;
   }
 
+  /** The violated invariant, whatever time is displayed. */
+  get violation(): DistrictView['violation'] {
+    return this.#latest.violation;
+  }
+
   /** Retains lines for at least this long from now on, within the limit on their number. */
   extendRetention(ms: number): void {
     this.#retentionMs = Math.max(this.#retentionMs, ms);

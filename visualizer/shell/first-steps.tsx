@@ -40,7 +40,7 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
   const frame = model.throttledFrame.value;
   const streets = frame?.district.streets;
   const corridor = useMemo(() => streets && findCorridors(streets)[0], [streets]);
-  if (!frame || !model.source.can('kill')) return null;
+  if (!frame || !model.can('kill')) return null;
   const { history } = frame;
   // The buttons name the present leader and faults, which would contradict the replayed step.
   if (model.replay.position.value) {

@@ -20,7 +20,7 @@ export const LinkPanel = ({ model, district, node }: Props) => {
   const [selectedPeer, setSelectedPeer] = useState('');
   const others = listPeers(district, node);
   const peer = others.includes(selectedPeer) ? selectedPeer : others[0];
-  if (peer === undefined || !model.source.can('cut')) return null;
+  if (peer === undefined || !model.can('cut')) return null;
   const { network } = district;
   const slow = network.slow.find(([from, to]) => from === node && to === peer);
   const endpoints = { from: node, to: peer };

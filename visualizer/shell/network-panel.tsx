@@ -4,7 +4,7 @@ import type { ViewModel } from '../view-model/view-model.ts';
 
 export const NetworkPanel = ({ model }: { model: ViewModel }) => {
   const network = model.throttledFrame.value?.district.network;
-  if (!model.source.can('weather') && !model.source.can('heal')) return null;
+  if (!model.can('weather') && !model.can('heal')) return null;
   const conditions = {
     loss: Math.round((network?.lossRatio ?? 0) * 100),
     latency: network?.latencyMsMax ?? 1,
@@ -59,7 +59,7 @@ export const NetworkPanel = ({ model }: { model: ViewModel }) => {
           Heal
         </button>
       </div>
-      <p class="faint">To partition the network, draw a line on the map (X).</p>
+      <p class="faint">To partition the network, press X on the map, and then draw a line.</p>
     </section>
   );
 };

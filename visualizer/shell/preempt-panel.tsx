@@ -29,7 +29,7 @@ const formatStop = ({ intersection, group }: Stop) => `${intersection} ${group}`
 export const PreemptPanel = ({ model, district, intersection }: Props) => {
   const found = district.streets.intersections.find(({ id }) => id === intersection);
   const [selectedGroup, setSelectedGroup] = useState('');
-  if (!found || !model.source.can('preempt')) return null;
+  if (!found || !model.can('preempt')) return null;
   const groups = found.groups.filter(({ kind }) => kind !== 'pedestrian').map(({ id }) => id);
   const group = groups.includes(selectedGroup) ? selectedGroup : (groups[0] ?? '');
   const stop = { intersection, group };

@@ -157,7 +157,7 @@ const NodeActions = ({ model, node: view }: { model: ViewModel; node: NodeView }
       isDisabled: false,
     },
   ];
-  const supported = actions.filter(({ action }) => model.source.can(action.kind));
+  const supported = actions.filter(({ action }) => model.can(action.kind));
   if (supported.length === 0) return null;
   return (
     <fieldset class="action-buttons" aria-label={`Fault injection for ${node}`}>

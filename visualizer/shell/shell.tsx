@@ -11,6 +11,7 @@ import { SidePanel } from './side-panel.tsx';
 import { StartUpBanner } from './start-up-banner.tsx';
 import { TimeBar } from './time-bar.tsx';
 import { TopBar } from './top-bar.tsx';
+import { ViolationBanner } from './violation-banner.tsx';
 
 interface Props {
   readonly model: ViewModel;
@@ -23,7 +24,7 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
   return (
     <div class="shell">
       <TopBar model={model} onNavigate={onNavigate} opener={opener} />
-      <DisconnectedBanner model={model} />
+      <ErrorBanner model={model} />
       <StartUpBanner model={model} />
       <main>
         {model.isMachinesOnly.value ? (
@@ -43,11 +44,11 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
 
 /**
  * A full-width banner that appears when the connection is lost, because the views are then out of
- * date.
+ * date. Otherwise its place is free for a violated invariant.
  */
-const DisconnectedBanner = ({ model }: { model: ViewModel }) => {
+const ErrorBanner = ({ model }: { model: ViewModel }) => {
   const connection = model.connection.value;
-  if (connection.state !== 'lost') return null;
+  if (connection.state !== 'lost') return <ViolationBanner model={model} />;
   return (
     <p class="link-line" role="alert">
       <strong>Disconnected.</strong> {connection.reason}. Showing the last known state.

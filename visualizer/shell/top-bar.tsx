@@ -6,7 +6,8 @@
 import { Icon } from '../elements/icon.tsx';
 import { listAlarmRows } from '../model/alarm-rows.ts';
 import { listClusters, viewCluster } from '../model/clusters.ts';
-import { countNodes, leaderOf, listActiveOrders } from '../model/district-view.ts';
+import { countNodes, listActiveOrders, listLeaders } from '../model/district-view.ts';
+import { formatIds } from '../model/wording.ts';
 import { districts, isDistrictName } from '../sources/districts.ts';
 import { parseSimulationQuery } from '../sources/simulation-link.ts';
 import { isServedLive, resolveLiveAddress, type SourceAddress } from '../sources/source-address.ts';
@@ -81,9 +82,11 @@ const Summary = ({ model }: { model: ViewModel }) => {
   // Controller event logs contain no nodes, and an inspector may see only some of them.
   if (model.source.logged || district.isMachinesOnly) return <p class="summary">{district.name}</p>;
   const clusters = listClusters(district);
-  const leader = leaderOf(
+  const leaders = listLeaders(
     clusters.length > 1 ? viewCluster(district, clusters[0]?.name) : district,
   );
+  const [leader] = leaders;
+  const names = `${leaders.length > 1 ? 'leaders' : 'leader'} ${formatIds(leaders.map(({ node }) => node))}`;
   const alarms = listAlarmRows(district);
   const overridden = [
     ...new Set(listActiveOrders(district).map((order) => order.intersection)),
@@ -105,7 +108,7 @@ const Summary = ({ model }: { model: ViewModel }) => {
           </span>
           {clusters.length > 1 && <span class="fact warn">{clusters.length} clusters</span>}
           <span class={leader ? 'fact leader' : 'fact warn'} data-leader={leader?.node ?? ''}>
-            {leader ? `★ leader ${leader.node}, term ${leader.term}` : '… no leader'}
+            {leader ? `★ ${names}, term ${leader.term}` : '… no leader'}
           </span>
         </>
       )}

@@ -65,8 +65,8 @@ export type WorkerResponse =
       readonly kind: 'ran';
       readonly nowMs: number;
       readonly lines: readonly JournalLine[];
-      /** Set if an invariant was violated, which stops the simulation. */
-      readonly violation?: string;
+      /** True if an invariant was violated, which stops the simulation. */
+      readonly hasStopped?: boolean;
     }
   | {
       readonly kind: 'acted';

@@ -13,6 +13,7 @@ import { createPreemptCommand, planRouteLegs } from '../../protocol/cluster/rout
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
+import type { Violation } from '../../simulation/checks/invariants.ts';
 import { faultNotes } from '../../simulation/district/fault-notes.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { createSimulation, type Simulation } from '../../simulation/district/simulation.ts';
@@ -96,10 +97,9 @@ export class SimulationRun {
     return this.#simulation.now();
   }
 
-  /** The first invariant violation, if any. A violation stops the simulation. */
-  get violation(): string | undefined {
-    const [first] = this.#simulation.violations;
-    return first && JSON.stringify(first);
+  /** The first invariant violation, if any. It stops the simulation, and is its last journal line. */
+  get violation(): Violation | undefined {
+    return this.#simulation.violations[0];
   }
 
   /** Returns the journal lines produced since the previous call. */

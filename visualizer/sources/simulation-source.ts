@@ -31,7 +31,6 @@ const STEP_BUDGET_MS = 250;
 export class SimulationSource implements Source {
   readonly kind = 'city';
   readonly title: string;
-  readonly readOnly = undefined;
   readonly clock: SimulationClock;
   /** Absent for the user's own file, which a link cannot contain. */
   readonly linkTo?: (atMs: number) => string;
@@ -47,6 +46,7 @@ export class SimulationSource implements Source {
   #lastTicket = 0;
   #isReady = false;
   #isClosed = false;
+  #hasStopped = false;
   #lastFrameMs: number | undefined;
 
   constructor(spec: SimulationSpec) {
@@ -61,6 +61,10 @@ export class SimulationSource implements Source {
       },
       step: (ms) => this.#send({ kind: 'run', ms }),
     };
+  }
+
+  get readOnly(): string | undefined {
+    return this.#hasStopped ? 'the simulation has stopped' : undefined;
   }
 
   open(listener: SourceListener): void {
@@ -82,7 +86,7 @@ export class SimulationSource implements Source {
   }
 
   can(): boolean {
-    return true;
+    return !this.#hasStopped;
   }
 
   act(action: Action): Promise<void> {
@@ -149,12 +153,10 @@ export class SimulationSource implements Source {
       this.#isReady = true;
       listener.onLines(message.lines);
       listener.onTimeAdvanced(message.nowMs);
-      if (message.violation === undefined) return;
-      listener.onConnectionState({
-        state: 'lost',
-        reason: `The simulation stopped after an invariant violation: ${message.violation}`,
-      });
-      this.close();
+      if (!message.hasStopped) return;
+      // The worker stays, because it has the contexts and the contents of the messages.
+      this.#hasStopped = true;
+      listener.onConnectionState({ state: 'ended' });
     } else if (message.kind === 'queryResult') {
       this.#pendingQueries.get(message.ticket)?.(message.context);
       this.#pendingQueries.delete(message.ticket);
@@ -169,7 +171,7 @@ export class SimulationSource implements Source {
    * has completed.
    */
   #onAnimationFrame = (atMs: number): void => {
-    if (this.#isClosed) return;
+    if (this.#isClosed || this.#hasStopped) return;
     requestAnimationFrame(this.#onAnimationFrame);
     const elapsedMs = Math.min(FRAME_MS_MAX, atMs - (this.#lastFrameMs ?? atMs));
     if (!this.#isReady && this.#lastFrameMs !== undefined) return;

@@ -21,9 +21,8 @@ const send = (message: WorkerResponse) => postMessage(message);
 let run: SimulationRun | undefined;
 
 const createProgressReport = (simulation: SimulationRun): WorkerResponse => {
-  const { violation } = simulation;
-  const common = { kind: 'ran' as const, nowMs: simulation.nowMs, lines: simulation.takeLines() };
-  return violation === undefined ? common : { ...common, violation };
+  const hasStopped = simulation.violation !== undefined;
+  return { kind: 'ran', nowMs: simulation.nowMs, lines: simulation.takeLines(), hasStopped };
 };
 
 const start = async (spec: SimulationSpec): Promise<void> => {
@@ -31,7 +30,7 @@ const start = async (spec: SimulationSpec): Promise<void> => {
   send({ kind: 'began', opening: run.snapshot });
   for (const { atMs, deed: action } of spec.done) {
     await fastForward(run, atMs);
-    run.act(action);
+    if (run.violation === undefined) run.act(action);
   }
   // Journal timestamps are whole milliseconds, so advance the simulation to the end of the
   // requested millisecond.

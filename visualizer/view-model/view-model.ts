@@ -8,7 +8,7 @@
  */
 import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import type { Action } from '../model/actions.ts';
+import type { Action, ActionKind } from '../model/actions.ts';
 import type { DistrictView } from '../model/district-view.ts';
 import type { Episode } from '../model/episodes.ts';
 import { History } from '../model/history.ts';
@@ -193,6 +193,11 @@ export class ViewModel implements SourceListener {
   setSpeed(speed: number): void {
     this.speed.value = speed;
     if (!this.replay.position.value) this.#setMode(this.mode.value);
+  }
+
+  /** True if the source takes such actions now. A component that asks is updated when that changes. */
+  can(kind: ActionKind): boolean {
+    return this.connection.value.state === 'open' && this.source.can(kind);
   }
 
   /** Performs an action and displays its result as a notice. */

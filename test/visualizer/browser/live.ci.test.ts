@@ -38,6 +38,7 @@ test('the web UI shows five intersections and one leader, kills it, shows the ne
   const { up, url } = await startUp(5, 13);
   const { page, errors } = await open(fixture.browser, url);
   const former = await waitForLeader(page);
+  await page.getByRole('button', { name: 'Partition the network' }).waitFor();
   // Wait until every intersection reports its lamps and at least one shows green.
   await page.waitForFunction(() => {
     const texts = [...document.querySelectorAll('[data-intersection]')].map(

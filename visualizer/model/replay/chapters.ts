@@ -22,6 +22,7 @@ const TITLES = [
   'Replication',
   'New voters',
   'Result',
+  'Violation',
 ] as const;
 type Title = (typeof TITLES)[number] | 'Shutdown';
 
@@ -44,6 +45,7 @@ const TITLES_BY_KIND: Partial<Record<Step['kind'], Title>> = {
   omission: 'Result',
   uncommitted: 'Result',
   signals: 'Result',
+  violation: 'Violation',
 };
 
 /** The kinds of step with which the story begins anew. */
@@ -63,6 +65,8 @@ const rankOf = (title: string | undefined): number =>
 export const listChapters = (steps: readonly Step[], { kind }: Episode): Chapter[] => {
   const chapters: Chapter[] = [];
   for (const [start, step] of steps.entries()) {
+    // The replay of a violation leaves out its first steps, not its last.
+    if (kind === 'violation' && step.kind === 'omission') continue;
     const [title, current] = [titleOf(step), chapters.at(-1)?.title];
     if (!title || title === current) continue;
     if (TURNS.includes(step.kind) || rankOf(title) > rankOf(current))

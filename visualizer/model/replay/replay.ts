@@ -35,6 +35,9 @@ const STEPS_MAX = 60;
 export interface Replay {
   readonly episode: Episode;
   readonly untilMs: number;
+  /** The journal after `startMs` in causal order. Each step shows a prefix of it. */
+  readonly transitions: readonly Transition[];
+  readonly startMs: number;
   /** False while further lines of the episode may arrive. */
   readonly isComplete: boolean;
   readonly steps: readonly Step[];
@@ -143,7 +146,8 @@ export const readReplay = (history: History, episode: Episode): Replay => {
   const untilMs = Math.min(endMs, history.lastMs);
   const { start, transitions, first, opening, events } = readEpisode(history, episode, endMs);
   const runs = groupEvents(events);
-  const told = runs.slice(0, STEPS_MAX);
+  const isViolation = episode.kind === 'violation';
+  const told = isViolation ? runs.slice(-STEPS_MAX) : runs.slice(0, STEPS_MAX);
   const counts = [...told.map((run) => endOf(run) + 1), transitions.length];
   const drawings = foldUpTo(start, transitions, counts, events);
   const closing = drawings.at(-1) ?? opening;
@@ -161,6 +165,7 @@ export const readReplay = (history: History, episode: Episode): Replay => {
       entries: run.flatMap(({ entries = [] }) => entries.map(({ index }) => index)),
       atMs: Math.max(fromMs, transitions[endOf(run)]?.atMs ?? 0),
       district,
+      transitionCount: endOf(run) + 1,
     };
   });
   const summarise = (kind: Step['kind'], title: string, sentences: readonly string[]): Step => ({
@@ -170,21 +175,36 @@ export const readReplay = (history: History, episode: Episode): Replay => {
     atMs: untilMs,
     district: closing,
   });
-  const omission = [
-    `The replay has left out ${runs.length - told.length} steps.`,
-    ...describeLeaders(closing),
-  ];
+  const gap = `The replay has left out ${runs.length - told.length} steps.`;
+  const omission = [gap, ...describeLeaders(closing)];
   const signals = listSignalRecords(span);
   const street = [...describeSignals(signals, span), ...describeRemainingFaults(closing)];
   const { kind, leaver = '' } = episode;
   const isRequested = kind === 'retirement' && drawings.some((one) => isLeaving(one, leaver));
-  const steps = omitRepeatedRules([
-    describeOpening(span, isRequested ? leaver : undefined),
-    ...story,
-    ...(runs.length > told.length ? [summarise('omission', 'Later', omission)] : []),
-    ...describeUncommitted(span, history.at(history.lastMs)),
-    summarise('signals', 'On the street', street),
-  ]);
+  const before = {
+    ...describeOpening(span, isRequested ? leaver : undefined),
+    transitionCount: first,
+  };
+  const isShortened = runs.length > told.length;
+  const steps = omitRepeatedRules(
+    isViolation
+      ? [
+          before,
+          ...(isShortened
+            ? [{ ...before, kind: 'omission' as const, title: 'Later', text: gap }]
+            : []),
+          ...story,
+          summarise('violation', 'Violation', [history.violation?.text ?? '']),
+        ]
+      : [
+          before,
+          ...story,
+          ...(isShortened ? [summarise('omission', 'Later', omission)] : []),
+          ...describeUncommitted(span, history.at(history.lastMs)),
+          summarise('signals', 'On the street', street),
+        ],
+  );
   const isComplete = history.lastMs >= endMs + MARGIN_MS;
-  return { episode, untilMs, isComplete, steps, chapters: listChapters(steps, episode), signals };
+  const [startMs, chapters] = [fromMs - MARGIN_MS, listChapters(steps, episode)];
+  return { episode, untilMs, transitions, startMs, isComplete, steps, chapters, signals };
 };

@@ -25,6 +25,8 @@ interface Clause extends ReplayEvent {
   readonly district: DistrictView;
   /** The cluster's committed entries, from which those of the step get their texts. */
   readonly log: DistrictView['log'];
+  /** True if the replay ends with a violated invariant, so that a node may have broken a rule. */
+  readonly isViolated: boolean;
 }
 
 /** The district at the end of the step, and at the end of the replay. */
@@ -149,9 +151,11 @@ const describeElection = (clause: Clause): Sentence => {
   const { node, term, voters, tally, entries, district } = clause;
   const others = tally?.grants.filter((voter) => voter !== node) ?? [];
   const evidence =
-    others.length > 0
-      ? `${formatSubject(others, 'has', 'have')} voted for it, but the journal does not show the whole count.`
-      : 'The journal does not show who voted.';
+    clause.isViolated && tally && voters.length > 0
+      ? `The journal shows the votes of only ${tally.grants.length} of ${voters.length} voters, which is no majority.`
+      : others.length > 0
+        ? `${formatSubject(others, 'has', 'have')} voted for it, but the journal does not show the whole count.`
+        : 'The journal does not show who voted.';
   const result = tally?.isProven
     ? `, elected by ${formatIds(tally.grants)}: ${tally.grants.length} of ${voters.length} voters.`
     : `. ${evidence}`;
@@ -374,6 +378,7 @@ const listClauses = (events: readonly ReplayEvent[], { district, closing }: Cont
     const silences = same.flatMap((one) => one.silences);
     return {
       ...(same[0] as (typeof same)[number]),
+      isViolated: closing.violation !== undefined,
       district,
       log: logOf(closing, same[0]?.cluster),
       nodes,

@@ -23,7 +23,7 @@ export interface StepText {
 export type Sentence = Omit<StepText, 'tags'> & { readonly tag?: string };
 
 export interface Step extends StepText {
-  readonly kind: EventKind | 'before' | 'omission' | 'uncommitted' | 'signals';
+  readonly kind: EventKind | 'before' | 'omission' | 'uncommitted' | 'signals' | 'violation';
   /** What the text is made from. */
   readonly events?: readonly ReplayEvent[];
   readonly arrows?: readonly Arrow[];
@@ -32,6 +32,8 @@ export interface Step extends StepText {
   /** The time of the step's last event, and the district just after that event. */
   readonly atMs: number;
   readonly district: DistrictView;
+  /** How many transitions of the replay have happened. Without it, all of them have. */
+  readonly transitionCount?: number;
 }
 
 /** Returns the place of a response among the responses, or -1 for any other event. */

@@ -39,10 +39,12 @@ export const ClusterDrawing = ({ model, playback, step }: Props) => {
   const { district, history } = playback;
   const groups = findGroups(district);
   const capacity = findRingCapacity(width);
+  const violators = district.violation?.nodes ?? [];
   const isProminent = (node: NodeView) =>
     district.nodes.size <= capacity ||
     isVoter(district, node) ||
     roleOf(node) === 'leader' ||
+    violators.includes(node.node) ||
     (step?.kind === 'fault' && step.tags?.[node.node] !== undefined);
   const layout = layOut(
     groups.map((group) => {
@@ -109,6 +111,7 @@ export const ClusterDrawing = ({ model, playback, step }: Props) => {
                     role={labelRole(district, node)}
                     isVoter={isVoter(district, node)}
                     isOutdated={isOutdatedLeader(district, node)}
+                    isViolating={violators.includes(id)}
                     isSelected={selected === id}
                     phi={phis.get(id)}
                     phiMax={history.timing.suspicionPhi}

@@ -9,7 +9,7 @@ import { indexClusterViews, listClusters, logOf } from '../../model/clusters.ts'
 import {
   type DistrictView,
   isVoter,
-  leaderOf,
+  listLeaders,
   listNodesById,
   type NodeView,
 } from '../../model/district-view.ts';
@@ -136,7 +136,7 @@ export const LogRows = ({ district, replay, step }: Props) => {
             const [first] = nodes;
             if (!first) return null;
             const symbol =
-              first === leaderOf(clusterOf(first)) || first.standing === 'down'
+              listLeaders(clusterOf(first)).includes(first) || first.standing === 'down'
                 ? `${roleSymbolOf(first)} `
                 : '';
             return (

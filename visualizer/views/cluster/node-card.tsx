@@ -10,6 +10,8 @@ interface Props {
   readonly isVoter: boolean;
   /** True if the node believes that it leads, while another leads a later term. */
   readonly isOutdated: boolean;
+  /** True if the node has a part in a violated invariant. */
+  readonly isViolating: boolean;
   readonly isSelected: boolean;
   /** The node's suspicion of its leader, if known, and the level at which it gives the leader up. */
   readonly phi: number | undefined;
@@ -35,7 +37,8 @@ const describeOpinion = (node: NodeView, { phi, phiMax }: Props) => {
 };
 
 export const NodeCard = (props: Props) => {
-  const { node, role, place, isVoter, isSelected, tag, onSelect } = props;
+  const { node, role, place, isVoter, isViolating, isSelected, onSelect } = props;
+  const tag = props.tag ?? (isViolating ? 'violation' : undefined);
   const { x, y, width, height, isSmall } = place;
   const term = isRunning(node) ? `term ${node.term}` : '';
   const opinion = describeOpinion(node, props);
@@ -56,6 +59,7 @@ export const NodeCard = (props: Props) => {
         props.isOutdated ? 'outdated' : node.standing === 'stalled' ? 'suspended' : roleOf(node)
       }
       data-voter={isVoter}
+      data-violating={isViolating}
       data-acting={tag !== undefined}
       onClick={onSelect}
     >

@@ -9,6 +9,7 @@ import {
   describeControl,
   isRunning,
   leaderOf,
+  listLeaders,
   listNodesById,
   type NodeView,
   roleOf,
@@ -94,7 +95,7 @@ export const NodeTable = ({ model, playback }: Props) => {
               node={node}
               district={district}
               runningCount={runningCount}
-              isLeader={node === leaderOf(clusterOf(node))}
+              isLeader={listLeaders(clusterOf(node)).includes(node)}
               isVoter={clusterOf(node).voters.some((voter) => voter.node === node.node)}
               leaderPhi={phiByNode.get(node.node)}
             />

@@ -7,7 +7,7 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import { drawBadge, measureBadge } from '../../elements/badge.ts';
 import { font, type Paint } from '../../elements/paint.ts';
 import { measureWidth } from '../../elements/text-width.ts';
-import { type DistrictView, leaderOf, roleOf } from '../../model/district-view.ts';
+import { type DistrictView, listLeaders, roleOf } from '../../model/district-view.ts';
 import type { Size } from '../../model/geometry.ts';
 import { distance, move } from './curve.ts';
 import { centreBox, enclose } from './label-space.ts';
@@ -52,16 +52,16 @@ const previousBoxes = new WeakMap<PlacedSite, Box>();
 
 export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabelOptions): void => {
   const { district, sites, streets, isSelected } = options;
-  const leader = leaderOf(district)?.node;
+  const leaders = listLeaders(district);
   // While the district has no leader, a node without one is no exception.
-  const ordinaryRoles = ['backup', 'unknown', ...(leader === undefined ? ['leaderless'] : [])];
+  const ordinaryRoles = ['backup', 'unknown', ...(leaders.length === 0 ? ['leaderless'] : [])];
   for (const { start, end, curve } of streets) {
     // Text across the short streets around a symbol would hide their queues.
     if (!end && !start.placed.isDetailed) options.space.reserve(enclose(curve, 2));
   }
   const labels = sites.map((placed) => {
     const nodes = nodesOf(placed.site.intersection).flatMap((id) => district.nodes.get(id) ?? []);
-    const isKey = isSelected(placed) || nodes.some(({ node }) => node === leader);
+    const isKey = isSelected(placed) || nodes.some((node) => leaders.includes(node));
     const isTroubled = nodes.some(
       (node) => node.standing === 'stalled' || !ordinaryRoles.includes(roleOf(node)),
     );
@@ -72,7 +72,7 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
     const isSmall = !isKey && placed.radius < MIN_LABELLED_RADIUS_PX;
     if (isSmall && !isTroubled) return;
     const badges = nodes.map((node) => {
-      const badge = { node, paint: options.paint, isSmall, isLeader: node.node === leader };
+      const badge = { node, paint: options.paint, isSmall, isLeader: leaders.includes(node) };
       return { badge, width: measureBadge(context, badge) };
     });
     const { id, name = id } = placed.site;

@@ -81,7 +81,7 @@ export class MapSession {
 
   /** Enters the mode in which the user draws a line to partition the network. */
   beginLine(): void {
-    if (!this.#model.source.can('partition')) return;
+    if (!this.#model.can('partition')) return;
     this.#isDrawingLine = true;
     this.#canvas.classList.add('lining');
     const text = 'Draw a line across the streets to partition the network. Press Escape to cancel.';

@@ -59,7 +59,7 @@ export const StreetMapPane = ({ model }: PaneProps) => {
         >
           <Icon name="fit" />
         </button>
-        {model.source.can('partition') && (
+        {model.can('partition') && (
           <button
             type="button"
             title="Partition the network: draw a line across the streets (X)"

@@ -30,7 +30,7 @@ export const TrafficPanel = ({ model }: PaneProps) => {
     >
       <label>
         <span>Traffic</span>
-        {model.source.can('demand') && (
+        {model.can('demand') && (
           <input
             type="range"
             aria-label="Demand in vehicles per hour"
