@@ -26,12 +26,13 @@ export interface Paint {
   readonly vehicle: string;
   readonly queued: string;
   readonly smallSymbol: string;
+  readonly preemption: string;
 }
 
 const COLOUR_NAMES: readonly (keyof Paint)[] = [
   ...(['ground', 'street', 'kerb', 'text', 'faint', 'panel', 'line', 'accent'] as const),
   ...(['accentText', 'bad', 'warn', 'green', 'amber', 'red', 'head', 'unlit'] as const),
-  ...(['asphalt', 'marking', 'vehicle', 'queued', 'smallSymbol'] as const),
+  ...(['asphalt', 'marking', 'vehicle', 'queued', 'smallSymbol', 'preemption'] as const),
 ];
 
 /** Reads the colours from CSS custom properties: `--accent-text` becomes `accentText`. */

@@ -2,9 +2,10 @@
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { drawBadge, measureBadge } from '../../elements/badge.ts';
 import { font, type Paint } from '../../elements/paint.ts';
-import { leaderOf } from '../../model/district-view.ts';
+import { listLeaders } from '../../model/district-view.ts';
 import type { Size, Vector } from '../../model/geometry.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
+import { formatPreemption, listPreemptions } from '../../model/preemptions.ts';
 import type { PlaybackFrame, Selection } from '../../view-model/view-model.ts';
 import { tracePoints } from './canvas-paths.ts';
 import { drawCloseUp } from './close-up.ts';
@@ -17,6 +18,7 @@ import { drawLayers, type LayerState } from './layers.ts';
 import type { MapProjection } from './map-projector.ts';
 import { drawMessages } from './messages.ts';
 import { drawNetworkFaults } from './network-faults.ts';
+import { drawPreemptionRing } from './preemptions.ts';
 import { type Box, isInside, type PlacedSite } from './projection.ts';
 import type { MapScene, Site } from './scene.ts';
 import { readTraffic } from './traffic.ts';
@@ -41,7 +43,8 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
   const { scene, playback, projection, size, paint, selection, isLit, closeUps } = state;
   const { district } = playback;
   const traffic = readTraffic(scene, district.traffic, playback.t);
-  const layers = { scene, district, traffic, paint, isLit };
+  const preemptions = listPreemptions(district, playback.t);
+  const layers = { scene, district, traffic, paint, isLit, preemptions };
   const { box: view, camera } = projection;
   const toProjected = (box: Box): Box => ({ ...box, x: box.x + view.x, y: box.y + view.y });
   const panels = state.panels.map(toProjected);
@@ -56,6 +59,11 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
   for (const placed of selected) if (placed.isDetailed) shadeSelection(context, placed, paint);
   const { sites, streets } = drawLayers(context, projection, layers, () => {
     drawMessages(context, state);
+    for (const preemption of preemptions) {
+      const site = scene.byId.get(preemption.intersection);
+      const placed = site && projection.sites.get(site);
+      if (placed) drawPreemptionRing(context, preemption, { placed, paint });
+    }
     drawNetworkFaults(
       context,
       { ...state, camera },
@@ -84,7 +92,7 @@ export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState
   if (state.line) drawPartitionLine(context, state.line, paint);
 };
 
-/** Draws a close-up in a frame, under a heading with the intersection's name and its node. */
+/** Draws a close-up in a frame, under a heading with its name, its preemption and its node. */
 const drawCard = (
   context: CanvasRenderingContext2D,
   { site, box }: CloseUp,
@@ -97,14 +105,16 @@ const drawCard = (
   context.beginPath();
   context.roundRect(x, y, width, height, 8);
   context.clip();
-  context.fillStyle = paint.panel;
+  const own = state.preemptions?.filter(({ intersection }) => intersection === site.id) ?? [];
+  const active = own.find(({ status }) => status === 'active');
+  context.fillStyle = active ? paint.preemption : paint.panel;
   context.fillRect(x, y, width, HEADING_PX);
   drawCloseUp(context, { site, box: locateCardDrawing(box), isCompact: true }, state);
   const middle = y + HEADING_PX / 2;
   const node = district.nodes.get(nodesOf(site.intersection)[0] ?? '');
   let titlePx = width - 16;
   if (node) {
-    const full = { node, paint, isSmall: false, isLeader: node === leaderOf(district) };
+    const full = { node, paint, isSmall: false, isLeader: listLeaders(district).includes(node) };
     const badge = { ...full, isSmall: measureBadge(context, full) > width * 0.4 };
     const badgePx = measureBadge(context, badge);
     if (!badge.isSmall || badge.isLeader)
@@ -112,10 +122,12 @@ const drawCard = (
     titlePx -= badgePx + 4;
   }
   context.font = font(12, 600);
-  context.fillStyle = paint.text;
+  context.fillStyle = active ? paint.marking : paint.text;
   context.textAlign = 'left';
   context.textBaseline = 'middle';
-  context.fillText(fitText(context, site.name ?? site.id, titlePx), x + 8, middle);
+  const preemption = active ?? own[0];
+  const title = `${site.name ?? site.id}${preemption ? `: ${formatPreemption(preemption)}` : ''}`;
+  context.fillText(fitText(context, title, titlePx), x + 8, middle);
   context.restore();
   context.strokeStyle = frameColour;
   context.lineWidth = frameColour === paint.accent ? 2.5 : 1;

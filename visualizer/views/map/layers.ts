@@ -5,9 +5,11 @@
 import type { Paint } from '../../elements/paint.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
+import type { PreemptionView } from '../../model/preemptions.ts';
 import { drawPaths, drawSignals } from './junction-signals.ts';
 import { drawJunctionSurface } from './junction-surface.ts';
 import { drawSymbol } from './junction-symbol.ts';
+import { drawPreemptionArrows } from './preemptions.ts';
 import { listVisibleSites, type PlacedSite, type Projection } from './projection.ts';
 import type { MapScene } from './scene.ts';
 import { drawStreets, listVisibleStreets, type VisibleStreet } from './streets.ts';
@@ -20,6 +22,7 @@ export interface LayerState {
   readonly paint: Paint;
   /** False during the half of each period in which flashing lamps are dimmed. */
   readonly isLit: boolean;
+  readonly preemptions?: readonly PreemptionView[];
   /** A signal group to emphasise. */
   readonly highlight?: string | undefined;
 }
@@ -30,7 +33,7 @@ export interface LayerState {
 export const drawLayers = (
   context: CanvasRenderingContext2D,
   projection: Projection,
-  { scene, district, traffic, paint, isLit, highlight }: LayerState,
+  { scene, district, traffic, paint, isLit, highlight, preemptions = [] }: LayerState,
   drawOverlay?: () => void,
 ): { sites: PlacedSite[]; streets: VisibleStreet[] } => {
   const sites = listVisibleSites(projection);
@@ -46,6 +49,8 @@ export const drawLayers = (
     drawPaths(context, placed, style);
   }
   drawTraffic(context, projection, traffic, paint);
+  for (const preemption of preemptions)
+    drawPreemptionArrows(context, preemption, { streets, paint });
   drawOverlay?.();
   for (const { placed, style } of styled) {
     if (placed.isDetailed) drawSignals(context, placed, style);

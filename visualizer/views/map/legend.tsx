@@ -1,4 +1,6 @@
-/** The map legend, including a summary of the current network faults. */
+/** The map legend, including a summary of the current preemptions and network faults. */
+import { listPreemptions, type PreemptionView } from '../../model/preemptions.ts';
+import { formatIds } from '../../model/wording.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 import { LampSymbol } from './lamp-symbol.tsx';
 
@@ -12,8 +14,22 @@ const LAMPS = [
 ] as const;
 const FLASHING_LAMPS = ['flashingGreen', 'flashingAmber', 'flashingRed'] as const;
 
+const STATUS_TEXTS = [
+  ['active', 'now at'],
+  ['waiting', 'waiting (dashed) at'],
+  ['upcoming', 'next (dashed) at'],
+] as const;
+
+const summarisePreemptions = (preemptions: readonly PreemptionView[]): string =>
+  STATUS_TEXTS.flatMap(([status, text]) => {
+    const ids = preemptions.flatMap((one) => (one.status === status ? one.intersection : []));
+    return ids.length > 0 ? `${text} ${formatIds([...new Set(ids)])}` : [];
+  }).join('; ');
+
 export const MapLegend = ({ model }: PaneProps) => {
-  const { network, nodes } = model.throttledFrame.value?.district ?? {};
+  const playback = model.throttledFrame.value;
+  const { network, nodes } = playback?.district ?? {};
+  const preemptions = playback ? listPreemptions(playback.district, playback.t) : [];
   const [example] = (!model.source.logged && nodes?.values()) || [];
   const isPartitioned = network && network.sides.length > 0;
   return (
@@ -23,6 +39,9 @@ export const MapLegend = ({ model }: PaneProps) => {
       )}
       {isPartitioned && (
         <p class="bad">✕ partitioned: {network.sides.map((side) => side.join(' ')).join(' | ')}</p>
+      )}
+      {preemptions.length > 0 && (
+        <p class="preemptions">preemption {summarisePreemptions(preemptions)}</p>
       )}
       <ul>
         {LAMPS.map(([lamp, text]) => (

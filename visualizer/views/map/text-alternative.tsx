@@ -1,5 +1,6 @@
 /**
- * Text alternative of the map for screen readers. Lists each intersection with its nodes and lamps.
+ * Text alternative of the map for screen readers. Lists each intersection with its nodes, its
+ * preemptions and its lamps.
  */
 
 import { useMemo } from 'preact/hooks';
@@ -7,6 +8,7 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { formatIntersection } from '../../model/district-view.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
+import { formatPreemption, listPreemptions } from '../../model/preemptions.ts';
 import { labelRole } from '../../model/role-labels.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 
@@ -15,6 +17,7 @@ export const MapText = ({ model }: PaneProps) => {
   if (!playback) return null;
   const { district } = playback;
   const { streets, nodes } = district;
+  const preemptions = listPreemptions(district, playback.t);
   return (
     <ul class="unseen" aria-label="Intersections">
       {streets.intersections.map((intersection) => {
@@ -23,7 +26,12 @@ export const MapText = ({ model }: PaneProps) => {
           const node = nodes.get(id);
           return node ? [`${id} ${labelRole(district, node)}`] : [];
         });
-        const heading = `${formatIntersection(streets, intersection.id)}: ${nodeLabels.join(', ')}`;
+        const calls = preemptions
+          .filter((one) => one.intersection === intersection.id)
+          .map(
+            (one) => `; ${formatPreemption(one)}${one.next ? `, on the way to ${one.next}` : ''}`,
+          );
+        const heading = `${formatIntersection(streets, intersection.id)}: ${nodeLabels.join(', ')}${calls.join('')}`;
         return <Row key={intersection.id} id={intersection.id} heading={heading} lamps={lamps} />;
       })}
     </ul>
