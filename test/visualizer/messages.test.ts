@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import { createEmptyView } from '../../visualizer/model/district-view.ts';
+import { sortCausally } from '../../visualizer/model/replay/causal-order.ts';
 import {
   findCausalChain,
   findDirectEffects,
@@ -44,6 +45,7 @@ const read = ({
   }).filter(({ sentAtMs }) => sentAtMs <= toMs);
 
 const all = read({ fromMs: 0, toMs: UNTIL_MS });
+const transitions = sortCausally(journal.lines);
 const rankOf = ({ kind }: JournalLine) => (kind === 'said' ? 1 : 0);
 const toAll = (exchanges: readonly Exchange[]) => exchanges.filter(({ to }) => to === 'all');
 
@@ -146,7 +148,7 @@ test('messages of hidden types are counted but not shown', () => {
 });
 
 test('later events are drawn lower: receivers below senders, and responses below requests', () => {
-  const { sendY: sent, receiveY: received, instants } = layOutRows(all);
+  const { sendY: sent, receiveY: received, instants } = layOutRows(transitions, all);
   for (const { key, from, cause, deliveries } of all) {
     const y = sent.get(key) ?? Number.NaN;
     for (const { node } of deliveries)
@@ -159,8 +161,11 @@ test('later events are drawn lower: receivers below senders, and responses below
 });
 
 test('a stop has a row of its own, and so has each message of a compact diagram', () => {
-  const stop = { atMs: all[5]?.sentAtMs ?? 0, isRunning: false };
-  const { sendY, annotationY } = layOutRows(all, { annotations: [stop], isCompact: true });
+  const stop = { line: journal.lines.find(({ node }) => node === 'city') as JournalLine };
+  const { sendY, annotationY } = layOutRows(transitions, all, {
+    annotations: [stop],
+    isCompact: true,
+  });
   expect(new Set([...sendY.values(), ...annotationY.values()]).size).toBe(all.length + 1);
 });
 

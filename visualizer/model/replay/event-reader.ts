@@ -41,7 +41,7 @@ interface Round {
 const ANSWER_TYPES = { 'pre-vote': 'election.lean', vote: 'election.vote' } as const;
 
 /** Journals of earlier releases record the answer only among the contents, if at all. */
-const isGranted = ({ granted, contents }: LineOf<'said'>): boolean | undefined =>
+export const isGranted = ({ granted, contents }: LineOf<'said'>): boolean | undefined =>
   granted ?? (contents && 'granted' in contents ? contents.granted === true : undefined);
 
 /** Lists the entries after `after` up to `last`. A snapshot may add millions. */

@@ -1,7 +1,6 @@
 /**
- * Draws one message in the sequence diagram: its type at the sender, and an arrow to each receiver.
+ * Draws one message in the sequence diagram: its label at the sender, and an arrow to each receiver.
  */
-import { raftNameOf } from '../../../protocol/cluster/raft-names.ts';
 import { type Columns, estimateLabelPx, TIME_COLUMN_PX } from './columns.ts';
 import type { Exchange } from './exchange.ts';
 import { deliveryKey, type Rows } from './rows.ts';
@@ -18,18 +17,19 @@ interface Props {
 const LOST_DROP_PX = 14;
 const CROSS_PX = 4.5;
 
-const formatClasses = ({ exchange: { type }, isSelected, isInChain }: Props): string =>
+const formatClasses = ({ exchange: { type, isGranted }, isSelected, isInChain }: Props): string =>
   [
     `of-${type.slice(0, type.indexOf('.'))}`,
+    isGranted === false ? 'refused' : '',
     isSelected ? 'chosen' : '',
     isInChain ? 'of-chain' : '',
   ].join(' ');
 
 export const ArrowLabel = (props: Props) => {
-  const { key, type, from } = props.exchange;
+  const { key, from } = props.exchange;
   const x = props.frame.x(from);
-  const raftName = raftNameOf(type);
-  const labelPx = estimateLabelPx(type);
+  const label = props.frame.labelOf(props.exchange);
+  const labelPx = estimateLabelPx(label);
   const isFlipped = x + labelPx > props.frame.width + 1;
   // In a narrow pane, a label that fits on neither side of its lifeline ends at the right edge.
   const endX = x - labelPx < TIME_COLUMN_PX ? props.frame.width - 2 : x - 7;
@@ -41,8 +41,8 @@ export const ArrowLabel = (props: Props) => {
       text-anchor={isFlipped ? 'end' : 'start'}
       y={(props.rows.sendY.get(key) ?? 0) - 4}
     >
-      {type}
-      {raftName !== undefined && <tspan class="raft-name">{` (${raftName})`}</tspan>}
+      {label.type}
+      <tspan class="message-summary">{label.rest}</tspan>
     </text>
   );
 };

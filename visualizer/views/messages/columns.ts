@@ -3,8 +3,8 @@
  * the next lifeline. In a pane that is too narrow for that, the diagram is compact: the lifelines
  * are closer together, and each label has a row of its own.
  */
-import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
 import type { Exchange } from './exchange.ts';
+import { formatLabel, type Label } from './label.ts';
 
 /** Width of the time axis, which fits a time of day with milliseconds. */
 export const TIME_COLUMN_PX = 96;
@@ -15,16 +15,19 @@ const LABEL_PX = { character: 6.4, margin: 10 };
 const HEADER_PX = { character: 8, margin: 30 };
 /** Space to the left of the first lifeline, at least. */
 const INDENT_PX = 28;
+/** In a narrower diagram, the longest labels would not fit. */
+const FULL_LABELS_WIDTH_PX = 520;
 
 export interface Columns {
   readonly width: number;
   readonly isCompact: boolean;
+  readonly labelOf: (exchange: Exchange) => Label;
   /** Returns the x coordinate of a node's lifeline. */
   readonly x: (node: string) => number;
 }
 
-export const estimateLabelPx = (type: string): number =>
-  formatMessageType(type).length * LABEL_PX.character + LABEL_PX.margin;
+export const estimateLabelPx = ({ type, rest }: Label): number =>
+  (type + rest).length * LABEL_PX.character + LABEL_PX.margin;
 
 const estimateHeaderPx = (nodes: readonly string[]): number =>
   Math.max(0, ...nodes.map(({ length }) => length)) * HEADER_PX.character + HEADER_PX.margin;
@@ -44,10 +47,12 @@ export const layOutColumns = (
   const count = Math.max(1, nodes.length);
   const headerPx = estimateHeaderPx(nodes);
   const width = Math.max(paneWidthPx, TIME_COLUMN_PX + count * headerPx);
-  const labelPx = Math.max(headerPx, ...exchanges.map(({ type }) => estimateLabelPx(type)));
+  const labelOf = (exchange: Exchange) =>
+    formatLabel(exchange, { isShort: width < FULL_LABELS_WIDTH_PX });
+  const labelPx = Math.max(headerPx, ...exchanges.map(labelOf).map(estimateLabelPx));
   const left = TIME_COLUMN_PX + Math.max(INDENT_PX, headerPx / 2);
   const isCompact = left + count * labelPx > width;
   const stepPx = (width - (isCompact ? TIME_COLUMN_PX : left)) / count;
   const firstX = isCompact ? TIME_COLUMN_PX + stepPx / 2 : left;
-  return { width, isCompact, x: (node) => firstX + nodes.indexOf(node) * stepPx };
+  return { width, isCompact, labelOf, x: (node) => firstX + nodes.indexOf(node) * stepPx };
 };

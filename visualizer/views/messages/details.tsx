@@ -9,10 +9,11 @@ import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
 import { type Effect, findDirectEffects } from './chain.ts';
 import { collectExchanges, type Exchange } from './exchange.ts';
+import { summarise } from './label.ts';
 
 /**
- * Time window after a message in which to search for its effects. It is long enough to include
- * effects that are delayed by a slow disk write.
+ * Time window around a message in which to search for its cause and its effects. It allows for a
+ * slow disk write, and for an effect whose timestamp is earlier than that of its cause.
  */
 const LOOKAHEAD_MS = 5_000;
 /** How far back from the displayed time to search the journal for the selected message. */
@@ -31,11 +32,16 @@ export const MessageDetails = ({ model, playback, exchange, onSelect }: Props) =
   const { key, type, from, to, sentAtMs, bytes, deliveries, repeated, missed, isOver, cause } =
     exchange;
   const { history } = playback;
-  const lines = history.between(sentAtMs - 1, sentAtMs + LOOKAHEAD_MS, MAX_LINES);
+  const lines = [
+    ...history.between(sentAtMs - LOOKAHEAD_MS, sentAtMs - 1, MAX_LINES),
+    ...history.between(sentAtMs - 1, sentAtMs + LOOKAHEAD_MS, MAX_LINES),
+  ];
+  const summary = summarise(exchange);
   return (
     <div class="message-details" data-message={key}>
       <section aria-label="Message">
         <h2>{formatMessageType(type)}</h2>
+        {summary !== '' && <p>{summary}</p>}
         <p>
           <b>{from}</b> → <b>{to}</b> <span class="faint">{bytes} bytes</span>
         </p>
@@ -61,11 +67,7 @@ export const MessageDetails = ({ model, playback, exchange, onSelect }: Props) =
         <>
           <section aria-label="Cause">
             <h2>Caused by</h2>
-            <Cause
-              cause={cause}
-              onSelect={onSelect}
-              lines={history.between(sentAtMs - LOOKAHEAD_MS, sentAtMs, MAX_LINES)}
-            />
+            <Cause cause={cause} onSelect={onSelect} lines={lines} />
           </section>
           <section aria-label="Effects">
             <h2>Effects</h2>
@@ -206,9 +208,12 @@ const Contents = ({ model, exchange }: { model: ViewModel; exchange: Exchange })
 export const findExchange = (key: string, playback: PlaybackFrame): Exchange | undefined => {
   const { history, t } = playback;
   const lines = history.between(t - LOOKBACK_MS, t + LOOKAHEAD_MS, MAX_LINES);
+  // A granted pre-vote has the term of its request.
   const relevantLines = lines.filter(
     (line) =>
-      !('id' in line) || `${line.kind === 'said' ? line.node : line.peer} ${line.id}` === key,
+      !('id' in line) ||
+      line.type === 'election.poll' ||
+      `${line.kind === 'said' ? line.node : line.peer} ${line.id}` === key,
   );
   const district = history.at((lines[0]?.t ?? t) - 1);
   return collectExchanges({
@@ -216,5 +221,5 @@ export const findExchange = (key: string, playback: PlaybackFrame): Exchange | u
     lines: relevantLines,
     untilMs: t,
     includesType: () => true,
-  })[0];
+  }).find((exchange) => exchange.key === key);
 };

@@ -3,9 +3,12 @@
  * receivers and their arrival times, duplicate deliveries, and the nodes that never received it.
  */
 
+import type { VoteRefusalCode } from '../../../protocol/cluster/reason-codes.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { DistrictView } from '../../model/district-view.ts';
+import { isGranted } from '../../model/replay/event-reader.ts';
 import { createPresenceTracker, type PresenceTracker } from './presence.ts';
+import { createTermReader } from './terms.ts';
 
 /**
  * A message that has not arrived within this time is displayed as lost, although a delayed message
@@ -16,6 +19,7 @@ export const LOSS_TIMEOUT_MS = 1000;
 export interface Arrival {
   readonly node: string;
   readonly atMs: number;
+  readonly line: JournalLine;
 }
 
 export interface Exchange {
@@ -26,11 +30,17 @@ export interface Exchange {
   /** The destination: `all`, a peer's id, or an address if the peer was unknown. */
   readonly to: string;
   readonly sentAtMs: number;
+  /** The sender's line, or else the first receiver's. */
+  readonly line: JournalLine;
   /** True if the sender's journal records the message, false if only receivers' journals do. */
   readonly hasSendLine: boolean;
   readonly bytes: number;
   readonly cause: string | undefined;
   readonly contents: object | undefined;
+  /** The Raft term, and the answer to a request for a vote. Only the sender's journal has them. */
+  readonly term?: number | undefined;
+  readonly isGranted?: boolean | undefined;
+  readonly refusal?: VoteRefusalCode | undefined;
   readonly deliveries: readonly Arrival[];
   /** Duplicate deliveries, which the receivers dropped. */
   readonly repeated: readonly Arrival[];
@@ -79,10 +89,13 @@ export const collectExchanges = ({
 }: ExchangeQuery): Exchange[] => {
   const partials = new Map<string, PartialExchange>();
   const presence = createPresenceTracker(district);
+  const readTerm = createTermReader(district);
   for (const line of lines) {
+    const term = readTerm(line);
     if (!isMessageLine(line)) presence.observe(line);
     // Journals written by earlier versions have no message ids.
-    else if (line.id !== undefined && includesType(line.type)) addLine(partials, line, presence);
+    else if (line.id !== undefined && includesType(line.type))
+      addLine(partials, line, { presence, term });
   }
   // Omit a received message if the sender's journal is available but does not record sending it.
   // Such a message was sent before the requested time range.
@@ -99,7 +112,7 @@ export const collectExchanges = ({
 const addLine = (
   partials: Map<string, PartialExchange>,
   line: MessageLine,
-  presence: PresenceTracker,
+  { presence, term }: { presence: PresenceTracker; term: number | undefined },
 ): void => {
   const key = messageKeyOf(line);
   const existing = partials.get(key);
@@ -109,6 +122,7 @@ const addLine = (
     (line.kind === 'heard' ? partial.deliveries : partial.repeated).push({
       node: line.node,
       atMs: line.t,
+      line,
     });
     return;
   }
@@ -129,10 +143,14 @@ const addLine = (
     from,
     to,
     sentAtMs,
+    line,
     hasSendLine: true,
     bytes,
     cause,
     contents,
+    term,
+    isGranted: isGranted(line),
+    refusal: line.refusal,
     deliveries,
     repeated,
     expected: new Set(expected),
@@ -148,6 +166,7 @@ const createFromReceiveLine = (line: MessageLine): PartialExchange => {
     from,
     to,
     sentAtMs,
+    line,
     bytes,
     cause: undefined,
     contents: undefined,

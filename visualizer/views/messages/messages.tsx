@@ -11,6 +11,7 @@ import { useSize } from '../../elements/use-size.ts';
 import { leaderOf } from '../../model/district-view.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
+import { ReplayBar } from '../cluster/replay-bar.tsx';
 import { findExchange, MessageDetails } from './details.tsx';
 import { MessageFilter } from './filter.tsx';
 import { NodeHeaders } from './node-headers.tsx';
@@ -42,11 +43,13 @@ const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) 
   const containerRef = useRef<HTMLDivElement>(null);
   const { width } = useSize(containerRef);
   const key = selectedKey.value;
+  const position = model.replay.position.value;
   const scene = buildSequenceScene(playback, {
     types: types.value,
     selectedKey: key,
     node: model.selection.value.node,
     widthPx: width,
+    position,
   });
   const exchange =
     key === undefined
@@ -58,6 +61,7 @@ const Messages = ({ model, playback }: PaneProps & { playback: PlaybackFrame }) 
   return (
     <div class="messages">
       <div class="messages-main">
+        {position && <ReplayBar model={model} playback={playback} />}
         <MessageFilter
           counts={scene.counts}
           selection={scene.types}
@@ -114,7 +118,7 @@ const DiagramArea = (props: DiagramAreaProps) => {
     if (!current || !isDrawn) return;
     if (lastKey !== undefined && selectedKey === undefined)
       current.scrollTop = current.scrollHeight;
-  }, [lastKey, selectedKey, isDrawn, scene.rows.height]);
+  }, [lastKey, selectedKey, isDrawn, scene.rows.height, model.replay.step]);
   useLayoutEffect(() => {
     if (selectedKey === undefined) return;
     containerRef.current
@@ -200,6 +204,7 @@ const useMessageSelection = (
 const Legend = ({ omittedCount }: { omittedCount: number }) => (
   <ul class="messages-legend">
     <li>● sent</li>
+    <li class="bad">○ refusal</li>
     <li>▶ received</li>
     <li>▶▶ duplicate, dropped</li>
     <li class="bad">✕ lost</li>

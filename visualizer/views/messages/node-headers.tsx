@@ -1,7 +1,7 @@
 /** The column headers of the sequence diagram: each node's name and role, above its lifeline. */
 
 import { roleSymbolOf } from '../../elements/badge.ts';
-import { leaderOf } from '../../model/district-view.ts';
+import { listLeaders } from '../../model/district-view.ts';
 import { isTimeOfDay } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
 import { TIME_COLUMN_PX } from './columns.ts';
@@ -18,7 +18,7 @@ export const NodeHeaders = ({
   scene: { columns, frame },
   playback: { district, t },
 }: Props) => {
-  const leader = leaderOf(district)?.node;
+  const leaders = listLeaders(district).map(({ node }) => node);
   return (
     <div
       class={`node-heads ${frame.isCompact ? 'compact' : ''}`}
@@ -41,7 +41,7 @@ export const NodeHeaders = ({
           <button
             key={id}
             type="button"
-            class={id === leader ? 'leader' : ''}
+            class={leaders.includes(id) ? 'leader' : ''}
             aria-pressed={isSelected}
             style={{ left: `${frame.x(id)}px` }}
             onClick={select}

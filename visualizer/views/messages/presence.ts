@@ -9,7 +9,7 @@ import { parseFaultNote } from '../../model/fault-notes.ts';
 
 export interface PresenceChange {
   readonly node: string;
-  readonly atMs: number;
+  readonly line: JournalLine;
   readonly isRunning: boolean;
 }
 
@@ -38,17 +38,17 @@ export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): P
     ({ machines }) => Object.keys(machines).length === 0,
   );
   const changes: PresenceChange[] = [];
-  const recordChange = (node: string, isRunning: boolean, atMs: number) => {
+  const recordChange = (node: string, isRunning: boolean, line: JournalLine) => {
     if (running.has(node) === isRunning) return;
     if (isRunning) running.add(node);
     else running.delete(node);
-    changes.push({ node, atMs, isRunning });
+    changes.push({ node, line, isRunning });
   };
   return {
     changes,
     observe: (line) => {
       const status = readPresence(line);
-      if (status && nodes.has(status.node)) recordChange(status.node, status.isRunning, line.t);
+      if (status && nodes.has(status.node)) recordChange(status.node, status.isRunning, line);
     },
     expectedReceiversOf: ({ node, peer }) => {
       if (peer === 'all') return [...running].filter((other) => other !== node);
@@ -62,7 +62,7 @@ export const createPresenceTracker = ({ nodes }: Pick<DistrictView, 'nodes'>): P
  * Returns the id of the node that a journal line refers to, and whether that node is running.
  * Returns undefined if the line contains no such information.
  */
-const readPresence = (line: JournalLine): Omit<PresenceChange, 'atMs'> | undefined => {
+const readPresence = (line: JournalLine): Omit<PresenceChange, 'line'> | undefined => {
   const { node } = line;
   if (line.kind === 'state') return { node, isRunning: true };
   if (line.kind === 'process') return { node, isRunning: line.standing !== 'ended' };

@@ -1,10 +1,12 @@
 /**
  * Computes the vertical positions in the sequence diagram.
- * Rows follow the order of events and are not to scale, because a message takes about a millisecond
- * whereas its effects can take a second. Events with the same timestamp are drawn in causal order
- * (Lamport 1978, section "Logical Clocks"), so a receive event is always below the matching send
- * event.
+ * Rows follow the causal order of the journal (Lamport 1978, section "Logical Clocks"), so an effect
+ * is below its cause even if its timestamp is earlier. They are not to scale, because a message takes
+ * about a millisecond whereas its effects can take a second.
  */
+import { appendTo } from '../../../protocol/collections.ts';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
+import type { Transition } from '../../model/replay/causal-order.ts';
 import type { Exchange } from './exchange.ts';
 
 export interface TimestampRow {
@@ -14,15 +16,13 @@ export interface TimestampRow {
 
 /** A text on a lifeline, such as the start of a node. */
 export interface Annotation {
-  readonly atMs: number;
-  /** True for a start, which is drawn above the messages with the same timestamp. */
-  readonly isRunning?: boolean;
+  readonly line: JournalLine;
 }
 
 export interface Rows {
   /** The y coordinate of each send event, by message key. */
   readonly sendY: ReadonlyMap<string, number>;
-  /** The y coordinate of each receive event, including duplicates, by message key and node. */
+  /** The y coordinate of each receive event, by message key and node. */
   readonly receiveY: ReadonlyMap<string, number>;
   /** The first row of each distinct timestamp, used to label the time axis. */
   readonly instants: readonly TimestampRow[];
@@ -45,12 +45,9 @@ const IDLE_GAPS: readonly (readonly [number, number])[] = [
   [10, 6],
 ];
 
-interface Event {
-  readonly atMs: number;
-  readonly node: string;
-  readonly exchange: Exchange;
-  readonly isSend: boolean;
-}
+type Event =
+  | { readonly kind: 'send' | 'receive'; readonly node: string; readonly key: string }
+  | { readonly kind: 'annotation'; readonly annotation: Annotation };
 
 interface RowOptions {
   readonly annotations?: readonly Annotation[];
@@ -58,75 +55,63 @@ interface RowOptions {
   readonly isCompact?: boolean;
 }
 
+/** `transitions` must contain the lines of the exchanges and of the annotations. */
 export const layOutRows = (
+  transitions: readonly Transition[],
   exchanges: readonly Exchange[],
   { annotations = [], isCompact = false }: RowOptions = {},
 ): Rows => {
-  const events = exchanges.flatMap(listEvents);
-  const eventsByTime = new Map<number, Event[]>();
-  for (const { atMs } of [...events, ...annotations]) eventsByTime.set(atMs, []);
-  for (const event of events) eventsByTime.get(event.atMs)?.push(event);
-  const positions: RowPositions = { sendY: new Map(), receiveY: new Map() };
+  const [sendY, receiveY] = [new Map<string, number>(), new Map<string, number>()];
   const annotationY = new Map<Annotation, number>();
   const instants: TimestampRow[] = [];
-  let bottom = TOP_PX - ROW_PX;
-  const addRow = (annotation: Annotation) => {
-    bottom += ROW_PX;
-    annotationY.set(annotation, bottom);
+  const lastYByNode = new Map<string, number>();
+  /** The first row that further events may use, and the lowest row so far. */
+  let [top, bottom] = [TOP_PX, TOP_PX - ROW_PX];
+  const place = (event: Event): number => {
+    if (event.kind === 'annotation') {
+      const y = Math.max(top, bottom + ROW_PX);
+      annotationY.set(event.annotation, y);
+      top = y + ROW_PX;
+      return y;
+    }
+    const { kind, node, key } = event;
+    const lastY = lastYByNode.get(node) ?? Number.NEGATIVE_INFINITY;
+    // The cause of a message may be hidden, so a message is sent above no earlier event of any node.
+    const y =
+      kind === 'send'
+        ? Math.max(top, lastY + ROW_PX, isCompact ? bottom + ROW_PX : bottom)
+        : Math.max(top, lastY, (sendY.get(key) ?? 0) + ROW_PX);
+    if (kind === 'send') sendY.set(key, y);
+    else receiveY.set(deliveryKey(key, node), y);
+    lastYByNode.set(node, y);
+    return y;
   };
-  for (const [atMs, instant] of [...eventsByTime].sort(([a], [b]) => a - b)) {
-    const lastMs = instants.at(-1)?.atMs ?? atMs;
-    bottom += IDLE_GAPS.find(([ms]) => atMs - lastMs >= ms)?.[1] ?? 0;
-    instants.push({ y: bottom + ROW_PX, atMs });
-    const current = annotations.filter((annotation) => annotation.atMs === atMs);
-    current.filter(({ isRunning }) => isRunning).forEach(addRow);
-    if (instant.length > 0)
-      bottom = assignRows(instant, { top: bottom + ROW_PX, isCompact }, positions);
-    current.filter(({ isRunning }) => !isRunning).forEach(addRow);
+  for (const { atMs, event } of listEvents(transitions, exchanges, annotations)) {
+    const lastMs = instants.at(-1)?.atMs;
+    if (atMs !== lastMs) {
+      const gapPx = IDLE_GAPS.find(([ms]) => atMs - (lastMs ?? atMs) >= ms)?.[1] ?? 0;
+      top = bottom + gapPx + ROW_PX;
+      instants.push({ y: top, atMs });
+    }
+    bottom = Math.max(bottom, place(event));
   }
-  return { ...positions, annotationY, instants, height: bottom + ROW_PX + TOP_PX };
+  return { sendY, receiveY, annotationY, instants, height: bottom + ROW_PX + TOP_PX };
 };
 
-const listEvents = (exchange: Exchange): Event[] => [
-  { atMs: exchange.sentAtMs, node: exchange.from, exchange, isSend: true },
-  ...[...exchange.deliveries, ...exchange.repeated].map(({ node, atMs }) => ({
-    atMs: Math.max(atMs, exchange.sentAtMs),
-    node,
-    exchange,
-    isSend: false,
-  })),
-];
-
-interface RowPositions {
-  readonly sendY: Map<string, number>;
-  readonly receiveY: Map<string, number>;
-}
-
-/**
- * Assigns diagram rows to events that share a timestamp, and returns the y coordinate of the lowest
- * row. The events are sorted by send time, so each cause is drawn above its effects.
- */
-const assignRows = (
-  events: readonly Event[],
-  { top, isCompact }: { top: number; isCompact: boolean },
-  { sendY, receiveY }: RowPositions,
-): number => {
-  /** For each node, the y coordinate of the next diagram row that is free for a send event. */
-  const nextFreeY = new Map<string, number>();
-  let lowest = top - ROW_PX;
-  for (const { node, exchange, isSend } of events) {
-    const { key, cause } = exchange;
-    const causeY = isSend
-      ? cause !== undefined && receiveY.get(deliveryKey(cause, node))
-      : sendY.get(key);
-    const belowCauseY = typeof causeY === 'number' ? causeY + ROW_PX : top;
-    const freeY = isCompact ? lowest + ROW_PX : (nextFreeY.get(node) ?? top);
-    const y = Math.max(top, belowCauseY, isSend ? freeY : top);
-    if (isSend) {
-      sendY.set(key, y);
-      nextFreeY.set(node, y + ROW_PX);
-    } else receiveY.set(deliveryKey(key, node), y);
-    lowest = Math.max(lowest, y);
+const listEvents = (
+  transitions: readonly Transition[],
+  exchanges: readonly Exchange[],
+  annotations: readonly Annotation[],
+): { atMs: number; event: Event }[] => {
+  const eventsByLine = new Map<JournalLine, Event[]>();
+  for (const { key, from, line, deliveries } of exchanges) {
+    appendTo(eventsByLine, line, { kind: 'send', node: from, key });
+    for (const { node, line: receipt } of deliveries)
+      appendTo(eventsByLine, receipt, { kind: 'receive', node, key });
   }
-  return lowest;
+  for (const annotation of annotations)
+    appendTo(eventsByLine, annotation.line, { kind: 'annotation', annotation });
+  return transitions.flatMap(({ atMs, lines }) =>
+    lines.flatMap((line) => eventsByLine.get(line)?.map((event) => ({ atMs, event })) ?? []),
+  );
 };

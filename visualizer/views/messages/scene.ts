@@ -5,6 +5,8 @@
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
+import { sortCausally, type Transition } from '../../model/replay/causal-order.ts';
+import type { Replay } from '../../model/replay/replay.ts';
 import { findCausalChain, indexEffects } from './chain.ts';
 import { type Columns, countFittingColumns, layOutColumns } from './columns.ts';
 import { collectExchanges, countMessagesByType, type Exchange } from './exchange.ts';
@@ -26,7 +28,7 @@ const MAX_DISPLAYED_MESSAGES = 80;
 /** Marks the time at which a node became leader. */
 export interface LeaderMark {
   readonly node: string;
-  readonly atMs: number;
+  readonly line: JournalLine;
   readonly text: string;
 }
 
@@ -53,15 +55,28 @@ export interface SceneOptions {
   readonly selectedKey: string | undefined;
   readonly node: string | undefined;
   readonly widthPx: number;
+  /** The open replay. The diagram then ends with the last line of its step. */
+  readonly position?: { readonly replay: Replay; readonly index: number } | undefined;
 }
+
+/** Returns the latest lines in causal order, and the district before them. */
+const readWindow = (history: History, t: number, { position }: SceneOptions) => {
+  // A step is no point in time: a line that arrives late may belong to it, and an earlier one not.
+  const { replay, index = 0 } = position ?? {};
+  const earlier = history.between(t - WINDOW_MS, replay?.startMs ?? t, MAX_LINES);
+  const before = history.at(earlier[0] ? earlier[0].t - 1 : (replay?.startMs ?? t));
+  const transitions: Transition[] = [
+    ...sortCausally(earlier),
+    ...(replay?.transitions.slice(0, replay.steps[index]?.transitionCount) ?? []),
+  ];
+  return { before, transitions, lines: transitions.flatMap(({ lines }) => lines) };
+};
 
 export const buildSequenceScene = (
   { history, t, district }: { history: History; t: number; district: DistrictView },
   options: SceneOptions,
 ): SequenceScene => {
-  const lines = history.between(t - WINDOW_MS, t, MAX_LINES);
-  const fromMs = (lines[0]?.t ?? t) - 1;
-  const before = history.at(fromMs);
+  const { before, transitions, lines } = readWindow(history, t, options);
   const { columns, omittedCount } = pickColumns(district, lines, options);
   const visibleNodes = new Set(columns);
   const collect = (types: TypeSelection) =>
@@ -82,14 +97,16 @@ export const buildSequenceScene = (
     types = IDLE_SELECTION;
     exchanges = collect(types);
   }
-  const firstMs = exchanges[0]?.sentAtMs ?? t;
+  const first = exchanges[0] ? lines.indexOf(exchanges[0].line) : lines.length;
+  const shownLines = new Set(lines.slice(first));
   const presence = createPresenceTracker(before);
   for (const line of lines) presence.observe(line);
+  const earlierChanges = presence.changes.filter(({ line }) => !shownLines.has(line));
   const initiallyRunning = new Set(
-    columns.filter((node) => wasRunning(node, firstMs, presence.changes, before.nodes)),
+    columns.filter((node) => wasRunning(node, earlierChanges, before.nodes)),
   );
-  const isShown = ({ atMs, node }: { atMs: number; node: string }) =>
-    atMs >= firstMs && visibleNodes.has(node);
+  const isShown = ({ line, node }: { line: JournalLine; node: string }) =>
+    shownLines.has(line) && visibleNodes.has(node);
   const presenceChanges = presence.changes.filter(isShown);
   const marks = findLeaderMarks(lines).filter(isShown);
   const frame = layOutColumns(columns, exchanges, options.widthPx);
@@ -100,7 +117,7 @@ export const buildSequenceScene = (
     omittedCount,
     exchanges,
     frame,
-    rows: layOutRows(exchanges, { annotations, isCompact: frame.isCompact }),
+    rows: layOutRows(transitions, exchanges, { annotations, isCompact: frame.isCompact }),
     presenceChanges,
     marks,
     counts: countMessagesByType(lines),
@@ -145,11 +162,10 @@ const restrictToNodes = (exchange: Exchange, visibleNodes: ReadonlySet<string>):
 
 const wasRunning = (
   node: string,
-  atMs: number,
   changes: readonly PresenceChange[],
   before: DistrictView['nodes'],
 ): boolean => {
-  const last = changes.findLast((change) => change.node === node && change.atMs < atMs);
+  const last = changes.findLast((change) => change.node === node);
   const status = before.get(node)?.standing;
   return last ? last.isRunning : status !== 'down' && status !== 'unknown';
 };
@@ -157,9 +173,9 @@ const wasRunning = (
 const findLeaderMarks = (lines: readonly JournalLine[]): LeaderMark[] =>
   lines.flatMap((line) => {
     if (line.kind !== 'fact') return [];
-    const { event, node, t: atMs } = line;
+    const { event, node } = line;
     if (event.type !== 'election.elected' || event.leader !== node) return [];
-    return [{ node, atMs, text: `term ${event.term}` }];
+    return [{ node, line, text: `term ${event.term}` }];
   });
 
 const findChain = (lines: readonly JournalLine[], selectedKey: string): ReadonlySet<string> => {

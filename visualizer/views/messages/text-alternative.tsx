@@ -1,6 +1,7 @@
 /** Text alternative of the sequence diagram for screen readers, newest message first. */
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
 import type { Exchange } from './exchange.ts';
+import { summarise } from './label.ts';
 
 interface Props {
   readonly exchanges: readonly Exchange[];
@@ -23,6 +24,7 @@ const describeExchange = (exchange: Exchange, leader: string | undefined): strin
     arrivals.map(({ node }) => node).join(' ');
   return [
     `${formatMessageType(type)} from ${from}${from === leader ? ' (the leader)' : ''} to ${to}`,
+    ...[summarise(exchange)].filter(Boolean),
     deliveries.length > 0 ? `received by ${joinNames(deliveries)}` : 'not received by any node',
     ...(repeated.length > 0 ? [`received twice by ${joinNames(repeated)}`] : []),
     ...(missed.length > 0
