@@ -17,6 +17,7 @@ import { DocumentedCommand } from '../options/documented-command.ts';
 import { assertMachines, machinesOption, nodesOption } from '../options/inspector-selection.ts';
 import { integerInRange, parseHttpUrl } from '../options/options.ts';
 import {
+  formatActorsHint,
   formatInspectorAddresses,
   formatInspectorEvent,
   NO_NODE_HINT,
@@ -99,6 +100,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     const stopped = waitForStopSignal();
     if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', ...addresses, frame }));
     else print(formatInspectorAddresses(addresses, frame));
+    if (acceptActors && !json) print(formatActorsHint(addresses));
     const hintTimer = setTimeout(() => {
       if (!json && !hasFoundNode) print(NO_NODE_HINT);
     }, FIRST_NODE_MS);

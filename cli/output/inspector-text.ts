@@ -7,6 +7,9 @@ import { formatLogTime } from './journal-text.ts';
 export const NO_NODE_HINT =
   'No node is running yet. Start one in another terminal:\n  npx greenwave node';
 
+export const formatActorsHint = ({ stream }: InspectorAddresses): string =>
+  `Send your own actors with ${pc.dim(`createWebSocketInspector({ url: '${stream}' })`)}`;
+
 export const formatInspectorAddresses = (
   { page, stream, statecharts }: InspectorAddresses,
   frame: URL,

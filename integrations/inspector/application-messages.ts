@@ -4,6 +4,12 @@
  * get a prefix. The prefix also keeps an application from describing the actors of a node.
  */
 
+/** Receives what applications send, with prefixed ids and in the order of arrival. */
+export interface ApplicationListener {
+  onMessage(application: string, message: object): void;
+  onClose(application: string): void;
+}
+
 const ID_FIELDS = ['sessionId', 'rootId', 'parentId', 'sourceId'];
 
 /** Prefixes the actor ids in a message. An invalid message is returned for `History` to reject. */

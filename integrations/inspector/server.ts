@@ -21,7 +21,7 @@ import {
   sendRejection,
 } from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
-import { prefixActorIds } from './application-messages.ts';
+import { type ApplicationListener, prefixActorIds } from './application-messages.ts';
 import { History, parseMessage } from './history.ts';
 import { buildInspectorPage } from './page.ts';
 import { TimeMerger } from './time-merger.ts';
@@ -37,6 +37,11 @@ const VIEWERS_MAX = 16;
 const CONNECTIONS_MAX = NODES_MAX + 2 * VIEWERS_MAX;
 /** Maximum size of a message. Nodes send smaller ones. */
 const PAYLOAD_BYTES_MAX = 4 * 2 ** 20;
+/**
+ * A larger message closes an application's connection. The limit is generous, because all actors of
+ * the application share that connection, and `@statelyai/inspect` does not reopen it.
+ */
+const APPLICATION_PAYLOAD_BYTES_MAX = 64 * 2 ** 20;
 /**
  * Interval between pings. A client that has not responded to the previous ping is disconnected. In
  * milliseconds.
@@ -60,6 +65,7 @@ export interface ServerOptions {
   readonly statecharts?: Routes | undefined;
   /** If true, applications on this host may send their own actors. */
   readonly acceptsApplications?: boolean;
+  readonly applicationListener?: ApplicationListener;
   readonly onEvent: (event: InspectorEvent) => void;
 }
 
@@ -70,13 +76,9 @@ export class InspectorServer {
   readonly #history: History;
   readonly #statecharts: Routes | undefined;
   readonly #server: Server;
-  readonly #webSockets = new WebSocketServer({
-    noServer: true,
-    perMessageDeflate: false,
-    clientTracking: false,
-    maxPayload: PAYLOAD_BYTES_MAX,
-  });
+  readonly #webSockets: WebSocketServer;
   readonly #acceptsApplications: boolean;
+  readonly #applicationListener: ApplicationListener | undefined;
   /** The connected nodes and applications, by name. */
   readonly #nodes = new Map<string, WebSocket>();
   /** The nodes whose live feeds are open. */
@@ -98,6 +100,13 @@ export class InspectorServer {
   constructor(options: ServerOptions) {
     this.#onEvent = options.onEvent;
     this.#acceptsApplications = options.acceptsApplications ?? false;
+    this.#applicationListener = options.applicationListener;
+    this.#webSockets = new WebSocketServer({
+      noServer: true,
+      perMessageDeflate: false,
+      clientTracking: false,
+      maxPayload: this.#acceptsApplications ? APPLICATION_PAYLOAD_BYTES_MAX : PAYLOAD_BYTES_MAX,
+    });
     const { bytesMax } = options;
     this.#replaysHistory = bytesMax !== undefined;
     this.#history =
@@ -218,6 +227,8 @@ export class InspectorServer {
     };
     return (bytes) => {
       if (!bytes) return refuse('binary messages are not supported');
+      if (bytes.length > PAYLOAD_BYTES_MAX)
+        return refuse(`message is larger than ${PAYLOAD_BYTES_MAX / 2 ** 20} MB`);
       const message = parseMessage(bytes);
       if (typeof message === 'string') return refuse(message);
       this.#merger.add(node, {
@@ -255,7 +266,15 @@ export class InspectorServer {
   #acceptApplication(socket: WebSocket): Listener {
     this.#lastApplicationId += 1;
     const name = `app-${this.#lastApplicationId}`;
-    return this.#acceptSender(socket, name, (bytes) => prefixActorIds(bytes, name));
+    socket.on('close', () => this.#applicationListener?.onClose(name));
+    socket.on('error', ({ message }) => this.#reportRefusal(`${name}: ${message}`));
+    return this.#acceptSender(socket, name, (received) => {
+      const bytes = prefixActorIds(received, name);
+      const message = parseMessage(bytes);
+      if (typeof message !== 'string' && message.sessionId.startsWith(`${name}/`))
+        this.#applicationListener?.onMessage(name, message);
+      return bytes;
+    });
   }
 
   #acceptViewer(socket: WebSocket): void {

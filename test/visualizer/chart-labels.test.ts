@@ -1,6 +1,7 @@
 /** Tests what a statechart says and where: labels, the column layout and the names of nodes. */
 import { describe, expect, test } from 'vitest';
 import { PRINCIPAL_MACHINES } from '../../actors/observability/principal-machines.ts';
+import { createLargeMachine } from '../../tools/bench/large-machine.ts';
 import { charts } from '../../visualizer/views/statecharts/all-charts.ts';
 import { type Chart, flattenStates, isWithin } from '../../visualizer/views/statecharts/chart.ts';
 import { isFlat } from '../../visualizer/views/statecharts/column-layout.ts';
@@ -9,12 +10,14 @@ import { buildChartGraph } from '../../visualizer/views/statecharts/graph.ts';
 import { fitTokens } from '../../visualizer/views/statecharts/node-tokens.ts';
 import { computeLayout, SMALL_PANE } from '../../visualizer/views/statecharts/positions.ts';
 import { findRaftLabel } from '../../visualizer/views/statecharts/raft-labels.ts';
+import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import type { Box } from '../../visualizer/views/statecharts/text-size.ts';
 import {
   detailTransition,
   summariseTransitions,
 } from '../../visualizer/views/statecharts/transition-label.ts';
 import { fitViewport, MIN_READABLE_SCALE } from '../../visualizer/views/statecharts/viewport.ts';
+import { washer } from './sample-machines.ts';
 
 const chartNamed = (name: string): Chart => charts.find((one) => one.name === name) as Chart;
 const toText = (spans: readonly { text: string }[]) => spans.map(({ text }) => text).join(' ');
@@ -122,6 +125,40 @@ test('in a column, an edge connects its own states and passes through no other s
     }
   }
   expect(faults).toEqual([]);
+});
+
+test('a large chart is a column in which states are nested, and edges end at their own states', async () => {
+  const { states = {}, initial } = createLargeMachine(40).config;
+  const config = {
+    initial,
+    on: { reset: '.washer' },
+    states: { ...states, washer: washer.config },
+  };
+  const chart = readChart('', { config });
+  const layout = await computeLayout(chart, { showsDetails: true }, () =>
+    Promise.reject(new Error('too slow')),
+  );
+  const boxes = layout.nodes.flatMap(({ content, ...box }) =>
+    content.kind === 'state' ? { ...box, path: content.state.path } : [],
+  );
+  expect(boxes).toHaveLength(flattenStates(chart.root).length);
+  const encloses = (a: Box, b: Box) =>
+    a.x < b.x && a.y < b.y && b.x + b.width < a.x + a.width && b.y + b.height <= a.y + a.height;
+  const misplaced = boxes.filter((a) =>
+    boxes.some((b) =>
+      isWithin(a.path, b.path)
+        ? a !== b && !encloses(b, a)
+        : !isWithin(b.path, a.path) && !isApart(a, b),
+    ),
+  );
+  expect(misplaced).toEqual([]);
+  const findInnermost = ({ x, y } = { x: -1, y: -1 }) =>
+    boxes.findLast((box) => !isApart(box, { x: x - 1, y: y - 1, width: 2, height: 2 }))?.path;
+  const ends = layout.edges.flatMap(({ content, points }) =>
+    content.transitions.map(() => `${findInnermost(points[0])} > ${findInnermost(points.at(-1))}`),
+  );
+  const moves = chart.transitions.filter(({ from, to = from }) => from !== to);
+  expect(ends.sort()).toEqual(moves.map(({ from, to }) => `${from} > ${to}`).sort());
 });
 
 test.each([

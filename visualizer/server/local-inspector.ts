@@ -1,9 +1,12 @@
-/** Joins the inspector server and its Statecharts view to the live feeds of this host. */
+/** Joins the inspector server and its page to the live feeds of this host, and to users' programs. */
 import { inspectLocalNodes, type Selection } from '../../integrations/inspector/local-nodes.ts';
 import { STATECHARTS_PATH } from '../../integrations/inspector/page.ts';
 import { InspectorServer, type ServerOptions } from '../../integrations/inspector/server.ts';
+import { ACTORS_PATH } from '../model/actor-log.ts';
+import { STREAM_PATH } from '../model/stream-messages.ts';
+import { ActorStream } from './actor-stream.ts';
 import { LocalMachines } from './local-machines.ts';
-import { createPageRoutes } from './page-server.ts';
+import { createPageRoutes, type Stream } from './page-server.ts';
 
 export interface InspectorAddresses {
   readonly page: string;
@@ -16,7 +19,7 @@ export interface LocalInspector extends InspectorAddresses {
   close(): void;
 }
 
-interface Options extends Omit<ServerOptions, 'statecharts'> {
+interface Options extends Omit<ServerOptions, 'statecharts' | 'applicationListener'> {
   readonly listPaths: () => readonly string[];
   readonly selection: Selection;
 }
@@ -27,8 +30,13 @@ export const startLocalInspector = async (
   { listPaths, selection, ...options }: Options,
 ): Promise<LocalInspector> => {
   const machines = new LocalMachines();
-  const statecharts = createPageRoutes(machines.stream, STATECHARTS_PATH);
-  const server = new InspectorServer({ ...options, statecharts });
+  const actors = new ActorStream({ acceptsActors: options.acceptsApplications === true });
+  const streams = new Map<string, Stream>([
+    [STREAM_PATH, machines.stream],
+    [ACTORS_PATH, actors],
+  ]);
+  const statecharts = createPageRoutes(streams, STATECHARTS_PATH);
+  const server = new InspectorServer({ ...options, statecharts, applicationListener: actors });
   const host = `127.0.0.1:${await server.listen(port)}`;
   const feeds = inspectLocalNodes(server, {
     listPaths,
@@ -42,7 +50,7 @@ export const startLocalInspector = async (
     statecharts: statecharts && `http://${host}${STATECHARTS_PATH}`,
     close: () => {
       feeds.close();
-      machines.stream.close();
+      for (const stream of streams.values()) stream.close();
       server.close();
     },
   };

@@ -48,7 +48,7 @@ export const generateToken = (): string => randomBytes(18).toString('base64url')
 export type RouteHandler = (path: string, response: ServerResponse) => boolean;
 
 /** The source of the messages that clients receive over their WebSockets. */
-interface Stream {
+export interface Stream {
   join(page: WebSocket): void;
   close(): void;
 }
@@ -69,7 +69,7 @@ export const servePage = async (
   stream: Stream,
   { port, token, beside, index }: ServeOptions,
 ): Promise<PageServer> => {
-  const routes = createPageRoutes(stream, '/', index);
+  const routes = createPageRoutes(new Map([[STREAM_PATH, stream]]), '/', index);
   if (!routes) throw new OperatorError('the web UI has not been built: run npm run build:page');
   const first = port ?? PAGE_PORT;
   const tries = port === undefined ? PORT_ATTEMPTS : 1;
@@ -164,11 +164,11 @@ const checkUpgrade = (
 const pathOf = ({ url = '/' }: IncomingMessage): string => url.split('?', 1)[0] ?? '/';
 
 /**
- * Returns the routes of the web UI, with the HTML file `index` at `indexPath`. Returns undefined if
- * the web UI has not been built.
+ * Returns the routes of the web UI, with the HTML file `index` at `indexPath` and each stream at
+ * its path. Returns undefined if the web UI has not been built.
  */
 export const createPageRoutes = (
-  stream: Stream,
+  streams: ReadonlyMap<string, Stream>,
   indexPath: string,
   index?: string,
 ): Routes | undefined => {
@@ -192,7 +192,8 @@ export const createPageRoutes = (
       return true;
     },
     upgrade: (request, socket, head) => {
-      if (request.url !== STREAM_PATH) return false;
+      const stream = streams.get(request.url ?? '');
+      if (!stream) return false;
       sockets.handleUpgrade(request, socket, head, (client) => stream.join(client));
       return true;
     },

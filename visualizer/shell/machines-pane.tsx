@@ -1,26 +1,69 @@
-/** The only pane of the page that an inspector serves: the Statecharts view, without tabs. */
+/**
+ * The only pane of the page that an inspector serves. It has the Statecharts view of the nodes and,
+ * with `--accept-actors`, the Actors view.
+ */
+import { useEffect, useMemo } from 'preact/hooks';
 import { EmptyState } from '../elements/empty-state.tsx';
 import { hasOwnJournal } from '../model/district-view.ts';
-import type { PaneProps } from '../view-model/view-model.ts';
+import type { PaneProps, ViewModel } from '../view-model/view-model.ts';
+import { ActorsPane, ConnectionHint } from '../views/actors/actors.tsx';
+import { ActorsModel } from '../views/actors/actors-model.ts';
 import { StatechartsPane } from '../views/statecharts/statecharts.tsx';
 
-export const MachinesPane = ({ model }: PaneProps) => {
+/** Returns the model of the Actors view. It stays empty unless an inspector serves the page. */
+export const useActorsModel = (model: ViewModel): ActorsModel => {
+  const actors = useMemo(() => new ActorsModel(), []);
+  const isInspector = model.isMachinesOnly.value && model.source.kind === 'live';
+  useEffect(() => {
+    if (isInspector) actors.open(location.host);
+    return () => actors.close();
+  }, [isInspector]);
+  return actors;
+};
+
+interface Props extends PaneProps {
+  readonly actors: ActorsModel;
+}
+
+export const MachinesPane = ({ model, actors }: Props) => (
+  <div class="panes">
+    <section class="pane" aria-label="Statecharts">
+      {(actors.acceptsActors.value || actors.isShown.value) && (
+        <div class="tabs">
+          <div class="tab-list" role="tablist" aria-label="View">
+            {[false, true].map((showsActors) => (
+              <button
+                key={showsActors}
+                type="button"
+                role="tab"
+                aria-selected={actors.isShown.value === showsActors}
+                onClick={() => actors.choose({ showsActors })}
+              >
+                {showsActors ? 'Actors' : 'Nodes'}
+              </button>
+            ))}
+          </div>
+        </div>
+      )}
+      <div class="pane-body">
+        {actors.isShown.value ? (
+          <ActorsPane model={actors} />
+        ) : (
+          <Nodes model={model} actors={actors} />
+        )}
+      </div>
+    </section>
+  </div>
+);
+
+const Nodes = ({ model, actors }: Props) => {
   const district = model.throttledFrame.value?.district;
   if (!district) return null;
+  if ([...district.nodes.values()].some(hasOwnJournal)) return <StatechartsPane model={model} />;
   return (
-    <div class="panes">
-      <section class="pane" aria-label="Statecharts">
-        <div class="pane-body">
-          {[...district.nodes.values()].some(hasOwnJournal) ? (
-            <StatechartsPane model={model} />
-          ) : (
-            <EmptyState title="No node is running on this host">
-              Start one with <code>npx greenwave node</code> in another terminal, and it appears
-              here.
-            </EmptyState>
-          )}
-        </div>
-      </section>
-    </div>
+    <EmptyState title="No node is running on this host">
+      Start one with <code>npx greenwave node</code> in another terminal, and it appears here.{' '}
+      {actors.acceptsActors.value && <ConnectionHint />}
+    </EmptyState>
   );
 };

@@ -2,9 +2,10 @@
 
 import type { SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
+import { ActorTimeBar } from '../views/actors/actor-time-bar.tsx';
 import type { FileOpener } from './file-opener.ts';
 import { useKeyboardShortcuts } from './keyboard-shortcuts.ts';
-import { MachinesPane } from './machines-pane.tsx';
+import { MachinesPane, useActorsModel } from './machines-pane.tsx';
 import { NoticeLine } from './notice-line.tsx';
 import { Panes } from './panes.tsx';
 import { SidePanel } from './side-panel.tsx';
@@ -21,6 +22,7 @@ interface Props {
 
 export const Shell = ({ model, onNavigate, opener }: Props) => {
   useKeyboardShortcuts(model);
+  const actors = useActorsModel(model);
   return (
     <div class="shell">
       <TopBar model={model} onNavigate={onNavigate} opener={opener} />
@@ -28,7 +30,7 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
       <StartUpBanner model={model} />
       <main>
         {model.isMachinesOnly.value ? (
-          <MachinesPane model={model} />
+          <MachinesPane model={model} actors={actors} />
         ) : (
           <>
             <Panes model={model} />
@@ -36,7 +38,7 @@ export const Shell = ({ model, onNavigate, opener }: Props) => {
           </>
         )}
       </main>
-      <TimeBar model={model} />
+      {actors.isShown.value ? <ActorTimeBar model={actors} /> : <TimeBar model={model} />}
       <NoticeLine model={model} />
     </div>
   );

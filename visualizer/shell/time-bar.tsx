@@ -3,7 +3,7 @@
  * journal and share a link.
  */
 
-import { Icon } from '../elements/icon.tsx';
+import { PlaybackButtons } from '../elements/playback-buttons.tsx';
 import type { Note } from '../model/district-view.ts';
 import { serialiseJournal } from '../sources/file-source.ts';
 import { formatTimestamp } from '../view-model/format.ts';
@@ -18,42 +18,15 @@ export const TimeBar = ({ model }: { model: ViewModel }) => {
   const isPaused = mode.kind === 'still' && !model.replay.position.value?.isPlaying;
   return (
     <footer class="time-bar">
-      <div class="buttons" role="toolbar" aria-label="Time">
-        <button
-          type="button"
-          title="Previous event (←)"
-          aria-label="Previous event"
-          onClick={() => model.step(true)}
-        >
-          <Icon name="back" />
-        </button>
-        <button
-          type="button"
-          class="play"
-          title={isPaused ? 'Resume (space)' : 'Pause (space)'}
-          aria-label={isPaused ? 'Resume' : 'Pause'}
-          onClick={() => model.toggle()}
-        >
-          <Icon name={isPaused ? 'play' : 'pause'} />
-        </button>
-        <button
-          type="button"
-          title="Next event (→)"
-          aria-label="Next event"
-          onClick={() => model.step(false)}
-        >
-          <Icon name="on" />
-        </button>
-        <button
-          type="button"
-          class="live"
-          aria-pressed={mode.kind === 'live'}
-          title="Jump to the latest state (L)"
-          onClick={() => model.goLive()}
-        >
-          <span aria-hidden="true">●</span> {model.source.kind === 'file' ? 'End' : 'Live'}
-        </button>
-      </div>
+      <PlaybackButtons
+        isPaused={isPaused}
+        isLive={mode.kind === 'live'}
+        liveLabel={model.source.kind === 'file' ? 'End' : 'Live'}
+        onPrevious={() => model.step(true)}
+        onToggle={() => model.toggle()}
+        onNext={() => model.step(false)}
+        onLive={() => model.goLive()}
+      />
       {frame && <Timeline model={model} />}
       <output class="clock" aria-label="Time">
         {frame ? formatTimestamp(frame.t) : '–'}

@@ -8,6 +8,7 @@ import { PREVIOUS_RELEASE, RELEASES } from '../../releases/releases.ts';
 import { FigureTable } from '../figure-table.ts';
 import { formatGuards } from '../guards.ts';
 import { baselineRevision, currentRevision } from '../revision.ts';
+import { benchActorsView } from './actors-view.ts';
 import { benchBorders, benchCentre } from './city.ts';
 import { benchCommits, benchFailover } from './consensus.ts';
 import { benchGuards } from './guards.ts';
@@ -31,6 +32,7 @@ const PARTS: Readonly<Record<string, (run: BenchRun) => void | Promise<void>>> =
   steps: benchSteps,
   simulation: benchSimulation,
   inspect: benchInspection,
+  actors: benchActorsView,
   preemption: benchPreemption,
   lamps: benchLamps,
   centre: benchCentre,

@@ -16,9 +16,11 @@ interface Props extends DrawingProps {
   readonly title: string;
   /** The active states, as text. */
   readonly state: string;
+  /** The smallest scale at which the chart opens whole. */
+  readonly fitScaleMin?: number;
   /** Further controls for the toolbar. */
   readonly children: ComponentChildren;
-  readonly onSelectNode: (node: string) => void;
+  readonly onSelectNode?: (node: string) => void;
   readonly onToggleFold: (path: string) => void;
   /** Called with the path of a clicked state, or with undefined for a click beside the chart. */
   readonly onSelect: (path: string | undefined) => void;
@@ -27,12 +29,15 @@ interface Props extends DrawingProps {
 const CLICKABLE = '[data-state], [data-from], [data-token], [data-fold]';
 /** A phone shows too little of a chart at a readable size, so there the chart opens fitted. */
 const PHONE_QUERY = '(max-width: 600px)';
+/** A larger chart would be only a pattern of lines. */
+const PHONE_FITTED_PX_MAX = 2_500;
 const ZOOM_STEP = 1.25;
 const PAN_STEP_PX = 60;
 const SCALE_EXTENT: [number, number] = [0.05, 3];
 
 export const Canvas = (props: Props) => {
-  const { title, state, children, onSelect, onSelectNode, onToggleFold, ...drawn } = props;
+  const { title, state, fitScaleMin, children, onSelect, onSelectNode, onToggleFold, ...drawn } =
+    props;
   const { layout, active } = drawn;
   const pane = useRef<HTMLDivElement>(null);
   const drawing = useRef<SVGGElement>(null);
@@ -60,8 +65,9 @@ export const Canvas = (props: Props) => {
   const showActive = () => activeBox && show(activeBox);
   const reset = useRef(() => {});
   reset.current = () => {
-    if (matchMedia(PHONE_QUERY).matches) showAll();
-    else moveTo((size) => readableViewport(layout, activeBox, size));
+    const isSmall = Math.max(layout.width, layout.height) <= PHONE_FITTED_PX_MAX;
+    if (isSmall && matchMedia(PHONE_QUERY).matches) showAll();
+    else moveTo((size) => readableViewport(layout, size, { focus: activeBox, fitScaleMin }));
     hasUserMoved.current = false;
   };
 
@@ -105,7 +111,7 @@ export const Canvas = (props: Props) => {
   const onClick = ({ target }: MouseEvent) => {
     const element = target instanceof Element ? target.closest(CLICKABLE) : null;
     const { state: path, from, token, fold } = element instanceof SVGElement ? element.dataset : {};
-    if (token !== undefined) onSelectNode(token);
+    if (token !== undefined) onSelectNode?.(token);
     else if (fold !== undefined) onToggleFold(fold);
     else onSelect(path ?? from);
   };

@@ -246,6 +246,8 @@ const Label = ({ edge, taken }: { edge: PositionedEdge; taken: readonly ChartTra
   if (!label) return null;
   const { x, y, width, height } = label;
   const isTaken = content.transitions.some((transition) => taken.includes(transition));
+  const isLineTaken = (index: number) =>
+    content.transitionsByLine[index]?.some((transition) => taken.includes(transition)) ?? false;
   return (
     <g
       class={`edge-label ${isTaken ? 'taken' : ''}`}
@@ -254,15 +256,27 @@ const Label = ({ edge, taken }: { edge: PositionedEdge; taken: readonly ChartTra
     >
       <title>{content.transitions.map(describeTransition).join('\n')}</title>
       <rect width={width} height={height} rx="6" />
-      <Text lines={content.lines} x={LABEL_PAD_PX} y={LABEL_PAD_PX} />
+      <Text lines={content.lines} x={LABEL_PAD_PX} y={LABEL_PAD_PX} isTaken={isLineTaken} />
     </g>
   );
 };
 
-const Text = ({ lines, x, y }: { lines: readonly TextLine[]; x: number; y: number }) => (
+interface TextProps {
+  readonly lines: readonly TextLine[];
+  readonly x: number;
+  readonly y: number;
+  readonly isTaken?: (index: number) => boolean;
+}
+
+const Text = ({ lines, x, y, isTaken }: TextProps) => (
   <>
     {lines.map((spans, k) => (
-      <text key={k} x={x} y={y + k * LINE_PX + FONT_PX - 3}>
+      <text
+        key={k}
+        class={isTaken?.(k) ? 'taken-line' : ''}
+        x={x}
+        y={y + k * LINE_PX + FONT_PX - 3}
+      >
         {spans.map(({ text, kind }) => (
           <tspan key={kind} class={kind}>
             {text}

@@ -49,6 +49,8 @@ export type NodeContent =
 export interface EdgeContent {
   readonly transitions: readonly ChartTransition[];
   readonly lines: readonly TextLine[];
+  /** The transitions that each line stands for. */
+  readonly transitionsByLine: readonly (readonly ChartTransition[])[];
 }
 
 export interface ChartGraph {
@@ -60,10 +62,14 @@ export interface ChartGraph {
 export interface GraphOptions {
   /** True to show actions and targetless transitions. The chart is smaller without them. */
   readonly showsDetails: boolean;
+  /** True to leave no space for the names of nodes. */
+  readonly omitsTokens?: boolean;
   /** The paths of the folded states. */
   readonly folded?: readonly string[];
   /** Maximum number of characters per line of an edge label. */
   readonly labelChars?: number;
+  /** The direction in which ELK will lay out the graph. */
+  readonly direction?: 'RIGHT' | 'DOWN';
 }
 
 export const HEADER_HEIGHT_PX = 26;
@@ -111,6 +117,11 @@ export const canFold = ({ path, kind, states }: ChartState): boolean =>
 
 export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph => {
   const { showsDetails, folded = [], labelChars = 30 } = options;
+  const estimateHeaderWidth = (state: ChartState): number => {
+    const leafMarginPx = options.omitsTokens ? PAD_PX : TOKENS_WIDTH_PX;
+    const marginPx = state.states.length > 0 ? PARENT_MARGIN_PX : leafMarginPx;
+    return NAME_INDENT_PX + estimateNameWidth(formatStateName(state)) + marginPx;
+  };
   const nodes = new Map<string, NodeContent>();
   const edges = new Map<string, EdgeContent>();
   const elkEdges: ElkExtendedEdge[] = [];
@@ -120,9 +131,12 @@ export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph
   const connect = (from: string, to: string, transitions: readonly ChartTransition[]) => {
     const id = `${from} > ${to}`;
     const phrases = showsDetails
-      ? transitions.map(detailTransition)
-      : [summariseTransitions(chart.name, transitions)];
-    const lines = phrases.flatMap((phrase) => wrapSpans(phrase, labelChars));
+      ? transitions.map((one) => ({ spans: detailTransition(one), owners: [one] }))
+      : [{ spans: summariseTransitions(chart.name, transitions), owners: transitions }];
+    const wrapped = phrases.flatMap(({ spans, owners }) =>
+      wrapSpans(spans, labelChars).map((line) => ({ line, owners })),
+    );
+    const lines = wrapped.map(({ line }) => line);
     const texts = lines.map(joinSpans);
     const { width, height } = estimateTextSize(texts);
     // Give each label both a text and a size. The ELK layout engine ignores labels without text,
@@ -130,7 +144,7 @@ export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph
     const text = texts.join(' ');
     const size = { width: width + 2 * LABEL_PAD_PX, height: height + 2 * LABEL_PAD_PX };
     const labels = lines.length > 0 ? [{ id: `${id} label`, text, ...size }] : [];
-    edges.set(id, { transitions, lines });
+    edges.set(id, { transitions, lines, transitionsByLine: wrapped.map(({ owners }) => owners) });
     elkEdges.push({ id, sources: [from], targets: [to], labels });
   };
 
@@ -162,11 +176,16 @@ export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph
     }
     return {
       id,
+      // The size of the name and the text. ELK replaces it by the size with the children.
+      width,
+      height,
       children,
       layoutOptions: {
         'elk.padding': `[top=${height + PAD_PX / 2},left=${PAD_PX},bottom=${PAD_PX},right=${PAD_PX}]`,
         'elk.nodeSize.constraints': 'MINIMUM_SIZE',
-        'elk.nodeSize.minimum': `(${width},${height})`,
+        // ELK transposes a graph for the direction DOWN, but not the minimum size of a parent.
+        'elk.nodeSize.minimum':
+          options.direction === 'DOWN' ? `(${height},${width})` : `(${width},${height})`,
       },
     };
   };
@@ -192,11 +211,6 @@ export const measureTextHeight = (state: ChartState, lines: readonly TextLine[])
 
 export const formatStateName = ({ path, name, isUnknown }: ChartState): string =>
   isUnknown && path !== '' ? `${name} (unknown)` : name;
-
-const estimateHeaderWidth = (state: ChartState): number =>
-  NAME_INDENT_PX +
-  estimateNameWidth(formatStateName(state)) +
-  (state.states.length > 0 ? PARENT_MARGIN_PX : TOKENS_WIDTH_PX);
 
 /** Returns true if the transition targets a different state. */
 const changesState = ({ from, to }: ChartTransition): boolean => to !== undefined && to !== from;

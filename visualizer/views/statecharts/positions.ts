@@ -2,6 +2,7 @@
 import type { ElkExtendedEdge, ElkNode, ElkPoint } from 'elkjs/lib/elk-api.js';
 import type { Chart } from './chart.ts';
 import { isFlat, layOutColumn } from './column-layout.ts';
+import { rankByTransitions, rankInitialFirst } from './column-rows.ts';
 import {
   buildChartGraph,
   type ChartGraph,
@@ -19,6 +20,8 @@ import type { Box, Extent } from './text-size.ts';
 export const SMALL_PANE: Extent = { width: 845, height: 560 };
 /** The line lengths of labels that are tried in a column, longest first. */
 const LABEL_CHARS = [56, 48, 44, 40, 36, 32, 28];
+/** ELK needs about a second for this many nodes and edges, and its time grows quadratically. */
+const ELK_ELEMENTS_MAX = 150;
 
 export interface PositionedNode extends Box {
   readonly id: string;
@@ -51,16 +54,20 @@ export const computeLayout = async (
   engine: LayoutEngine,
 ): Promise<Layout> => {
   const graph = buildChartGraph(chart, options);
+  const { edges = [] } = graph.root;
+  if (graph.nodes.size + graph.edges.size > ELK_ELEMENTS_MAX)
+    return readLayout(graph, layOutColumn(graph.root, rankByTransitions(edges)));
   const candidates: Layout[] = [];
   if (isFlat(graph.root) && !options.showsDetails) {
     for (const labelChars of LABEL_CHARS) {
       const wrapped = buildChartGraph(chart, { ...options, labelChars });
-      candidates.push(readLayout(wrapped, layOutColumn(wrapped.root)));
+      candidates.push(readLayout(wrapped, layOutColumn(wrapped.root, rankInitialFirst(edges))));
     }
   } else {
-    for (const direction of ['RIGHT', 'DOWN']) {
+    for (const direction of ['RIGHT', 'DOWN'] as const) {
+      const directed = buildChartGraph(chart, { ...options, direction });
       const layoutOptions = { ...LAYOUT_OPTIONS, 'elk.direction': direction };
-      candidates.push(readLayout(graph, await engine(structuredClone(graph.root), layoutOptions)));
+      candidates.push(readLayout(directed, await engine(directed.root, layoutOptions)));
     }
   }
   return candidates.reduce((a, b) => (computeFitScale(b) > computeFitScale(a) ? b : a));
@@ -74,7 +81,7 @@ const readLayout = ({ nodes, edges }: ChartGraph, placed: ElkNode): Layout => ({
   nodes: listDescendants(placed).flatMap((node) => {
     const content = nodes.get(node.id);
     const positioned = content && { id: node.id, content, ...boxOf(node) };
-    return positioned ? [positioned, ...listRows(positioned)] : [];
+    return positioned ? [positioned, ...listFoldedRows(positioned)] : [];
   }),
   edges: (placed.edges ?? []).flatMap((edge) => {
     const content = edges.get(edge.id);
@@ -85,7 +92,7 @@ const readLayout = ({ nodes, edges }: ChartGraph, placed: ElkNode): Layout => ({
 });
 
 /** Places the children of a folded state below its name and its text. */
-const listRows = ({ content, x, y, width }: PositionedNode): PositionedNode[] => {
+const listFoldedRows = ({ content, x, y, width }: PositionedNode): PositionedNode[] => {
   if (content.kind !== 'state' || !content.isFolded) return [];
   const top = y + measureTextHeight(content.state, content.lines);
   return content.state.states.map((state, index) => ({

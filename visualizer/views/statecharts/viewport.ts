@@ -33,9 +33,16 @@ export const fitViewport = (box: Box, pane: Extent): Viewport => {
  * Returns the viewport in which a chart opens. If the whole chart would be too small to read, it
  * shows the part around `focus`, without empty space beyond the edges of the chart.
  */
-export const readableViewport = (chart: Extent, focus: Box | undefined, pane: Extent): Viewport => {
+export const readableViewport = (
+  chart: Extent,
+  pane: Extent,
+  {
+    focus,
+    fitScaleMin = MIN_READABLE_SCALE,
+  }: { focus: Box | undefined; fitScaleMin?: number | undefined },
+): Viewport => {
   const fitted = fitViewport({ x: 0, y: 0, width: chart.width, height: chart.height }, pane);
-  if (fitted.scale >= MIN_READABLE_SCALE) return fitted;
+  if (fitted.scale >= fitScaleMin) return fitted;
   const scale = MIN_READABLE_SCALE;
   const place = (size: keyof Extent, start: 'x' | 'y'): number => {
     const slack = pane[size] - chart[size] * scale;

@@ -1,0 +1,186 @@
+/** Tests what the inspector records from the messages of the real `@statelyai/inspect`. */
+import { createInspector } from '@statelyai/inspect';
+import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import {
+  type AnyActorLogic,
+  assign,
+  createActor,
+  createMachine,
+  fromCallback,
+  fromPromise,
+  fromTransition,
+  sendParent,
+  spawnChild,
+  stopChild,
+} from 'xstate';
+import { prefixActorIds } from '../../integrations/inspector/application-messages.ts';
+import { ActorLog, computeActors, STEPS_MAX } from '../../visualizer/model/actor-log.ts';
+import {
+  ACTORS_MAX,
+  ActorRecorder,
+  DATA_CHARS_MAX,
+} from '../../visualizer/server/actor-recorder.ts';
+import { findChart, nameActor } from '../../visualizer/views/actors/actor-chart.ts';
+import { labelStatus } from '../../visualizer/views/actors/actor-text.ts';
+import { findTakenTransitions } from '../../visualizer/views/actors/taken-transitions.ts';
+import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
+import { washer } from './sample-machines.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers());
+
+/** Starts an actor. `page` is the log of a page that was open from the start. */
+const record = (logic: AnyActorLogic) => {
+  const page = new ActorLog();
+  const recorder = new ActorRecorder((change) => page.apply(change));
+  const send = (message: object) => {
+    const bytes = prefixActorIds(Buffer.from(JSON.stringify(message)), 'app');
+    recorder.record('app', JSON.parse(String(bytes)), 0);
+  };
+  const actor = createActor(logic, { id: 'root', inspect: createInspector({ send }).inspect });
+  actor.subscribe({ error: () => {} });
+  actor.start();
+  const listStatuses = async () => {
+    await vi.advanceTimersByTimeAsync(5);
+    const actors = computeActors(page.toHistory());
+    return [...actors.values()].map((one) => `${nameActor(one.id, actors)} ${labelStatus(one)}`);
+  };
+  return { actor, recorder, page, listStatuses };
+};
+
+const fail = () => {
+  throw new Error('broken');
+};
+
+test.each<[string, AnyActorLogic]>([
+  ['a promise that rejects', fromPromise(async () => fail())],
+  ['a callback that throws', fromCallback(fail)],
+  ['a machine whose entry action throws', createMachine({ entry: fail })],
+  ['a machine whose context throws', createMachine({ context: fail })],
+  ['a machine whose later action throws', createMachine({ after: { 2: { actions: fail } } })],
+  ['a machine whose later guard throws', createMachine({ after: { 2: { guard: fail } } })],
+])('%s has failed, also after its program has ended', async (_, src) => {
+  const { recorder, listStatuses } = record(
+    createMachine({ invoke: { id: 'child', src, onError: {} } }),
+  );
+  expect(await listStatuses()).toEqual(['root running', 'child failed']);
+  recorder.recordDisconnection('app', 0);
+  expect(await listStatuses()).toEqual(['root disconnected', 'child failed']);
+});
+
+test('an actor that forwards the error of its child has not failed', async () => {
+  const onError = { actions: sendParent(({ event }) => event) };
+  const src = createMachine({ invoke: { id: 'leaf', src: fromCallback(fail), onError } });
+  const { listStatuses } = record(
+    createMachine({ invoke: { id: 'middle', src }, on: { 'xstate.error.actor.leaf': {} } }),
+  );
+  expect(await listStatuses()).toEqual(['root running', 'middle running', 'leaf failed']);
+});
+
+test('a root actor has failed if it throws at once, and otherwise its last event has no snapshot', async () => {
+  expect(await record(createMachine({ entry: fail })).listStatuses()).toEqual(['root failed']);
+  const { actor, page, listStatuses } = record(createMachine({ on: { go: { guard: fail } } }));
+  await listStatuses();
+  actor.send({ type: 'go' });
+  await listStatuses();
+  const [root] = computeActors(page.toHistory()).values();
+  expect(root?.state.lastEvent).toMatchObject({ type: 'go', hasSnapshot: false });
+});
+
+test.each<[string, AnyActorLogic, boolean]>([
+  ['a machine', createMachine({}), true],
+  ['a callback', fromCallback(() => {}), false],
+  ['a reducer', fromTransition((count) => count, 0), false],
+])('%s that was spawned and stopped stays visible', async (_, logic, hasChart) => {
+  const { actor, page, listStatuses } = record(
+    createMachine({
+      entry: spawnChild(logic, { id: 'child' }),
+      on: { stop: { actions: stopChild('child') } },
+    }),
+  );
+  actor.send({ type: 'stop' });
+  expect(await listStatuses()).toEqual(['root running', 'child stopped']);
+  const [, child] = computeActors(page.toHistory()).values();
+  expect(child && findChart(child) !== undefined).toBe(hasChart);
+});
+
+const counter = createMachine({
+  context: { count: 0, text: '' },
+  on: {
+    add: { actions: assign({ count: ({ context }) => context['count'] + 1 }) },
+    write: { actions: assign({ text: 'x'.repeat(2 * DATA_CHARS_MAX) }) },
+  },
+});
+
+test('the history is bounded, and a page that opens late has the same one', () => {
+  const { actor, recorder, page } = record(counter);
+  for (let k = 0; k < STEPS_MAX + 50; k += 1) {
+    actor.send({ type: 'add' });
+    vi.runAllTimers();
+  }
+  const late = new ActorLog();
+  for (const change of recorder.log.listChanges()) late.apply(change);
+  const history = late.toHistory();
+  expect(history).toEqual(page.toHistory());
+  expect(history.steps).toHaveLength(STEPS_MAX);
+  const [oldest] = computeActors(history, history.steps[0]?.sequence).values();
+  expect(oldest?.state.data['context']).toBe('{"count":51,"text":""}');
+});
+
+test('a long context is truncated, and fewer such events are kept', async () => {
+  const { actor, page, listStatuses } = record(counter);
+  for (let k = 0; k < 90; k += 1) actor.send({ type: 'write' });
+  await listStatuses();
+  const { steps } = page.toHistory();
+  expect(steps.length).toBeLessThan(80);
+  expect(steps.at(-1)?.snapshot?.data['context']).toMatch(/x… \(200021 characters\)$/);
+});
+
+test('ended actors make room for new ones, failed ones last, and running ones never', () => {
+  const recorder = new ActorRecorder(() => {});
+  const announce = (sessionId: string, status: string) =>
+    recorder.record('app', { type: '@xstate.actor', sessionId, snapshot: { status } }, 0);
+  announce('failed', 'error');
+  announce('done', 'done');
+  const listEnded = () => ['failed', 'done'].filter((id) => recorder.log.actors.has(id));
+  for (let k = 1; k < ACTORS_MAX; k += 1) announce(`${k}`, 'active');
+  expect(listEnded()).toEqual(['failed']);
+  announce('last', 'active');
+  announce('refused', 'active');
+  expect([listEnded(), recorder.log.actors.size, recorder.refusedCount]).toEqual([
+    [],
+    ACTORS_MAX,
+    1,
+  ]);
+});
+
+test('an actor whose announcement was dropped gets a chart for its reported states', () => {
+  const recorder = new ActorRecorder(() => {});
+  recorder.record(
+    'app',
+    { type: '@xstate.snapshot', sessionId: 'a', snapshot: { value: 'on' } },
+    0,
+  );
+  const [actor] = computeActors(recorder.log.toHistory()).values();
+  expect(actor && findChart(actor)).toMatchObject({ root: { isUnknown: true } });
+});
+
+const running = (drum: string) => ({ running: { drum, heater: 'on' } });
+
+test.each([
+  ['idle', 'start', 'weighing', ['start']],
+  ['weighing', 'xstate.error.actor.0.washer.weighing', 'idle', ['error: weigh']],
+  ['weighing', 'xstate.error.actor.0.washer.weighing', 'scrapped', ['error: weigh', 'always']],
+  [running('soaking'), 'skip', running('rinsing'), ['skip']],
+  [
+    running('soaking'),
+    'xstate.after.soakTime.washer.running.drum.soaking',
+    running('rinsing'),
+    ['soakTime'],
+  ],
+  ['paused', 'resume', running('rinsing'), ['resume']],
+  ['paused', 'knob.turn', 'idle', []],
+])('from %j, the event %s leads to %j by %j', (from, eventType, to, triggers) => {
+  const taken = findTakenTransitions(readChart('', washer), { from, to, eventType });
+  expect(taken.map(({ trigger }) => trigger)).toEqual(triggers);
+});

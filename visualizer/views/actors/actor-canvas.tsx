@@ -1,0 +1,115 @@
+/** Draws the chart of an actor, or says why it has none. */
+import { signal } from '@preact/signals';
+import { useErrorBoundary, useMemo, useState } from 'preact/hooks';
+import { EmptyState } from '../../elements/empty-state.tsx';
+import type { Actor } from '../../model/actor-log.ts';
+import { listActiveStates } from '../statecharts/activity.ts';
+import { Canvas } from '../statecharts/canvas.tsx';
+import type { Chart } from '../statecharts/chart.ts';
+import { Descriptions } from '../statecharts/descriptions.tsx';
+import { formatStateValue } from '../statecharts/implementation-names.ts';
+import { LayoutLoader } from '../statecharts/layout-loader.tsx';
+import { useCompleteChart } from '../statecharts/use-complete-chart.ts';
+import { checkChartSize, findChart, isCutChart, omitActions } from './actor-chart.ts';
+import { labelStatus } from './actor-text.ts';
+import { findTakenTransitions } from './taken-transitions.ts';
+
+/** Off at first, because actions make a chart much larger. */
+const showsActions = signal(false);
+/** These charts are not designed to fit, and seeing one whole is worth smaller text. */
+const FIT_SCALE_MIN = 0.5;
+const NO_NODES = new Map<string, string[]>();
+
+interface Props {
+  readonly actor: Actor;
+  readonly title: string;
+}
+
+export const ActorCanvas = ({ actor, title }: Props) => {
+  // A definition or a state value that is nested thousands of times overflows the stack.
+  const [error] = useErrorBoundary();
+  const chart = error ? String(error) : findChart(actor);
+  if (typeof chart === 'string') return <Refusal title={title} reason={chart} />;
+  if (chart) return <MachineCanvas actor={actor} title={title} defined={chart} />;
+  return (
+    <EmptyState title={`${title}: ${labelStatus(actor)}`}>
+      This actor has a status, but no chart. It is a promise, a callback or other logic without
+      states.
+    </EmptyState>
+  );
+};
+
+const Refusal = ({ title, reason }: { title: string; reason: string }) => (
+  <EmptyState title={`The chart of ${title} is not drawn`}>{reason}</EmptyState>
+);
+
+const MachineCanvas = ({ actor, title, defined }: Props & { readonly defined: Chart }) => {
+  const [folded, setFolded] = useState<readonly string[]>([]);
+  const [selectedPath, selectPath] = useState<string>();
+  const { value, lastChange } = actor.state;
+  const active = listActiveStates(value);
+  const { chart } = useCompleteChart(showsActions.value ? defined : omitActions(defined), active);
+  const { refusal, isCut } = useMemo(
+    () => ({ refusal: checkChartSize(chart), isCut: isCutChart(chart) }),
+    [chart],
+  );
+  if (refusal !== undefined) return <Refusal title={title} reason={refusal} />;
+  const toggleFold = (path: string) =>
+    setFolded(folded.includes(path) ? folded.filter((one) => one !== path) : [...folded, path]);
+  return (
+    <>
+      <div class="chart-main">
+        <div class="chart-notices">
+          {isCut && (
+            <p class="chart-notice" role="status">
+              <strong>The definition is cut, so this chart is incomplete.</strong> Raise{' '}
+              <code>serializationDepthLimit</code>, which is 10 by default, in the options of{' '}
+              <code>createWebSocketInspector</code>.
+            </p>
+          )}
+          {actor.definition === undefined && (
+            <p class="chart-notice" role="status">
+              <strong>No definition has arrived, so only the reported states are shown.</strong>{' '}
+              Start the inspector before the program, or raise <code>maxDeferredEvents</code>.
+            </p>
+          )}
+        </div>
+        <LayoutLoader chart={chart} options={{ showsDetails: true, omitsTokens: true, folded }}>
+          {(layout) => (
+            <Canvas
+              title={title}
+              state={formatStateValue(value) || labelStatus(actor)}
+              layout={layout}
+              fitScaleMin={FIT_SCALE_MIN}
+              active={active}
+              taken={lastChange ? findTakenTransitions(chart, { ...lastChange, to: value }) : []}
+              hasSpotlight={false}
+              coverage={undefined}
+              selectedNode=""
+              occupancy={NO_NODES}
+              onSelect={selectPath}
+              onToggleFold={toggleFold}
+            >
+              <label>
+                <input
+                  type="checkbox"
+                  checked={showsActions.value}
+                  onChange={({ currentTarget }) => {
+                    showsActions.value = currentTarget.checked;
+                  }}
+                />{' '}
+                actions
+              </label>
+            </Canvas>
+          )}
+        </LayoutLoader>
+      </div>
+      <Descriptions
+        chart={chart}
+        active={active}
+        selectedPath={selectedPath}
+        onSelect={selectPath}
+      />
+    </>
+  );
+};

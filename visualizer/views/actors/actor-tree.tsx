@@ -1,0 +1,88 @@
+/** The tree of the invoked and spawned actors of each program, with their states. */
+import { useState } from 'preact/hooks';
+import { groupBy } from '../../../protocol/collections.ts';
+import { type Actor, statusOf } from '../../model/actor-log.ts';
+import { formatStateValue } from '../statecharts/implementation-names.ts';
+import { nameActor } from './actor-chart.ts';
+import { labelStatus } from './actor-text.ts';
+import type { ActorsModel } from './actors-model.ts';
+
+/** A machine that polls leaves an ended actor behind each time, and those would bury the others. */
+const ENDED_SIBLINGS_SHOWN = 5;
+const STATE_CHARS_MAX = 80;
+
+export const ActorTree = ({ model }: { model: ActorsModel }) => {
+  const actors = model.actors.value;
+  const childrenById = groupBy([...actors.values()], ({ parentId = '' }) =>
+    actors.has(parentId) ? parentId : '',
+  );
+  return (
+    <nav class="actor-tree" aria-label="Actors">
+      <Siblings model={model} parentId="" childrenById={childrenById} />
+    </nav>
+  );
+};
+
+interface SiblingsProps {
+  readonly model: ActorsModel;
+  readonly parentId: string;
+  readonly childrenById: ReadonlyMap<string, readonly Actor[]>;
+}
+
+const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
+  const [showsAll, setShowsAll] = useState(false);
+  const siblings = childrenById.get(parentId) ?? [];
+  const selectedId = model.selected.value?.id;
+  const listEarlier = (isIncluded: (status: string) => boolean) =>
+    siblings
+      .filter((actor) => isIncluded(statusOf(actor)) && actor.id !== selectedId)
+      .slice(0, -ENDED_SIBLINGS_SHOWN);
+  const earlier = new Set([
+    ...listEarlier((status) => status === 'error'),
+    ...listEarlier((status) => status !== 'error' && status !== 'active'),
+  ]);
+  return (
+    <ul>
+      {earlier.size > 0 && (
+        <li>
+          <button
+            type="button"
+            class="plain faint"
+            aria-expanded={showsAll}
+            onClick={() => setShowsAll(!showsAll)}
+          >
+            {showsAll ? 'Hide' : 'Show'} {earlier.size} that ended earlier
+          </button>
+        </li>
+      )}
+      {siblings
+        .filter((actor) => showsAll || !earlier.has(actor))
+        .map((actor) => (
+          <li key={actor.id}>
+            <button
+              type="button"
+              class="plain"
+              data-status={statusOf(actor)}
+              aria-current={actor.id === selectedId}
+              onClick={() => model.select(actor.id)}
+            >
+              <span class="actor-name">{nameActor(actor.id, model.actors.value)}</span>{' '}
+              {parentId === '' && <span class="faint">{actor.program} </span>}
+              <StateSummary actor={actor} />
+            </button>
+            {childrenById.has(actor.id) && (
+              <Siblings model={model} parentId={actor.id} childrenById={childrenById} />
+            )}
+          </li>
+        ))}
+    </ul>
+  );
+};
+
+/** A state is set as code, because its name may be that of a status, such as `stopped`. */
+const StateSummary = ({ actor }: { actor: Actor }) => {
+  const state = statusOf(actor) === 'active' ? formatStateValue(actor.state.value) : '';
+  if (state === '') return <span class="actor-state">{labelStatus(actor)}</span>;
+  const isLong = state.length > STATE_CHARS_MAX;
+  return <code class="actor-state">{isLong ? `${state.slice(0, STATE_CHARS_MAX)}…` : state}</code>;
+};
