@@ -7,10 +7,13 @@
  * must be optional.
  */
 
-import { alarmSchema } from './alarms.ts';
+import { alarmSchema, endedAlarmSchema } from './alarms.ts';
 import { quorumStatusSchema } from './quorum-status.ts';
 import { recordOf, type Static, Type } from './schema.ts';
 import { schemaCheck } from './schema-check.ts';
+
+/** How long an ended alarm is reported. This is twice Prometheus's default scrape interval. */
+export const RECENT_ALARM_MS = 120_000;
 
 const count = Type.Integer({ minimum: 0 });
 const name = Type.String({ maxLength: 200 });
@@ -62,6 +65,8 @@ export const nodeStatusSchema = Type.Object({
   sentBytes: count,
   receivedBytes: count,
   alarms: Type.Array(alarmSchema),
+  /** The alarms that have ended in the last `RECENT_ALARM_MS`. */
+  endedAlarms: Type.Optional(Type.Array(endedAlarmSchema)),
   /** Active operator overrides at the intersection. */
   orders: Type.Optional(
     Type.Array(

@@ -17,7 +17,7 @@ import { intervalStatsOf } from '../machines/membership/suspicion.ts';
 import type { Context as Arrivals } from '../machines/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { Order } from '../protocol/cluster/orders.ts';
-import type { NodeStatus } from '../protocol/host-status.ts';
+import { type NodeStatus, RECENT_ALARM_MS } from '../protocol/host-status.ts';
 
 export class NodeStatusCollector {
   readonly lateness = new TimerLag();
@@ -81,6 +81,9 @@ export class NodeStatusCollector {
       sentBytes: this.#sentBytes,
       receivedBytes: this.#receivedBytes,
       alarms: node.alarms.standing(),
+      endedAlarms: node.alarms
+        .ended()
+        .filter(({ untilMs }) => Math.abs(Date.now() - untilMs) < RECENT_ALARM_MS),
       orders: this.#orders.map(({ order, of, untilMs }) => ({
         order,
         ...(of !== undefined && { of }),

@@ -1,4 +1,7 @@
 # Prometheus alerting rules. See docs/reference/alarms.md for the messages and docs/operate/monitoring.md for the metrics.
+#
+# Prometheus identifies an alert by its labels, so every rule drops `acknowledged`. A rule without `for` also reads
+# `greenwave_alarm_ended`, because an alarm can begin and end between two scrapes.
 groups:
   # These conditions do not resolve on their own and require on-site action.
   - name: greenwave-urgent
@@ -10,63 +13,63 @@ groups:
           summary: "{{ $labels.intersection }} is latched after a lamp fault"
           action: "Inspect the lamps and repair the fault, then run: greenwave clear {{ $labels.intersection }}"
       - alert: GreenwaveLampsMismatched
-        expr: greenwave_alarm{alarm="lampsMismatched"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="lampsMismatched"} or greenwave_alarm_ended{alarm="lampsMismatched"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "The lamp driver of {{ $labels.intersection }} and node {{ $labels.node }} have different intersection configurations"
           action: "Deploy the same district file to the node and the lamp driver, then restart the lamp driver"
       - alert: GreenwaveDescriptionDiffers
-        expr: greenwave_alarm{alarm="descriptionDiffers"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="descriptionDiffers"}) == 1
         for: 10m
         labels: { severity: critical }
         annotations:
           summary: "The district file of node {{ $labels.node }} differs from the district's description of {{ $labels.intersection }}"
           action: "Restore the file, or approve it: greenwave change {{ $labels.intersection }} FILE"
       - alert: GreenwaveKeysNotStored
-        expr: greenwave_alarm{alarm="keysNotStored"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="keysNotStored"} or greenwave_alarm_ended{alarm="keysNotStored"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} cannot store revocations"
           action: "Make its state directory writable before the next power cut"
       - alert: GreenwaveCommandUnverified
-        expr: greenwave_alarm{alarm="commandRefused"} == 1 or greenwave_alarm{alarm="commandRevoked"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm=~"commandRefused|commandRevoked"} or greenwave_alarm_ended{alarm=~"commandRefused|commandRevoked"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} has an order or a description that no valid key has signed"
           action: "Run greenwave status, and give the command that should apply"
       - alert: GreenwaveRevokedKey
-        expr: greenwave_alarm{alarm="revokedKey"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="revokedKey"} or greenwave_alarm_ended{alarm="revokedKey"}) == 1
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} has seen a revoked key in use"
           action: "Stop the process that uses it, or give it a new key"
       - alert: GreenwaveKeyFileUnusable
-        expr: greenwave_alarm{alarm="keyFileUnusable"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="keyFileUnusable"} or greenwave_alarm_ended{alarm="keyFileUnusable"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} could not start again with its key file"
           action: "Install the correct key file, with mode 600, before the next power cut"
       - alert: GreenwaveMergeIncomplete
-        expr: greenwave_alarm{alarm="mergeBlocked"} == 1 or greenwave_alarm{alarm="mergeConflict"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm=~"mergeBlocked|mergeConflict"} or greenwave_alarm_ended{alarm=~"mergeBlocked|mergeConflict"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} reports that two clusters could not be merged completely"
           action: "Run greenwave status, which names the remedy"
       - alert: GreenwaveDriverTooOld
-        expr: greenwave_alarm{alarm="driverTooOld"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="driverTooOld"} or greenwave_alarm_ended{alarm="driverTooOld"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "The lamp driver of {{ $labels.intersection }} cannot carry out the active flash or dark override"
           action: "Warn any crew at the intersection, and upgrade the lamp driver"
       - alert: GreenwaveOrdersUnknown
-        expr: greenwave_alarm{alarm="ordersUnknown"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="ordersUnknown"}) == 1
         for: 1m
         labels: { severity: critical }
         annotations:
           summary: "{{ $labels.intersection }} shows no green, because it may have lost an order"
           action: "Read the reason of the alarm, and reconnect the cabinet or end its wait on site"
       - alert: GreenwaveNodeRetired
-        expr: greenwave_alarm{alarm="nodeRetired"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="nodeRetired"} or greenwave_alarm_ended{alarm="nodeRetired"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} is retired but still runs, and shows no green"
@@ -93,19 +96,19 @@ groups:
           summary: "Prometheus cannot scrape {{ $labels.instance }}, so no other alert can fire for that host"
           action: "Check the host and its network connection, then run: systemctl status 'greenwave-metrics@*'"
       - alert: GreenwaveStoreFailed
-        expr: greenwave_alarm{alarm="storeFailed"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="storeFailed"} or greenwave_alarm_ended{alarm="storeFailed"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} cannot write to its store and has stopped voting"
           action: "Free up disk space or replace the disk, then restart the node"
       - alert: GreenwaveEntriesLost
-        expr: greenwave_alarm{alarm="entriesLost"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="entriesLost"} or greenwave_alarm_ended{alarm="entriesLost"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} has committed entries that the leader lacks, because a store was restored from an old backup"
           action: "Erase no store, and follow docs/operate/installation.md#back-up"
       - alert: GreenwaveDescriptionUnchecked
-        expr: greenwave_alarm{alarm="descriptionUnchecked"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="descriptionUnchecked"}) == 1
         for: 2m
         labels: { severity: critical }
         annotations:
@@ -144,7 +147,7 @@ groups:
           summary: "Node {{ $labels.node }} has no leader"
           action: "Check that a majority of the voters is running and that the network is not partitioned"
       - alert: GreenwaveCommitsStalled
-        expr: greenwave_alarm{alarm="commitsStalled"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="commitsStalled"}) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -158,7 +161,7 @@ groups:
           summary: "The clock of {{ $labels.about }} differs from the district's time"
           action: "Check the host's time synchronisation"
       - alert: GreenwaveOrderExpiryInDoubt
-        expr: greenwave_alarm{alarm="orderExpiryInDoubt"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="orderExpiryInDoubt"}) == 1
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -194,28 +197,28 @@ groups:
           summary: "The NTCIP controller of {{ $labels.intersection }} reports an alarm of {{ $labels.about }}"
           action: "Check the detector"
       - alert: GreenwaveSteeringSuspended
-        expr: greenwave_alarm{alarm="steeringSuspended"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="steeringSuspended"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "The NTCIP controller of {{ $labels.intersection }} is not steered, and runs its own program"
           action: "Run greenwave status, which names the cause"
       - alert: GreenwaveSensorsSilent
-        expr: greenwave_alarm{alarm="sensorsSilent"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="sensorsSilent"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.intersection }} receives no sensor readings"
           action: "Check the source of the readings and its link"
       - alert: GreenwaveLampsLost
-        expr: greenwave_alarm{alarm="lampsLost"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="lampsLost"}) == 1
         for: 2m
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} is not connected to its lamp driver"
           action: "Check that the lamp driver runs, with the node's TMPDIR"
       - alert: GreenwaveFallbackUnavailable
-        expr: greenwave_alarm{alarm="fallbackUnavailable"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="fallbackUnavailable"}) == 1
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -229,32 +232,32 @@ groups:
           summary: "{{ $labels.about }} is running, but cannot take full part in the cluster"
           action: "Run greenwave status, and check that the firewalls pass UDP and TCP in both directions"
       - alert: GreenwaveProcessPaused
-        expr: greenwave_alarm{alarm="processPaused"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="processPaused"} or greenwave_alarm_ended{alarm="processPaused"}) == 1
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} was paused, and lost the leadership"
           action: "Reduce the load of the host"
       - alert: GreenwaveCallDropped
-        expr: greenwave_alarm{alarm="callDropped"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="callDropped"} or greenwave_alarm_ended{alarm="callDropped"}) == 1
         labels: { severity: warning }
         annotations:
           summary: "A preemption at {{ $labels.about }} was dropped, because no node knew its age"
           action: "Call again if it is still needed"
       - alert: GreenwaveStoreSlow
-        expr: greenwave_alarm{alarm="storeSlow"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="storeSlow"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} writes slowly to its store"
           action: "Check the load of the host, then the disk"
       - alert: GreenwaveClockJumped
-        expr: max by (district) (greenwave_alarm{alarm="clockJumped"}) == 1
+        expr: max by (district) (greenwave_alarm{alarm="clockJumped"} or greenwave_alarm_ended{alarm="clockJumped"}) == 1
         labels: { severity: warning }
         annotations:
           summary: "The time of day of {{ $labels.district }} has jumped"
           action: "Check the new time, which plans follow"
       - alert: GreenwaveTimeZoneRulesDiffer
-        expr: greenwave_alarm{alarm="timeZoneRulesDiffer"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="timeZoneRulesDiffer"}) == 1
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -167,37 +167,69 @@ test('every alert has a test case', () => {
   ).toEqual([...alerts].sort());
 });
 
-test.skipIf(!promtool)('each alert is inactive at first, and fires when the fault persists', () => {
+/** Runs one test of promtool, which scrapes and evaluates once a minute, as Prometheus does by default. */
+const testRules = (input_series: readonly object[], promql_expr_test: readonly object[]) => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-rules-'));
   onTestFinished(() => removeFolder(folder));
-  const file = join(ROOT, 'docs/metrics/alerts.yml');
-  const firing = (name: string, minute: number, count: number) => ({
-    eval_time: `${minute}m`,
-    expr: `count(ALERTS{alertname="Greenwave${name}", district="${name}", alertstate="firing"}) or vector(0)`,
-    exp_samples: [{ labels: '{}', value: count }],
-  });
-  const ruleTests = {
-    rule_files: [file],
-    evaluation_interval: '1m',
-    // Each fault has a district of its own, so that the rules are evaluated only once.
-    tests: [
-      {
-        interval: '1m',
-        input_series: Object.entries(faultSeries).flatMap(([name, series]) =>
-          series.map((text) => seriesOf(text.replace('district="d"', `district="${name}"`))),
-        ),
-        promql_expr_test: Object.keys(faultSeries).flatMap((name) => [
-          firing(name, 0, 0),
-          firing(name, 30, 1),
-        ]),
-      },
-    ],
-  };
+  const rule_files = [join(ROOT, 'docs/metrics/alerts.yml')];
+  const tests = [{ interval: '1m', input_series, promql_expr_test }];
   // The file can be written as JSON, because JSON is valid YAML.
-  const testFile = join(folder, 'tests.yml');
-  writeFileSync(testFile, JSON.stringify(ruleTests));
+  writeFileSync(join(folder, 'tests.yml'), JSON.stringify({ rule_files, tests }));
+  return runPromtool(['test', 'rules', join(folder, 'tests.yml')]);
+};
+const expectValue = (expr: string, minute: number, value: number) => ({
+  expr: `${expr} or vector(0)`,
+  eval_time: `${minute}m`,
+  exp_samples: [{ labels: '{}', value }],
+});
+const labelsOf = (alarm: string) => `district="${alarm}", node="n1", alarm="${alarm}"`;
+
+test.skipIf(!promtool)('each alert is inactive at first, and fires when the fault persists', () => {
+  // Each fault has a district of its own, so that the rules are evaluated only once.
+  const series = Object.entries(faultSeries).flatMap(([name, texts]) =>
+    texts.map((text) => seriesOf(text.replace('district="d"', `district="${name}"`))),
+  );
+  const checks = Object.keys(faultSeries).flatMap((name) => {
+    const firing = `count(ALERTS{alertname="Greenwave${name}", district="${name}", alertstate="firing"})`;
+    return [expectValue(firing, 0, 0), expectValue(firing, 30, 1)];
+  });
+  const file = join(ROOT, 'docs/metrics/alerts.yml');
   expect(runPromtool(['check', 'rules', file])).toContain(`${alerts.length} rules found`);
-  expect(runPromtool(['test', 'rules', testFile])).toContain('SUCCESS');
+  expect(testRules(series, checks)).toContain('SUCCESS');
+});
+
+test.skipIf(!promtool)('an acknowledgement neither resolves an alert nor fires a new one', () => {
+  const kinds = [...new Set(listAlarms(rules))];
+  const series = kinds.flatMap((kind) => [
+    { series: `greenwave_alarm{${labelsOf(kind)}, acknowledged="false"}`, values: '1x19 stale' },
+    { series: `greenwave_alarm{${labelsOf(kind)}, acknowledged="true"}`, values: '_x20 1x20' },
+  ]);
+  const firing = 'ALERTS{alertstate="firing"}';
+  const checks = [
+    ...[19, 20, 21].map((minute) => expectValue(`count(${firing})`, minute, kinds.length)),
+    expectValue(`count(count_over_time(${firing}[40m]))`, 40, kinds.length),
+  ];
+  expect(testRules(series, checks)).toContain('SUCCESS');
+});
+
+test.skipIf(!promtool)('a rule without a delay fires for an alarm that no scrape has seen', () => {
+  const immediate = rules.split('- alert:').filter((rule) => !/^ +for: /m.test(rule));
+  const kinds = immediate.flatMap(listAlarms);
+  expect(kinds).toContain('processPaused');
+  const series = kinds.map((kind) => ({
+    series: `greenwave_alarm_ended{${labelsOf(kind)}}`,
+    values: '_ 1 1 stale',
+  }));
+  const checks = [0, kinds.length, kinds.length, 0].map((count, minute) =>
+    expectValue('count(ALERTS{alertstate="firing"})', minute, count),
+  );
+  expect(testRules(series, checks)).toContain('SUCCESS');
+});
+
+test('the panel of leaders has one colour, because a number of followers is no fault', () => {
+  expect(panels.find(({ title }) => title === 'Leader')?.fieldConfig.defaults).toEqual({
+    color: { mode: 'fixed', fixedColor: 'blue' },
+  });
 });
 
 /** The series of a cabinet, which vanish after a minute if its host fails. */

@@ -41,6 +41,7 @@ const status: NodeStatus = {
     { alarm: 'sensorFailed', about: 'loop "1"', sinceMs: 5, by: 'ann' },
     { alarm: 'leaderless', sinceMs: 6 },
   ],
+  endedAlarms: [1, 3].map((sinceMs) => ({ alarm: 'storeFailed', sinceMs, untilMs: sinceMs + 1 })),
   orders: [{ order: 'flash' }, { order: 'sensor', of: 'e1', untilMs: 1_800_000_000_000 }],
 };
 
@@ -74,6 +75,7 @@ test.each([
   'greenwave_lamps_flashing{district="arterial",intersection="a2"} 0',
   `greenwave_alarm{${at},alarm="sensorFailed",about="loop \\"1\\"",acknowledged="true"} 1`,
   `greenwave_alarm{${at},alarm="leaderless",about="",acknowledged="false"} 1`,
+  `greenwave_alarm_ended{${at},alarm="storeFailed",about=""} 1`,
   `greenwave_order{${at},order="flash",of=""} 1`,
   `greenwave_order{${at},order="sensor",of="e1"} 1`,
   `greenwave_order_end_timestamp_seconds{${at},order="sensor",of="e1"} 1800000000`,
