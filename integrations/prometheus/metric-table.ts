@@ -7,7 +7,7 @@
 import type { LampsStatus } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { NodeStatus, ProcessMetrics } from '../../protocol/host-status.ts';
-import { countToleratedFailures } from '../../protocol/quorum-status.ts';
+import { countToleratedFailures, withBrokenLinks } from '../../protocol/quorum-status.ts';
 import type { HostReading } from './host-reader.ts';
 
 type Labels = Readonly<Record<string, string>>;
@@ -133,6 +133,16 @@ export const metricTable: Readonly<Record<string, Metric>> = {
       ]),
     ['alarm', 'about', 'acknowledged'],
   ),
+  greenwave_alarm_ended: nodeMetric(
+    'gauge',
+    '1 for each alarm that has ended in the last two minutes, so that no alarm falls between two scrapes.',
+    ({ endedAlarms = [] }) =>
+      // An alarm may have ended several times.
+      [...new Map(endedAlarms.map((one) => [`${one.alarm} ${one.about}`, one])).values()].map(
+        ({ alarm, about = '' }) => [{ alarm, about }, 1],
+      ),
+    ['alarm', 'about'],
+  ),
   greenwave_order: nodeMetric(
     'gauge',
     '1 for each active operator override at the intersection, such as `flash` or `sensor`.',
@@ -183,8 +193,15 @@ export const metricTable: Readonly<Record<string, Metric>> = {
   ),
   greenwave_failures_tolerated: nodeMetric(
     'gauge',
-    'Number of further voters that may fail at once. Negative without a majority.',
-    ({ quorum }) => quorum && countToleratedFailures(quorum.voters),
+    'Number of further voters that may fail at once. Negative without a majority. A node counts only its own broken links, so take the lowest value of a district.',
+    ({ node, quorum, alarms }) =>
+      quorum &&
+      countToleratedFailures(
+        withBrokenLinks(
+          quorum.voters,
+          alarms.map((alarm) => ({ ...alarm, node })),
+        ),
+      ),
   ),
   greenwave_nodes_expected: {
     kind: 'gauge',

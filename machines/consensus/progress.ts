@@ -13,6 +13,12 @@
  * It also reports a peer whose heartbeats never arrive, which the failure detector keeps as a member
  * because it acknowledges probes over TCP.
  *
+ * An election uses paths that a leader never does: a datagram from the candidate to each voter, and
+ * TCP back. So a voter that does not lead checks both protocols with the other voters in rounds, and
+ * reports a broken path in the same way. Such a report has no effect on elections or membership. A
+ * round uses probes, to which every release responds. Followers of a large cluster multicast no
+ * heartbeats, so there the probe asks for one, and an ack that promises none ends the check.
+ *
  * Safety is not affected, because a leader may step down at any time. In a large cluster only the
  * voters are checked: the heartbeats of the others use TCP, so the failure detector covers them.
  */
@@ -20,6 +26,7 @@ import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { ALL_TO_ALL_MAX } from '../../protocol/cluster/messages.ts';
+import type { Send } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../collections/immutable-map.ts';
 import { isMajority } from './quorum.ts';
@@ -31,6 +38,8 @@ const SILENT_CHECKS_MAX = 3;
  * dead peer has left the member list by then, and both sides have had time to reconnect.
  */
 const UNREACHABLE_CHECKS = SILENT_CHECKS_MAX + 6;
+/** Number of check intervals between two rounds of a follower. */
+const ROUND_CHECKS = 20;
 /** Number of times that the commit timeout may double. */
 const BACKOFF_MAX = 3;
 
@@ -45,6 +54,7 @@ export interface Context extends ProgressInput {
   /** The address of each live peer, as `HOST:PORT`. */
   readonly hosts: Pairs<string>;
   readonly voters: readonly Voter[];
+  readonly leader: string | null;
   /** For each checked peer, the number of checks since TCP was last known to work. */
   readonly missedChecks: Pairs<number>;
   /** For each peer that TCP reaches, the number of checks since its last heartbeat. */
@@ -73,14 +83,36 @@ const formatUnreachableVoters = (context: Context): string =>
     .map((node) => `${node} at ${valueAt(context.hosts, node)}`)
     .join(', ');
 
+const hasVote = ({ voters }: Context, peer: string): boolean =>
+  voters.some(({ node }) => node === peer);
+
+const isSmall = ({ hosts }: Context): boolean => hosts.length < ALL_TO_ALL_MAX;
+
+const awaitsBeat = ({ checksSinceBeat }: Context, peer: string): boolean =>
+  valueAt(checksSinceBeat, peer) !== undefined;
+
+/** The leader checks its peers all the time, and a follower only those that are in doubt. */
 const isChecked = (context: Context, peer: string): boolean =>
-  context.hosts.length < ALL_TO_ALL_MAX ||
-  context.voters.some(({ node }) => node === peer) ||
-  isUnreachable(context, peer);
+  context.leader === context.id
+    ? isSmall(context) || hasVote(context, peer) || isUnreachable(context, peer)
+    : valueAt(context.missedChecks, peer) !== undefined;
 
 /** A peer that is about to be reported for TCP is not also reported for UDP. */
-const expectsBeats = ({ hosts, missedChecks }: Context, peer: string): boolean =>
-  hosts.length < ALL_TO_ALL_MAX && (valueAt(missedChecks, peer) ?? 0) < UNREACHABLE_CHECKS - 1;
+const expectsBeats = (context: Context, peer: string): boolean =>
+  (context.leader === context.id ? isSmall(context) : awaitsBeat(context, peer)) &&
+  (valueAt(context.missedChecks, peer) ?? 0) < UNREACHABLE_CHECKS - 1;
+
+const withProbing = (missedChecks: Pairs<number>, peer: string): Pairs<number> =>
+  withPair(missedChecks, peer, Math.max(valueAt(missedChecks, peer) ?? 0, SILENT_CHECKS_MAX + 1));
+
+const wantsBeat = (context: Context, peer: string): boolean =>
+  !isSmall(context) && peer !== context.leader && awaitsBeat(context, peer);
+
+const buildProbe = (context: Context, to: string): Send => ({
+  type: 'wire.send',
+  to,
+  message: { type: 'detector.probe', ...(wantsBeat(context, to) && { wantsBeat: true }) },
+});
 
 const lacksBeats = ({ checksSinceBeat }: Context, peer: string): boolean =>
   (valueAt(checksSinceBeat, peer) ?? 0) >= UNREACHABLE_CHECKS;
@@ -93,12 +125,13 @@ const computeCommitTimeoutMs = ({ timing, timeouts }: Context): number =>
 
 /**
  * Detects a leader that cannot commit although its heartbeats arrive. Emits `progress.stalled` for
- * the leader itself, and `progress.unreachable` and `progress.cleared` for its peers.
+ * the leader itself. On every voter, emits `progress.unreachable` and `progress.cleared` for peers.
  */
 export const progressMachine = setup({
   types: {} as { input: ProgressInput; context: Context; events: Events; emitted: Emitted },
   delays: {
     checkInterval: ({ context }) => context.timing.heartbeatTimeoutMs / 3,
+    roundInterval: ({ context }) => (ROUND_CHECKS * context.timing.heartbeatTimeoutMs) / 3,
     commitTimeout: ({ context }) => computeCommitTimeoutMs(context),
   },
   guards: {
@@ -113,8 +146,23 @@ export const progressMachine = setup({
     },
     isBeatAwaited: ({ context, event }) => {
       assertEvent(event, 'detector.beat');
-      return valueAt(context.checksSinceBeat, event.from) !== undefined;
+      return awaitsBeat(context, event.from);
     },
+    /** An earlier release ignores the request for a heartbeat. */
+    isBeatDeclined: ({ context, event }) => {
+      assertEvent(event, 'detector.alive');
+      return wantsBeat(context, event.from) && event.hasSentBeat !== true;
+    },
+    isVoter: ({ context }) => hasVote(context, context.id),
+    /** The leader checks its own connections. */
+    isLinkBetweenFollowers: ({ context, event }) => {
+      assertEvent(event, 'wire.lost');
+      const { id, leader, hosts } = context;
+      return (
+        hasVote(context, id) && event.peer !== leader && valueAt(hosts, event.peer) !== undefined
+      );
+    },
+    hasDoubts: ({ context }) => context.missedChecks.length + context.checksSinceBeat.length > 0,
     lacksReachableQuorum: ({ context }) => {
       const { id, hosts, voters } = context;
       const live = voters.filter(({ node }) => node === id || valueAt(hosts, node) !== undefined);
@@ -144,8 +192,18 @@ export const progressMachine = setup({
       return { hosts: withoutPair(context.hosts, event.peer) };
     }),
     resetPeer: enqueueActions(({ context, event, enqueue }) => {
-      assertEvent(event, ['timekeeper.ask', 'detector.alive', 'membership.left']);
-      const peer = event.type === 'membership.left' ? event.peer : event.from;
+      assertEvent(event, [
+        'timekeeper.ask',
+        'detector.alive',
+        'membership.left',
+        'election.elected',
+      ]);
+      const peer =
+        event.type === 'membership.left'
+          ? event.peer
+          : event.type === 'election.elected'
+            ? event.leader
+            : event.from;
       if (isUnreachable(context, peer)) enqueue.emit({ type: 'progress.cleared', peer });
       enqueue.assign({ missedChecks: withoutPair(context.missedChecks, peer) });
     }),
@@ -157,7 +215,7 @@ export const progressMachine = setup({
       enqueue.assign({ missedChecks: [], checksSinceBeat: [] });
     }),
     resetBeats: enqueueActions(({ context, event, enqueue }) => {
-      assertEvent(event, ['detector.beat', 'membership.left']);
+      assertEvent(event, ['detector.beat', 'detector.alive', 'membership.left']);
       const peer = event.type === 'membership.left' ? event.peer : event.from;
       if (lacksBeats(context, peer)) enqueue.emit({ type: 'progress.cleared', peer });
       enqueue.assign({ checksSinceBeat: withoutPair(context.checksSinceBeat, peer) });
@@ -179,17 +237,34 @@ export const progressMachine = setup({
     }),
     startProbing: assign(({ context: { missedChecks }, event }) => {
       assertEvent(event, 'wire.lost');
-      const missed = Math.max(valueAt(missedChecks, event.peer) ?? 0, SILENT_CHECKS_MAX + 1);
-      return { missedChecks: withPair(missedChecks, event.peer, missed) };
+      return { missedChecks: withProbing(missedChecks, event.peer) };
     }),
+    startRound: assign(({ context }) => {
+      let { missedChecks, checksSinceBeat } = context;
+      for (const [peer] of context.hosts.filter(([id]) => hasVote(context, id))) {
+        if (peer !== context.leader) missedChecks = withProbing(missedChecks, peer);
+        if (!awaitsBeat(context, peer)) checksSinceBeat = withPair(checksSinceBeat, peer, 0);
+      }
+      return { missedChecks, checksSinceBeat };
+    }),
+    /** Asks again for the heartbeats that a peer owes, although it has acknowledged the probe. */
+    requestBeats: enqueueActions(({ context, enqueue }) => {
+      for (const [peer] of context.checksSinceBeat) {
+        if (wantsBeat(context, peer) && !isChecked(context, peer))
+          enqueue.emit(buildProbe(context, peer));
+      }
+    }),
+    recordLeader: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { leader: event.leader };
+    }),
+    clearLeader: assign({ leader: null }),
     checkPeers: enqueueActions(({ context, enqueue }) => {
       const missedChecks: [string, number][] = [];
       for (const [peer, host] of context.hosts.filter(([id]) => isChecked(context, id))) {
         const missed = (valueAt(context.missedChecks, peer) ?? 0) + 1;
         missedChecks.push([peer, Math.min(missed, UNREACHABLE_CHECKS)]);
-        if (missed > SILENT_CHECKS_MAX) {
-          enqueue.emit({ type: 'wire.send', to: peer, message: { type: 'detector.probe' } });
-        }
+        if (missed > SILENT_CHECKS_MAX) enqueue.emit(buildProbe(context, peer));
         if (missed !== UNREACHABLE_CHECKS) continue;
         const reason = `a node runs at ${host}, but TCP between it and ${context.host} fails; check the firewalls of both hosts, and the MTU`;
         enqueue.emit({ type: 'progress.unreachable', peer, reason });
@@ -219,6 +294,7 @@ export const progressMachine = setup({
     host: id,
     hosts: [],
     voters: [],
+    leader: null,
     missedChecks: [],
     checksSinceBeat: [],
     commit: 0,
@@ -246,18 +322,102 @@ export const progressMachine = setup({
   },
   states: {
     following: {
-      description: 'Only the leader checks progress.',
-      entry: 'resetAllPeers',
+      description: 'A voter checks the paths that the next election will use.',
+      type: 'parallel',
+      entry: ['resetAllPeers', 'clearLeader'],
       on: {
-        'election.elected': {
-          description: 'This node was elected leader.',
-          guard: 'isSelfElected',
-          target: 'leading',
+        'election.elected': [
+          {
+            description: 'This node was elected leader.',
+            guard: 'isSelfElected',
+            target: 'leading',
+          },
+          {
+            description: 'Leaves the check of TCP to the new leader.',
+            actions: ['recordLeader', 'resetPeer'],
+          },
+        ],
+        'election.lost': { description: 'No leader is known.', actions: 'clearLeader' },
+        'wire.lost': {
+          description: 'A connection to a follower has failed: starts probing it.',
+          guard: 'isLinkBetweenFollowers',
+          actions: 'startProbing',
+        },
+      },
+      states: {
+        rounds: {
+          description: 'When the paths to the other voters are checked.',
+          initial: 'waiting',
+          states: {
+            waiting: {
+              description: 'Waits for the next round.',
+              after: {
+                roundInterval: [
+                  {
+                    description: 'Round interval: doubts the path to each voter.',
+                    guard: 'isVoter',
+                    target: 'waiting',
+                    reenter: true,
+                    actions: 'startRound',
+                  },
+                  {
+                    description: 'Round interval: a learner checks nothing.',
+                    target: 'waiting',
+                    reenter: true,
+                  },
+                ],
+              },
+            },
+          },
+        },
+        paths: {
+          description: 'Whether TCP and UDP reach the other voters.',
+          initial: 'confirmed',
+          states: {
+            confirmed: {
+              description: 'No path is in doubt.',
+              always: { description: 'A path is in doubt.', guard: 'hasDoubts', target: 'probing' },
+            },
+            probing: {
+              description: 'Waits for an ack and a heartbeat from each peer in doubt.',
+              on: {
+                'detector.alive': [
+                  {
+                    description: 'An ack from an earlier release, which sends no heartbeat.',
+                    guard: 'isBeatDeclined',
+                    actions: ['resetPeer', 'resetBeats'],
+                  },
+                  {
+                    description: 'An ack shows that TCP works in both directions.',
+                    actions: 'resetPeer',
+                  },
+                ],
+                'detector.beat': {
+                  description: 'A heartbeat shows that UDP from the peer works.',
+                  guard: 'isBeatAwaited',
+                  actions: 'resetBeats',
+                },
+              },
+              after: {
+                checkInterval: [
+                  {
+                    description: 'Check interval: probes or reports silent peers.',
+                    guard: 'hasDoubts',
+                    target: 'probing',
+                    reenter: true,
+                    actions: ['checkBeats', 'checkPeers', 'requestBeats'],
+                  },
+                  { description: 'Check interval: every peer has responded.', target: 'confirmed' },
+                ],
+              },
+            },
+          },
         },
       },
     },
     leading: {
       description: 'The leader checks its connections and its commit index.',
+      entry: ['resetAllPeers', assign({ leader: ({ context }) => context.id })],
       type: 'parallel',
       on: {
         'election.lost': { description: 'This node has stepped down.', target: 'following' },

@@ -177,6 +177,17 @@ const checkTimeouts = (
 const withoutStalledPeer = ({ stalledPeers }: Context, peer: string) =>
   stalledPeers && { stalledPeers: stalledPeers.filter((other) => other !== peer) };
 
+/**
+ * Voters that follow a leader connect to each other to check their path (`progress.ts`). A refusal
+ * proves nothing there, unless the peer has also fallen silent.
+ */
+const isCheckOfPath = (context: Context, peer: string): boolean =>
+  context.leader !== null &&
+  [context.id, peer].every(
+    (id) => id !== context.leader && context.voters.some(({ node }) => node === id),
+  ) &&
+  (lookUp(context.peers, peer)?.probe ?? 'none') === 'none';
+
 const buildHeartbeat = (to: string, context: Context): Send => {
   const { id, term, leader, store, index, commit, ring } = context;
   const view = () => computeChecksum(ring.filter((entry) => entry.id !== id));
@@ -367,6 +378,7 @@ export const detectorSetup = setup({
       if (why === 'reset') enqueue.emit(buildProbe(peer));
       const { refusedBy = [] } = context;
       if (why !== 'refused' || valueAt(refusedBy, peer) === entry.incarnation) return;
+      if (isCheckOfPath(context, peer)) return;
       enqueue.assign({ refusedBy: withPair(refusedBy, peer, entry.incarnation).slice(-VIEW_MAX) });
       const reason = 'connection refused: the process is not running, or a firewall rejects it';
       const record = lookUp(context.peers, peer);
@@ -392,12 +404,14 @@ export const detectorSetup = setup({
       const reason = `${event.reason} (reported by ${from})`;
       enqueue.emit({ type: 'detector.failed', peer, reason });
     }),
-    sendProbeAck: enqueueActions(({ context: { index }, event, enqueue }) => {
+    sendProbeAck: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.probe');
+      if (event.wantsBeat) enqueue.emit(buildHeartbeat(ALL, context));
       const message = {
         type: 'detector.alive' as const,
         ...(event.for && { for: event.for }),
-        index,
+        index: context.index,
+        ...(event.wantsBeat && { hasSentBeat: true }),
       };
       enqueue.emit({ type: 'wire.send', to: event.from, message });
     }),

@@ -5,7 +5,8 @@
  * - *Failed*: the peer has been unresponsive for T_hb (`heartbeatTimeoutMs`) of this node's running
  *   time, and neither a direct probe nor indirect probes were acknowledged. A peer also fails
  *   immediately if its host refuses the connection. If the same incarnation then returns, a firewall
- *   refused it, and further refusals are left to `progress.ts`.
+ *   refused it, and further refusals are left to `progress.ts`. So are refusals between two voters
+ *   that follow a leader, as long as the peer's heartbeats arrive.
  *
  * In a small cluster, heartbeats are all-to-all and each node assesses every peer independently. In
  * a large cluster (more than `ALL_TO_ALL_MAX` live nodes), a node sends heartbeats at the same rate

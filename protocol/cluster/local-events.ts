@@ -532,9 +532,9 @@ export const facts = {
   'timekeeper.voided': Type.Object({ reason }),
   /** This leader cannot commit entries, and must step down. */
   'progress.stalled': Type.Object({ reason }),
-  /** This leader receives a peer's heartbeats, but cannot exchange TCP messages with it. */
+  /** A peer is a live member, but TCP or UDP between it and this voter fails. */
   'progress.unreachable': Type.Object({ peer, reason }),
-  /** An unreachable peer has responded or left, or this node no longer leads. */
+  /** An unreachable peer has responded or left, or the leader has changed. */
   'progress.cleared': Type.Object({ peer }),
   /**
    * All right-of-way leases that this node may have held in a previous cluster have expired. The

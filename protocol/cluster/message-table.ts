@@ -469,8 +469,12 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'any node',
     to: 'a peer',
     via: 'one',
-    when: 'Sent when the node starts monitoring a peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or detects a connection reset. A probe is also sent when the peer is missing from the leader’s membership list, when another node requests an indirect probe, when the leader doubts that TCP to the peer works, and before the leader promotes a learner.',
-    fields: { for: 'Id of the node that requested this indirect probe.' },
+    when: 'Sent when the node starts monitoring a peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or detects a connection reset. A probe is also sent when the peer is missing from the leader’s membership list, when another node requests an indirect probe, when the leader doubts that TCP to the peer works, and before the leader promotes a learner. A voter that does not lead probes the other such voters every 20 s, with the default timing.',
+    fields: {
+      for: 'Id of the node that requested this indirect probe.',
+      wantsBeat:
+        'Asks the peer to multicast one heartbeat, so that a voter of a large cluster can check UDP. The peer may ignore the request.',
+    },
   },
   'detector.alive': {
     from: 'the probed peer',
@@ -481,6 +485,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       for: 'Id of the node that requested the indirect probe, copied from the probe.',
       index:
         'Last index at which the sender’s log matches the leader’s. A learner is promoted only if that has reached the leader’s commit index, or is absent.',
+      hasSentBeat: 'True if the sender has multicast the heartbeat that the probe asked for.',
     },
   },
   'detector.ask': {

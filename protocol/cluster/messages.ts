@@ -536,14 +536,24 @@ export const messages = {
    * Liveness probe (SWIM's ping). In an indirect probe, the `for` field identifies the node that
    * requested the probe.
    */
-  'detector.probe': { scope: 'group', payload: Type.Object({ for: Type.Optional(nameSchema) }) },
+  'detector.probe': {
+    scope: 'group',
+    payload: Type.Object({
+      for: Type.Optional(nameSchema),
+      wantsBeat: Type.Optional(Type.Boolean()),
+    }),
+  },
   /**
    * Response to a liveness probe (SWIM's ack). The `for` field, which identifies the requester of
    * an indirect probe, is copied from the probe.
    */
   'detector.alive': {
     scope: 'group',
-    payload: Type.Object({ for: Type.Optional(nameSchema), index: Type.Optional(count) }),
+    payload: Type.Object({
+      for: Type.Optional(nameSchema),
+      index: Type.Optional(count),
+      hasSentBeat: Type.Optional(Type.Boolean()),
+    }),
   },
   /** Request to probe `peer` on the sender's behalf (SWIM's ping-req). */
   'detector.ask': { scope: 'group', payload: Type.Object({ peer: nameSchema }) },

@@ -16,7 +16,11 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
-import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
+import {
+  countToleratedFailures,
+  type VoterStatus,
+  withBrokenLinks,
+} from '../../protocol/quorum-status.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
 import { findObstacles, type Site } from './obstacles.ts';
@@ -243,7 +247,12 @@ const withQuorum = (cluster: ClusterStatus, received: ReceivedStatuses): Cluster
     return { ...cluster, ...roster };
   const { alarms = [] } = received.alarms.get(leader) ?? {};
   const cutOff = alarms.flatMap(({ alarm, about }) => (alarm === 'nodeUnreachable' ? about : []));
-  const voters = heard.map((one) => (cutOff.includes(one.node) ? { ...one, isLive: false } : one));
+  const allAlarms = cluster.view.flatMap((node) =>
+    (received.alarms.get(node)?.alarms ?? []).map((alarm) => ({ ...alarm, node })),
+  );
+  const voters = withBrokenLinks(heard, allAlarms).map((one) =>
+    cutOff.includes(one.node) ? { ...one, isLive: false } : one,
+  );
   return { ...cluster, voters, ...roster, failuresTolerated: countToleratedFailures(voters) };
 };
 

@@ -77,6 +77,11 @@ const describeLowTolerance = ({
   const hasFaultyStore = voters.some(({ cannotWrite, hasNewStore }) => cannotWrite || hasNewStore);
   const areStopped = voters.every(({ node, isLive }) => isLive || stopped.includes(node));
   const remedy = hasFaultyStore ? 'Repair' : areStopped ? 'Start' : 'Reconnect or start';
+  const apart = listNames(voters.filter(({ cannotReach }) => cannotReach));
+  if (down === '' && apart !== '')
+    return [
+      `The district tolerates no failure. Repair the links between ${apart} before you stop a voter.`,
+    ];
   return [
     down === ''
       ? `The district tolerates no failure of ${listNames(voters)}: it has no other voter. Fault tolerance needs three running nodes.`

@@ -71,9 +71,10 @@ test('the reason of leaderless follows its cause, and only a new cause is journa
   blockInput('udp');
   await run(25_000);
   const before = find();
-  const count = raised.length;
+  const countRaised = () => raised.filter((alarm) => alarm === 'leaderless').length;
+  const count = countRaised();
   await run(30_000);
-  expect(raised).toHaveLength(count);
+  expect(countRaised()).toBe(count);
   for (const id of others) simulation.kill(id, { silent: true });
   await run(15_000);
   const reason = expect.stringContaining(
@@ -128,8 +129,10 @@ test('a failed link between two followers is named before and after it matters',
   };
   cut();
   await run(20_000);
-  const reason = expect.stringMatching(/^[\d.]+:6000 answers other nodes/);
-  expect(list()).toMatchObject([{ alarm: 'nodeUnreachable', node, about, reason }]);
+  expect(list().toSorted((a, b) => a.node.localeCompare(b.node))).toMatchObject([
+    { alarm: 'nodeUnreachable', node: about, about: node },
+    { alarm: 'nodeUnreachable', node, about },
+  ]);
   simulation.heal();
   await run(2_000);
   expect(list()).toEqual([]);

@@ -69,26 +69,32 @@ test('a new district forms at a round trip of 1 s', async () => {
 });
 
 test.each([
-  ['incoming', 'tcp', ['leaderStalled', 'nodeUnreachable', 'leaderUnreachable']],
-  ['outgoing', 'tcp', ['leaderStalled', 'nodeUnreachable', 'leaderUnreachable']],
-  ['incoming', 'udp', ['leaderless']],
-  ['outgoing', 'udp', ['nodeUnreachable']],
-] as const)('a leader without %s %s gives way for good', async (direction, protocol, kinds) => {
-  const { simulation, run, first, others, leaders, submit, alarms } = await startDistrict(3);
-  for (const other of others) {
-    if (direction === 'incoming') simulation.network.block(other, first, protocol);
-    else simulation.network.block(first, other, protocol);
-  }
-  await run(15_000);
-  expect(await submit()).toBe('committed');
-  expect(leaders).toEqual([first, expect.toBeOneOf(others)]);
-  expect(alarms().map(({ alarm, about, node }) => [alarm, about ?? node])).toEqual(
-    kinds.map((kind) => [kind, first]),
-  );
-  simulation.heal();
-  await run(10_000);
-  expect(alarms()).toEqual([]);
-});
+  ['incoming', 'tcp', ['leaderStalled', 'leaderUnreachable'], ['n2>n1', 'n1>n3', 'n3>n1']],
+  ['outgoing', 'tcp', ['leaderStalled', 'leaderUnreachable'], ['n2>n1', 'n1>n3', 'n3>n1']],
+  ['incoming', 'udp', ['leaderless'], ['n1>n2', 'n1>n3']],
+  ['outgoing', 'udp', [], ['n2>n1', 'n3>n1']],
+] as const)(
+  'a leader without %s %s gives way for good',
+  async (direction, protocol, kinds, links) => {
+    const { simulation, run, first, others, leaders, submit, alarms } = await startDistrict(3);
+    for (const other of others) {
+      if (direction === 'incoming') simulation.network.block(other, first, protocol);
+      else simulation.network.block(first, other, protocol);
+    }
+    await run(15_000);
+    expect(await submit()).toBe('committed');
+    expect(leaders).toEqual([first, expect.toBeOneOf(others)]);
+    const rest = alarms().filter(({ alarm }) => alarm !== 'nodeUnreachable');
+    expect(rest.map(({ alarm, about, node }) => [alarm, about ?? node])).toEqual(
+      kinds.map((kind) => [kind, first]),
+    );
+    const broken = alarms().filter(({ alarm }) => alarm === 'nodeUnreachable');
+    expect(broken.map(({ node, about }) => `${node}>${about}`).sort()).toEqual([...links].sort());
+    simulation.heal();
+    await run(10_000);
+    expect(alarms()).toEqual([]);
+  },
+);
 
 test.each(['incoming', 'outgoing'])(
   'a leader whose firewall rejects %s TCP gives way, and a lasting alarm names it',
@@ -98,7 +104,8 @@ test.each(['incoming', 'outgoing'])(
       if (direction === 'incoming') simulation.network.reject(other, first);
       else simulation.network.reject(first, other);
     }
-    await run(25_000);
+    // The followers check their paths every 20 s.
+    await run(45_000);
     const raised = alarms();
     expect(raised).toContainEqual(
       expect.objectContaining({ alarm: 'nodeUnreachable', about: first }),

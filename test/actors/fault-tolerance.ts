@@ -1,0 +1,54 @@
+/** Compares the tolerance that `status` promises with what a district survives. */
+import { expect } from 'vitest';
+import type { InboundMessage } from '../../protocol/cluster/event.ts';
+import { computeStatus } from '../../runtime/operator/district-status.ts';
+import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
+import { createRandom } from '../../simulation/district/random.ts';
+import { FaultyDistrict } from './faulty-district.ts';
+
+/** Starts a district, and returns it with its leader and the voters that follow it. */
+export const startDistrict = async (count: number) => {
+  const town = new FaultyDistrict(count);
+  const ids = Array.from({ length: count }, (_, k) => `n${k + 1}`);
+  await town.start(...ids);
+  await town.advance(30_000);
+  const readStatus = async () => {
+    await town.start('watcher');
+    const received = new ReceivedStatuses();
+    town.node('watcher').watch((event) => received.record(event as unknown as InboundMessage));
+    await town.advance(3_000);
+    town.node('watcher').survey(1_000, { alarms: true });
+    await town.advance(1_000);
+    town.kill('watcher');
+    const { groups, alarms } = computeStatus(received, town.district);
+    return { ...groups.find(({ leader }) => leader !== null), alarms };
+  };
+  const { leader, voters = [] } = await readStatus();
+  const followers = voters.map(({ node }) => node).filter((node) => node !== leader);
+  return { town, ids, leader: leader ?? '', followers, readStatus };
+};
+
+/** Blocks random links for a minute, and then kills as many voters as `status` allows. */
+export const expectPromisedTolerance = async (count: number, seed: number): Promise<void> => {
+  const { town, ids, readStatus } = await startDistrict(count);
+  const random = createRandom(seed, 'links');
+  const pickVoters = (status: Awaited<ReturnType<typeof readStatus>>) =>
+    (status.voters ?? []).map(({ node }) => node);
+  const voters = pickVoters(await readStatus());
+  for (let k = 0; k <= seed % 3; k++) {
+    const from = random.pick(voters);
+    const to = random.pick(voters.filter((node) => node !== from));
+    town.network.block(from, to, random.pick(['tcp', 'udp'] as const));
+  }
+  await town.advance(56_000);
+  const status = await readStatus();
+  if (!status.leader) return;
+  expect(status.failuresTolerated).toBeGreaterThanOrEqual(0);
+  const killed = [status.leader].slice(0, status.failuresTolerated);
+  while (killed.length < (status.failuresTolerated ?? 0))
+    killed.push(random.pick(pickVoters(status).filter((node) => !killed.includes(node))));
+  town.kill(...killed);
+  await town.advance(30_000);
+  const leaders = ids.filter((id) => !killed.includes(id) && town.replica(id).leader === id);
+  expect(leaders, `after the loss of ${killed.join(', ')}`).toHaveLength(1);
+};
