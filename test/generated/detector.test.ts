@@ -37,6 +37,7 @@ const usual = {
   },
   'detector.alive': {
     type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, for: 'x', index: 1,
+    hasSentBeat: true,
   },
   'detector.ask': {
     type: 'detector.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, peer: 'a',
@@ -51,6 +52,7 @@ const usual = {
   },
   'detector.probe': {
     type: 'detector.probe', from: 'a', group: 'g', incarnation: 1, bytes: 100, for: 'x',
+    wantsBeat: true,
   },
   'detector.pulse': { type: 'detector.pulse', from: 'a', group: 'g', incarnation: 1, bytes: 100 },
   'detector.vouch': {
@@ -88,10 +90,12 @@ const events = {
   ...usual,
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
   'detector.alive, from c': { ...usual['detector.alive'], from: 'c' },
+  'detector.alive, hasSentBeat false': { ...usual['detector.alive'], hasSentBeat: false },
   'detector.alive, incarnation 0': { ...usual['detector.alive'], incarnation: 0 },
   'detector.alive, index 0': { ...usual['detector.alive'], index: 0 },
   'detector.alive, no for': {
     type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, index: 1,
+    hasSentBeat: true,
   },
   'detector.beat, cannotWrite true': { ...usual['detector.beat'], cannotWrite: true },
   'detector.beat, from c, store sc': { ...usual['detector.beat'], from: 'c', store: 'sc' },
@@ -101,8 +105,9 @@ const events = {
   'detector.probe, from c': { ...usual['detector.probe'], from: 'c' },
   'detector.probe, incarnation 0': { ...usual['detector.probe'], incarnation: 0 },
   'detector.probe, no for': {
-    type: 'detector.probe', from: 'a', group: 'g', incarnation: 1, bytes: 100,
+    type: 'detector.probe', from: 'a', group: 'g', incarnation: 1, bytes: 100, wantsBeat: true,
   },
+  'detector.probe, wantsBeat false': { ...usual['detector.probe'], wantsBeat: false },
   'detector.pulse, from c': { ...usual['detector.pulse'], from: 'c' },
   'detector.pulse, incarnation 0': { ...usual['detector.pulse'], incarnation: 0 },
   'detector.vouch, from c': { ...usual['detector.vouch'], from: 'c' },
@@ -205,11 +210,20 @@ given('a node', `
   detector.pulse → stays
   detector.pulse, incarnation 0 → stays
   detector.pulse, from c → stays
-  detector.probe → stays; says wire.send {to: a, message: detector.alive {for: x, index: 0}}
-  detector.probe, no for → stays; says wire.send {to: a, message: detector.alive {index: 0}}
+  detector.probe → stays
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
+  detector.probe, from c → stays
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: c, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
   detector.probe, incarnation 0 → stays
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
+  detector.probe, no for → stays
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: a, message: detector.alive {index: 0, hasSentBeat: true}}
+  detector.probe, wantsBeat false → stays
     says wire.send {to: a, message: detector.alive {for: x, index: 0}}
-  detector.probe, from c → stays; says wire.send {to: c, message: detector.alive {for: x, index: 0}}
   detector.alive → stays
     says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
   detector.alive, from c → stays
@@ -218,6 +232,8 @@ given('a node', `
     says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 0}}
   detector.alive, no for → stays
   detector.alive, index 0 → stays
+    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
+  detector.alive, hasSentBeat false → stays
     says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
   detector.vouch → stays
   detector.vouch, peer c → stays
@@ -292,6 +308,10 @@ given('a node; membership.joined, peer c, store sc', `
 
 given('a node; storage.stalled', `
   in quiet
+  detector.probe → stays
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0,
+      cannotWrite: true}}
+    says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
   storage.stalled → stays; says detector.storeChanged {peer: b, store: sb, canWrite: false}
   genesis.formed → beating
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0,
@@ -431,12 +451,19 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
   detector.probe → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: a, message: detector.alive {for: x, index: 0}}
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.probe, no for → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: a, message: detector.alive {index: 0}}
+    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
+    says wire.send {to: a, message: detector.alive {index: 0, hasSentBeat: true}}
+    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
+  detector.probe, wantsBeat false → stays
+    says detector.cleared {peer: a}
+    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
+    says wire.send {to: a, message: detector.alive {for: x, index: 0}}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.alive → stays
     says detector.cleared {peer: a}
@@ -448,6 +475,11 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.alive, index 0 → stays
+    says detector.cleared {peer: a}
+    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
+    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
+    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
+  detector.alive, hasSentBeat false → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}

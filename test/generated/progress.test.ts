@@ -35,7 +35,8 @@ const usual = {
     changes: ['timing.retryMs'],
   },
   'detector.alive': {
-    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, for: 'x', index: 1,
+    type: 'detector.alive', from: 'c', group: 'g', incarnation: 1, bytes: 100, for: 'x', index: 1,
+    hasSentBeat: true,
   },
   'detector.beat': {
     type: 'detector.beat', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1, leader: 'b',
@@ -48,7 +49,7 @@ const usual = {
     port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
-  'replica.appended': { type: 'replica.appended', index: 2, term: 1, matched: 1, commit: 0 },
+  'replica.appended': { type: 'replica.appended', index: 2, term: 1, matched: 0, commit: 0 },
   'replica.configured': {
     type: 'replica.configured',
     voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
@@ -56,29 +57,94 @@ const usual = {
   },
   'timekeeper.ask': {
     type: 'timekeeper.ask', from: 'a', group: 'g', incarnation: 1, bytes: 100, sentMs: 0,
-    host: '127.0.0.1', local: { aheadMs: 0, zoneMs: 1 },
+    host: '127.0.0.1', local: { aheadMs: 0, zoneMs: 0 },
   },
   'wire.lost': { type: 'wire.lost', peer: 'a', why: 'reset' },
   'wire.opened': { type: 'wire.opened', host: '127.0.0.1', port: 6000 },
 };
 const events = {
   ...usual,
+  'detector.alive, from a': { ...usual['detector.alive'], from: 'a' },
+  'detector.alive, from a, hasSentBeat false': {
+    ...usual['detector.alive'], from: 'a', hasSentBeat: false,
+  },
+  'detector.alive, from a, index 0': { ...usual['detector.alive'], from: 'a', index: 0 },
+  'detector.alive, no for, from a': {
+    type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, index: 1,
+    hasSentBeat: true,
+  },
   'detector.beat, from c, store sc': { ...usual['detector.beat'], from: 'c', store: 'sc' },
   'detector.beat, store other': { ...usual['detector.beat'], store: 'other' },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
+  'election.lost, term 2': { ...usual['election.lost'], term: 2 },
   'membership.joined, host 10.0.0.1': { ...usual['membership.joined'], host: '10.0.0.1' },
+  'membership.joined, host 10.0.0.1, peer n0': {
+    ...usual['membership.joined'], peer: 'n0', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n1': {
+    ...usual['membership.joined'], peer: 'n1', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n10': {
+    ...usual['membership.joined'], peer: 'n10', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n11': {
+    ...usual['membership.joined'], peer: 'n11', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n12': {
+    ...usual['membership.joined'], peer: 'n12', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n13': {
+    ...usual['membership.joined'], peer: 'n13', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n14': {
+    ...usual['membership.joined'], peer: 'n14', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n15': {
+    ...usual['membership.joined'], peer: 'n15', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n2': {
+    ...usual['membership.joined'], peer: 'n2', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n3': {
+    ...usual['membership.joined'], peer: 'n3', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n4': {
+    ...usual['membership.joined'], peer: 'n4', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n5': {
+    ...usual['membership.joined'], peer: 'n5', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n6': {
+    ...usual['membership.joined'], peer: 'n6', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n7': {
+    ...usual['membership.joined'], peer: 'n7', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n8': {
+    ...usual['membership.joined'], peer: 'n8', host: '10.0.0.1',
+  },
+  'membership.joined, host 10.0.0.1, peer n9': {
+    ...usual['membership.joined'], peer: 'n9', host: '10.0.0.1',
+  },
   'membership.joined, peer c, store sc': { ...usual['membership.joined'], peer: 'c', store: 'sc' },
-  'replica.appended, commit 1': { ...usual['replica.appended'], commit: 1 },
-  'replica.appended, commit 2': { ...usual['replica.appended'], commit: 2 },
-  'replica.appended, hasUnflushed true': { ...usual['replica.appended'], hasUnflushed: true },
-  'replica.appended, matched 0': { ...usual['replica.appended'], matched: 0 },
+  'membership.joined, store other': { ...usual['membership.joined'], store: 'other' },
+  'membership.left, how failed': { ...usual['membership.left'], how: 'failed' },
+  'replica.appended, commit 1, matched 1': { ...usual['replica.appended'], matched: 1, commit: 1 },
+  'replica.appended, commit 2, matched 1': { ...usual['replica.appended'], matched: 1, commit: 2 },
+  'replica.appended, hasUnflushed true, matched 1': {
+    ...usual['replica.appended'], matched: 1, hasUnflushed: true,
+  },
+  'replica.appended, matched 1': { ...usual['replica.appended'], matched: 1 },
+  'replica.appended, matched 1, term 2': { ...usual['replica.appended'], term: 2, matched: 1 },
   'replica.appended, matched 2': { ...usual['replica.appended'], matched: 2 },
-  'replica.appended, term 2': { ...usual['replica.appended'], term: 2 },
   'replica.configured, index 0': { ...usual['replica.configured'], index: 0 },
-  'timekeeper.ask, from c': { ...usual['timekeeper.ask'], from: 'c' },
-  'timekeeper.ask, local 0 0': { ...usual['timekeeper.ask'], local: { aheadMs: 0, zoneMs: 0 } },
+  'timekeeper.ask, from c, local 0 1': {
+    ...usual['timekeeper.ask'], from: 'c', local: { aheadMs: 0, zoneMs: 1 },
+  },
+  'timekeeper.ask, local 0 1': { ...usual['timekeeper.ask'], local: { aheadMs: 0, zoneMs: 1 } },
   'wire.lost, peer c': { ...usual['wire.lost'], peer: 'c' },
+  'wire.lost, why refused': { ...usual['wire.lost'], why: 'refused' },
 };
 
 const given = (moves: string, table: string) =>
@@ -88,61 +154,94 @@ const given = (moves: string, table: string) =>
   });
 
 given('a node', `
-  starts in following
-    host = b; hosts = []; voters = []; missedChecks = []; checksSinceBeat = []; commit = 0; timeouts
-      = 0
+  starts in following.rounds.waiting & following.paths.confirmed
+    host = b; hosts = []; voters = []; leader = null; missedChecks = []; checksSinceBeat = [];
+      commit = 0; timeouts = 0
+    roundInterval of following.rounds.waiting in 20000 ms
   contract.changed → stays; timing.retryMs = 500
   wire.opened → stays; host = 127.0.0.1:6000
   replica.configured → stays
     voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
+  replica.configured, index 0 → stays
+    voters = [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}]
   membership.joined → stays; hosts = [[a, 127.0.0.1:6000]]
+  membership.joined, store other → stays; hosts = [[a, 127.0.0.1:6000]]
+  membership.joined, peer c, store sc → stays; hosts = [[c, 127.0.0.1:6000]]
   membership.left → stays
+  membership.left, how failed → stays
   election.elected → leading.connections.checking & leading.log.committed
-    checkInterval of leading.connections.checking in 1000 ms
+    leader = b
+    checkInterval of leading.connections.checking in 1000 ms; no roundInterval of
+      following.rounds.waiting
   election.elected, term 2 → leading.connections.checking & leading.log.committed
-    checkInterval of leading.connections.checking in 1000 ms
-  election.elected, leader a → stays
+    leader = b
+    checkInterval of leading.connections.checking in 1000 ms; no roundInterval of
+      following.rounds.waiting
+  election.elected, leader a → stays; leader = a
+  election.lost → stays
+  election.lost, term 2 → stays
+  wire.lost → stays
+  wire.lost, why refused → stays
+  wire.lost, peer c → stays
+  detector.alive → stays
+  detector.alive, no for, from a → stays
+  detector.alive, from a, hasSentBeat false → stays
+  timekeeper.ask → stays
+  replica.appended → stays
+  replica.appended, commit 1, matched 1 → stays
+  replica.appended, hasUnflushed true, matched 1 → stays
+  wait → stays; roundInterval of following.rounds.waiting in 20000 ms
 `);
 
 given('a node; wire.opened', `
-  in following
+  in following.rounds.waiting & following.paths.confirmed
   wire.opened → stays
 `);
 
 given('a node; replica.configured', `
-  in following
+  in following.rounds.waiting & following.paths.confirmed
   replica.configured → stays
+  wait → stays; roundInterval of following.rounds.waiting in 20000 ms
 `);
 
 given('a node; membership.joined', `
-  in following
+  in following.rounds.waiting & following.paths.confirmed
   membership.joined → stays
   membership.left → stays; hosts = []
 `);
 
 given('a node; election.elected', `
   in leading.connections.checking & leading.log.committed
-  election.lost → following; no checkInterval of leading.connections.checking
-  timekeeper.ask → stays
-  timekeeper.ask, from c → stays
-  timekeeper.ask, local 0 0 → stays
-  detector.alive → stays
+  election.lost → following.rounds.waiting & following.paths.confirmed
+    leader = null
+    roundInterval of following.rounds.waiting in 20000 ms; no checkInterval of
+      leading.connections.checking
+  wire.lost → stays; missedChecks = [[a, 4]]
+  detector.alive, from a → stays
   detector.beat → stays
   detector.beat, store other → stays
   detector.beat, from c, store sc → stays
-  wire.lost → stays; missedChecks = [[a, 4]]
+  timekeeper.ask, local 0 1 → stays
+  timekeeper.ask, from c, local 0 1 → stays
+  timekeeper.ask → stays
+  replica.appended, matched 1 → leading.log.committing
+    commitTimeout of leading.log.committing in 10000 ms
+  replica.appended, matched 1, term 2 → leading.log.committing
+    commitTimeout of leading.log.committing in 10000 ms
   replica.appended → leading.log.committing; commitTimeout of leading.log.committing in 10000 ms
-  replica.appended, term 2 → leading.log.committing
-    commitTimeout of leading.log.committing in 10000 ms
-  replica.appended, matched 0 → leading.log.committing
-    commitTimeout of leading.log.committing in 10000 ms
-  replica.appended, commit 1 → leading.log.committing
+  replica.appended, commit 1, matched 1 → leading.log.committing
     commit = 1
     commitTimeout of leading.log.committing in 10000 ms
-  replica.appended, commit 2 → stays
-  replica.appended, hasUnflushed true → leading.log.committing
+  replica.appended, commit 2, matched 1 → stays
+  replica.appended, hasUnflushed true, matched 1 → leading.log.committing
     commitTimeout of leading.log.committing in 10000 ms
   wait → stays; checkInterval of leading.connections.checking in 1000 ms
+`);
+
+given('a node; election.elected, leader a', `
+  in following.rounds.waiting & following.paths.confirmed
+  election.elected, leader a → stays
+  election.lost → stays; leader = null
 `);
 
 given('a node; membership.joined; election.elected', `
@@ -155,34 +254,54 @@ given('a node; membership.joined; election.elected', `
 given('a node; election.elected; wire.lost', `
   in leading.connections.checking & leading.log.committed
   membership.left → stays; missedChecks = []
-  election.lost → following; missedChecks = []; no checkInterval of leading.connections.checking
-  timekeeper.ask → stays
-  timekeeper.ask, local 0 0 → stays
-  detector.alive → stays; missedChecks = []
+  election.lost → following.rounds.waiting & following.paths.confirmed
+    leader = null; missedChecks = []
+    roundInterval of following.rounds.waiting in 20000 ms; no checkInterval of
+      leading.connections.checking
   wire.lost → stays
+  detector.alive, from a → stays; missedChecks = []
+  timekeeper.ask, local 0 1 → stays
+  timekeeper.ask → stays
   wait → stays; missedChecks = []; checkInterval of leading.connections.checking in 1000 ms
 `);
 
 given('a node; election.elected; wire.lost, peer c', `
   in leading.connections.checking & leading.log.committed
-  timekeeper.ask, from c → stays
+  timekeeper.ask, from c, local 0 1 → stays
 `);
 
-given('a node; election.elected; replica.appended', `
+given('a node; election.elected; replica.appended, matched 1', `
   in leading.connections.checking & leading.log.committing
+  replica.appended, matched 1 → stays
+  replica.appended, matched 1, term 2 → stays
   replica.appended → stays
-  replica.appended, term 2 → stays
-  replica.appended, matched 0 → stays
-  replica.appended, commit 1 → stays
+  replica.appended, commit 1, matched 1 → stays
     commit = 1
     commitTimeout of leading.log.committing in 10000 ms
-  replica.appended, commit 2 → leading.log.committed; no commitTimeout of leading.log.committing
-  replica.appended, hasUnflushed true → stays
+  replica.appended, commit 2, matched 1 → leading.log.committed
+    no commitTimeout of leading.log.committing
+  replica.appended, hasUnflushed true, matched 1 → stays
 `);
 
-given('a node; election.elected; replica.appended, commit 1', `
+given('a node; election.elected; replica.appended, commit 1, matched 1', `
   in leading.connections.checking & leading.log.committing
-  replica.appended, commit 1 → stays
+  replica.appended, commit 1, matched 1 → stays
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1', `
+  in following.rounds.waiting & following.paths.confirmed
+  wait → following.paths.probing
+    missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
+    roundInterval of following.rounds.waiting in 20000 ms; checkInterval of following.paths.probing
+      in 1000 ms
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait', `
+  in following.rounds.waiting & following.paths.probing
+  wait → stays
+    says wire.send {to: a, message: detector.probe}
+    missedChecks = [[a, 5]]; checksSinceBeat = [[a, 1]]
+    checkInterval of following.paths.probing in 1000 ms
 `);
 
 given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 3', `
@@ -191,6 +310,64 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; el
     says wire.send {to: a, message: detector.probe}
     missedChecks = [[a, 4]]; checksSinceBeat = [[a, 4]]
     checkInterval of leading.connections.checking in 1000 ms
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 5', `
+  in following.rounds.waiting & following.paths.probing
+  wait → stays
+    says wire.send {to: a, message: detector.probe}
+    says progress.unreachable {peer: a, reason: "a node runs at 10.0.0.1:6000, but TCP between it
+      and b fails; check the firewalls of both hosts, and the MTU"}
+    missedChecks = [[a, 9]]; checksSinceBeat = []
+    checkInterval of following.paths.probing in 1000 ms
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6', `
+  in following.rounds.waiting & following.paths.probing
+  membership.left → stays; says progress.cleared {peer: a}; hosts = []; missedChecks = []
+  election.elected → leading.connections.checking & leading.log.committed
+    says progress.cleared {peer: a}
+    leader = b; missedChecks = []
+    checkInterval of leading.connections.checking in 1000 ms; no roundInterval of
+      following.rounds.waiting; no checkInterval of following.paths.probing
+  election.elected, leader a → stays; says progress.cleared {peer: a}; leader = a; missedChecks = []
+  wire.lost → stays
+  wire.lost, why refused → stays
+  wire.lost, peer c → stays
+  detector.alive, from a → stays; says progress.cleared {peer: a}; missedChecks = []
+  detector.alive → stays
+  detector.alive, no for, from a → stays; says progress.cleared {peer: a}; missedChecks = []
+  detector.alive, from a, index 0 → stays; says progress.cleared {peer: a}; missedChecks = []
+  detector.alive, from a, hasSentBeat false → stays
+    says progress.cleared {peer: a}
+    missedChecks = []
+  detector.beat → stays
+  detector.beat, store other → stays
+  detector.beat, from c, store sc → stays
+  wait → stays
+    says wire.send {to: a, message: detector.probe}
+    checkInterval of following.paths.probing in 1000 ms
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; membership.joined, peer c, store sc', `
+  in following.rounds.waiting & following.paths.probing
+  wire.lost, peer c → stays; missedChecks = [[a, 9], [c, 4]]
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; membership.left', `
+  in following.rounds.waiting & following.paths.probing
+  wire.lost, why refused → stays
+  wait → following.paths.confirmed; no checkInterval of following.paths.probing
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wait × 6; detector.alive, from a; wait', `
+  in following.rounds.waiting & following.paths.confirmed
+  wire.lost → following.paths.probing
+    missedChecks = [[a, 4]]
+    checkInterval of following.paths.probing in 1000 ms
+  wire.lost, why refused → following.paths.probing
+    missedChecks = [[a, 4]]
+    checkInterval of following.paths.probing in 1000 ms
 `);
 
 given('a node; election.elected; replica.appended, matched 2; wait × 8', `
@@ -210,30 +387,57 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; el
 
 given('a node; election.elected; replica.appended, matched 2; wait × 9', `
   in leading.connections.checking & leading.log.committing
-  wait → following
+  wait → following.rounds.waiting & following.paths.confirmed
     says progress.stalled {reason: "no entry was committed for 10000 ms; check the disks, and the
       network of b"}
-    timeouts = 1
-    no commitTimeout of leading.log.committing; no checkInterval of leading.connections.checking
+    leader = null; timeouts = 1
+    roundInterval of following.rounds.waiting in 20000 ms; no commitTimeout of
+      leading.log.committing; no checkInterval of leading.connections.checking
 `);
 
 given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 9', `
   in leading.connections.checking & leading.log.committed
-  membership.left → stays; says progress.cleared {peer: a}; hosts = []; missedChecks = []
-  election.lost → following
+  election.lost → following.rounds.waiting & following.paths.confirmed
     says progress.cleared {peer: a}
-    missedChecks = []
-    no checkInterval of leading.connections.checking
-  detector.alive → stays; says progress.cleared {peer: a}; missedChecks = []
-  wait → following
+    leader = null; missedChecks = []
+    roundInterval of following.rounds.waiting in 20000 ms; no checkInterval of
+      leading.connections.checking
+  detector.alive, from a → stays; says progress.cleared {peer: a}; missedChecks = []
+  wait → following.rounds.waiting & following.paths.confirmed
     says progress.stalled {reason: "TCP between b and the voters a at 10.0.0.1:6000 fails; check the
       firewalls"}
     says progress.cleared {peer: a}
-    missedChecks = []
-    no checkInterval of leading.connections.checking
+    leader = null; missedChecks = []
+    roundInterval of following.rounds.waiting in 20000 ms; no checkInterval of
+      leading.connections.checking
 `);
 
 given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; election.elected; wait × 9; membership.joined, peer c, store sc; wait', `
   in leading.connections.checking & leading.log.committed
   detector.beat, from c, store sc → stays; checksSinceBeat = []
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; membership.joined, host 10.0.0.1, peer n0; membership.joined, host 10.0.0.1, peer n1; membership.joined, host 10.0.0.1, peer n2; membership.joined, host 10.0.0.1, peer n3; membership.joined, host 10.0.0.1, peer n4; membership.joined, host 10.0.0.1, peer n5; membership.joined, host 10.0.0.1, peer n6; membership.joined, host 10.0.0.1, peer n7; membership.joined, host 10.0.0.1, peer n8; membership.joined, host 10.0.0.1, peer n9; membership.joined, host 10.0.0.1, peer n10; membership.joined, host 10.0.0.1, peer n11; membership.joined, host 10.0.0.1, peer n12; membership.joined, host 10.0.0.1, peer n13; membership.joined, host 10.0.0.1, peer n14; membership.joined, host 10.0.0.1, peer n15', `
+  in following.rounds.waiting & following.paths.confirmed
+  wait → following.paths.probing
+    missedChecks = [[a, 4]]; checksSinceBeat = [[a, 0]]
+    roundInterval of following.rounds.waiting in 20000 ms; checkInterval of following.paths.probing
+      in 1000 ms
+`);
+
+given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; membership.joined, host 10.0.0.1, peer n0; membership.joined, host 10.0.0.1, peer n1; membership.joined, host 10.0.0.1, peer n2; membership.joined, host 10.0.0.1, peer n3; membership.joined, host 10.0.0.1, peer n4; membership.joined, host 10.0.0.1, peer n5; membership.joined, host 10.0.0.1, peer n6; membership.joined, host 10.0.0.1, peer n7; membership.joined, host 10.0.0.1, peer n8; membership.joined, host 10.0.0.1, peer n9; membership.joined, host 10.0.0.1, peer n10; membership.joined, host 10.0.0.1, peer n11; membership.joined, host 10.0.0.1, peer n12; membership.joined, host 10.0.0.1, peer n13; membership.joined, host 10.0.0.1, peer n14; membership.joined, host 10.0.0.1, peer n15; wait', `
+  in following.rounds.waiting & following.paths.probing
+  membership.left → stays
+    hosts = 342 characters, digest c206c034c10cb67d; missedChecks = []; checksSinceBeat = []
+  election.elected → leading.connections.checking & leading.log.committed
+    leader = b; missedChecks = []; checksSinceBeat = []
+    checkInterval of leading.connections.checking in 1000 ms; no roundInterval of
+      following.rounds.waiting; no checkInterval of following.paths.probing
+  detector.alive, from a, hasSentBeat false → stays; missedChecks = []; checksSinceBeat = []
+  detector.beat → stays; checksSinceBeat = []
+  detector.beat, store other → stays; checksSinceBeat = []
+  wait → stays
+    says wire.send {to: a, message: detector.probe {wantsBeat: true}}
+    missedChecks = [[a, 5]]; checksSinceBeat = [[a, 1]]
+    checkInterval of following.paths.probing in 1000 ms
 `);

@@ -1,10 +1,16 @@
-/** Test generator inputs for the leader's progress check: silent voters and uncommitted entries. */
+/** Test generator inputs for the progress check: silent voters and uncommitted entries. */
 import type { EventDomain } from '../event-domain.ts';
 import { receive, self, voters, wait } from './shared-values.ts';
 
 const peer = { peer: 'a', peerIncarnation: 1, store: 'sa', host: '10.0.0.1', port: 6000 };
 const elected = receive({ type: 'election.elected', leader: 'b', term: 1 });
 const checks = (count: number) => Array.from({ length: count }, () => wait);
+
+const configured = receive({ type: 'replica.configured', voters, index: 0 });
+const joined = receive({ type: 'membership.joined', ...peer });
+const manyPeers = Array.from({ length: 16 }, (_, k) =>
+  receive({ type: 'membership.joined', ...peer, peer: `n${k}` }),
+);
 
 export const progress: EventDomain = {
   starts: { 'a node': { id: 'b', timing: self.timing } },
@@ -25,12 +31,9 @@ export const progress: EventDomain = {
     'timekeeper.ask heard': [undefined],
   },
   openings: [
-    [
-      receive({ type: 'replica.configured', voters, index: 0 }),
-      receive({ type: 'membership.joined', ...peer }),
-      elected,
-      ...checks(9),
-    ],
+    [configured, joined, elected, ...checks(9)],
+    [configured, joined, ...checks(6)],
+    [configured, joined, ...manyPeers, wait],
     [
       elected,
       receive({ type: 'replica.appended', index: 2, term: 1, matched: 2, commit: 0 }),
