@@ -49,6 +49,8 @@ export const expectPromisedTolerance = async (count: number, seed: number): Prom
     killed.push(random.pick(pickVoters(status).filter((node) => !killed.includes(node))));
   town.kill(...killed);
   await town.advance(30_000);
-  const leaders = ids.filter((id) => !killed.includes(id) && town.replica(id).leader === id);
+  const leaders = ids.filter(
+    (id) => !killed.includes(id) && town.node(id).getSnapshot('election')?.value === 'leader',
+  );
   expect(leaders, `after the loss of ${killed.join(', ')}`).toHaveLength(1);
 };
