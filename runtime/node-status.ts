@@ -8,6 +8,7 @@ import type { GreenwaveNode } from '../actors/node/node.ts';
 import { readQuorumStatus } from '../actors/observability/roster-view.ts';
 import { readProcessMetrics, TimerLag } from '../cabinet/host/process-metrics.ts';
 import { boundAt, type Estimate } from '../machines/consensus/clock-estimate.ts';
+import type { Context as Election } from '../machines/consensus/election.ts';
 import type { Replica } from '../machines/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../machines/consensus/timekeeper.ts';
 import type { Context as Detector } from '../machines/membership/detector.ts';
@@ -57,7 +58,8 @@ export class NodeStatusCollector {
     const view = contextOf<Membership>(node, 'membership')?.view ?? [];
     const sensors = contextOf<Arrivals>(node, 'arrivals')?.sensors ?? [];
     const boundMs = clockBoundMs(contextOf<Timekeeper>(node, 'timekeeper'), nowMs);
-    const leader = replica?.leader ?? null;
+    // The replica remembers a lost leader until the next term.
+    const leader = contextOf<Election>(node, 'election')?.leader ?? null;
     const quorum = readQuorumStatus(node.stateOf);
     return {
       type: 'node.status',
