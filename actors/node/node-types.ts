@@ -303,7 +303,7 @@ export interface GreenwaveNode {
    * (`raise`) and clear one (`end`). The caller can use them to report faults that the node cannot
    * detect, such as a failed disk.
    */
-  readonly alarms: Pick<AlarmTracker, 'standing' | 'raise' | 'end'>;
+  readonly alarms: Pick<AlarmTracker, 'standing' | 'ended' | 'raise' | 'end'>;
   /** Tracks changes to the description of the node's intersection. Absent for an observer. */
   readonly description?: NodeDescription;
   /** Returns the number of rejected messages, grouped by reason and source. */
