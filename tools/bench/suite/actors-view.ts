@@ -82,13 +82,13 @@ const measureLoad = async ({ table }: BenchRun, { page, actor }: Scene): Promise
         await devTools.send('HeapProfiler.collectGarbage');
         heapsMb.push((await readMetric('JSHeapUsedSize')) / 2 ** 20);
       }
-      const [busyBeforeS, sentMs] = [await readMetric('TaskDuration'), performance.now()];
+      const [busyBeforeS, sentMs] = [await readMetric('ThreadTime'), performance.now()];
       await page.waitForFunction(
         `JSON.parse(document.querySelector('[aria-label=Context] pre').textContent).count >= ${sentCount}`,
       );
       lagsMs.push(performance.now() - sentMs);
       await wait(sentMs + 1000 - performance.now());
-      const busyMs = ((await readMetric('TaskDuration')) - busyBeforeS) * 1000;
+      const busyMs = ((await readMetric('ThreadTime')) - busyBeforeS) * 1000;
       busyPercents.push((100 * busyMs) / (performance.now() - sentMs));
     }
   } finally {
@@ -96,7 +96,7 @@ const measureLoad = async ({ table }: BenchRun, { page, actor }: Scene): Promise
   }
   const load = `${EVENTS_PER_SECOND} events/s`;
   table.add({ label: `${load}: event to page`, unit: 'ms' }, lagsMs);
-  table.add({ label: `${load}: main thread busy`, unit: '%' }, busyPercents);
+  table.add({ label: `${load}: CPU time of the main thread`, unit: '%' }, busyPercents);
   table.add({ label: `${load}: page heap, every ${MEMORY_INTERVAL_S} s`, unit: 'MB' }, heapsMb);
   table.note(`Page heap in order: ${heapsMb.map((mb) => mb.toFixed(2)).join(', ')} MB`);
 };

@@ -209,9 +209,12 @@ const pickNode = ({ district }: PlaybackFrame, selected: string | undefined): st
   return (known ?? candidates[0])?.node ?? '';
 };
 
-/** Lists the charts of a node, and of each further machine that it reports. */
+/** Lists the charts of a node, and of each further machine that it reports. The root is last. */
 const listCharts = (known: readonly Chart[], reported: readonly string[]): Chart[] =>
   [
     ...known,
     ...reported.filter((name) => !known.some((chart) => chart.name === name)).map(chartOf),
-  ].sort((a, b) => compareMachines(a.name, b.name));
+  ].sort(
+    (a, b) =>
+      compareMachines(a.name, b.name) || Number(a.name === 'node') - Number(b.name === 'node'),
+  );
