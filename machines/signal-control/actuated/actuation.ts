@@ -8,6 +8,11 @@
  * An overdue signal group is served next, regardless of the stage order. Otherwise, at an
  * intersection with six saturated approaches, greens that all max out would cause waits of five
  * minutes.
+ *
+ * A permissive green does not answer the call of an opposed turn, because the oncoming traffic may
+ * leave no gap. No change therefore skips the arrow of a waiting turn, and a long wait does not cut
+ * that arrow short. Any other group that is skipped becomes overdue itself, but the permissive green
+ * ends the wait of a turn in every cycle.
  */
 
 import type { Group, Stage } from '../../../protocol/district/district.ts';
@@ -16,8 +21,12 @@ import { DEFAULT_PASSAGE_S } from '../../../protocol/district/signal-rules.ts';
 import { type EndOf, forceOff, GAP_OUT } from '../../intersection-model/green-reasons.ts';
 import type { GreenEnd } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
-import { findContinuingGroups } from '../../intersection-model/stage-sequence.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import { findContinuingGroups, maxGreenMs } from '../../intersection-model/stage-sequence.ts';
+import { isOpposedTurn, isUnopposedTurn } from '../../intersection-model/turn-index.ts';
+import {
+  MAX_WAIT_AT_RED_S,
+  type TrafficEstimate,
+} from '../../vehicle-detection/traffic-estimate.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
 
@@ -31,32 +40,64 @@ export interface ActuatedChoice extends GreenHold {
 
 /** Decides whether the current green ends now, and names the rule that decided. */
 export const chooseActuatedStage = (view: TrafficView, greenMsOf: GreenMsOf): ActuatedChoice => {
-  const { stage, expected } = view;
+  const { intersection, stage, expected } = view;
   const lit = new Set(greenGroupsOf(stage));
-  const overdueGroup = expected.overdue.find((group) => !lit.has(group));
+  const overdueGroup = expected.overdue.find((id) => !lit.has(id) && !canAwaitItsTurn(view, id));
   const urgent =
     overdueGroup === undefined ? null : findNextStageServing(view, new Set([overdueGroup]));
-  if (urgent) return { stage: urgent, rule: 'longWait' };
-  const next = findNextCalledStage(view);
+  const next = findNextStage(view, urgent ?? findNextCalledStage(view));
   if (!next) return { stage: null, rule: 'rest' };
-  const holding = findEndingGroups(view, next).filter(
-    (group) => !findActuatedEnd(expected, group, greenMsOf),
+  const isArrow = ({ id }: Group) => stage.green.includes(id) && isOpposedTurn(intersection, id);
+  const holding = findTimingGroups(view, next).filter(
+    (group) => (!urgent || isArrow(group)) && !findActuatedEnd(view, group, greenMsOf),
   );
-  if (holding.length === 0) return { stage: next, rule: 'call' };
+  if (holding.length === 0) return { stage: next, rule: urgent ? 'longWait' : 'call' };
   const recalled = holding.filter(({ recall }) => recall === 'maximum');
   const [rule, groups] = recalled.length > 0 ? ['maximumRecall', recalled] : ['extension', holding];
   return { stage: null, rule, groups: groups.map(({ id }) => id) };
 };
 
+/**
+ * A vehicle group on recall is overdue early, so that a planner cannot pass it over. The stage order
+ * serves it in every cycle, so here it waits as long as any vehicle.
+ */
+const canAwaitItsTurn = (view: TrafficView, group: string): boolean =>
+  view.intersection.groups.some(
+    ({ id, kind, recall }) => id === group && kind !== 'pedestrian' && recall,
+  ) && !listWaitingGroups(view, MAX_WAIT_AT_RED_S).includes(group);
+
+/** Lists the signal groups of the vehicles that have waited for more than `leastS`. */
+const listWaitingGroups = ({ expected }: TrafficView, leastS: number): string[] =>
+  expected.lanes.flatMap(({ vehicles }) =>
+    vehicles.flatMap(({ groups, waitedS }) => (waitedS > leastS ? groups : [])),
+  );
+
+/**
+ * Returns the `called` stage, or an earlier one with the arrow of a waiting turn. Without another
+ * call, the turn first waits for a gap for one maximum green.
+ */
+const findNextStage = (view: TrafficView, called: Stage | null): Stage | null => {
+  const { intersection, stage, walks } = view;
+  const waiting = listWaitingGroups(view, called ? 0 : maxGreenMs(intersection, stage) / 1000);
+  const turns = intersection.groups.filter(
+    ({ id, onCall }) =>
+      (onCall ? walks : waiting).includes(id) &&
+      isOpposedTurn(intersection, id) &&
+      !stage.green.includes(id),
+  );
+  const hasArrow = ({ green }: Stage) => turns.some(({ id }) => green.includes(id));
+  return listFollowingStages(view).find((one) => one === called || hasArrow(one)) ?? null;
+};
+
 /** Returns why a green may end now, or undefined while it is extended. */
 const findActuatedEnd = (
-  expected: TrafficEstimate,
+  view: TrafficView,
   group: Group,
   greenMsOf: GreenMsOf,
 ): GreenEnd | undefined => {
   if (group.recall !== 'maximum') {
-    if (!hasActuation(expected, group)) return GAP_OUT;
-    if (isBlocked(expected, group)) return forceOff('blockedQueue');
+    if (!hasActuation(view.expected, group)) return GAP_OUT;
+    if (isBlocked(view, group)) return forceOff('blockedQueue');
   }
   const isMaxedOut = greenMsOf(group.id) >= group.maxGreenS * 1000;
   return isMaxedOut ? { reason: 'maxOut', rule: 'maximumGreen' } : undefined;
@@ -67,16 +108,24 @@ const findActuatedEnd = (
  * ends the walks and the greens that are still extended.
  */
 export const explainActuatedEnds =
-  ({ intersection, expected }: TrafficView, rule: string, greenMsOf: GreenMsOf): EndOf =>
+  (view: TrafficView, rule: string, greenMsOf: GreenMsOf): EndOf =>
   (id) => {
-    const group = intersection.groups.find((one) => one.id === id && one.kind !== 'pedestrian');
-    return (group && findActuatedEnd(expected, group, greenMsOf)) ?? forceOff(rule);
+    const { groups } = view.intersection;
+    const group = groups.find((one) => one.id === id && one.kind !== 'pedestrian');
+    return (group && findActuatedEnd(view, group, greenMsOf)) ?? forceOff(rule);
   };
 
-/** Returns the signal groups whose green ends in the change to `to`. */
-const findEndingGroups = ({ intersection, stage: from }: TrafficView, to: Stage): Group[] => {
+/**
+ * Returns the signal groups that time the change to `to`, which are those whose green ends. The arrow
+ * of an unopposed turn is an overlap, and ends with the others. Its permissive green serves it as fast.
+ */
+const findTimingGroups = ({ intersection, stage: from }: TrafficView, to: Stage): Group[] => {
   const [lit, continuing] = [greenGroupsOf(from), findContinuingGroups(intersection, { from, to })];
-  return intersection.groups.filter(({ id }) => lit.includes(id) && !continuing.has(id));
+  const ending = intersection.groups.filter(({ id }) => lit.includes(id) && !continuing.has(id));
+  const own = ending.filter(
+    ({ id }) => !from.green.includes(id) || !isUnopposedTurn(intersection, id),
+  );
+  return own.length > 0 ? own : ending;
 };
 
 /**
@@ -92,8 +141,9 @@ export const hasActuation = (
   gaps.some(({ groups, gapS }) => groups.includes(id) && gapS + stepS <= passageS);
 
 /** True if the queue of a signal group cannot move, so that it does not extend the green. */
-const isBlocked = (expected: TrafficEstimate, { id }: Group): boolean =>
-  listBlockedGroups(expected).includes(id) || expected.barred.includes(id);
+const isBlocked = ({ stage, expected }: TrafficView, { id }: Group): boolean =>
+  listBlockedGroups(expected).includes(id) ||
+  (expected.barred.includes(id) && !stage.green.includes(id));
 
 /**
  * Returns the next stage in the cycle that has a call, ignoring calls that the current stage
@@ -110,13 +160,13 @@ export const findNextCalledStage = (view: TrafficView): Stage | null => {
 };
 
 /** Returns the next stage in sequence that serves one of the signal groups in `calls`. */
-const findNextStageServing = (
-  { intersection: { stages }, stage }: TrafficView,
-  calls: ReadonlySet<string>,
-): Stage | null => {
+const findNextStageServing = (view: TrafficView, calls: ReadonlySet<string>): Stage | null =>
+  listFollowingStages(view).find((candidate) =>
+    greenGroupsOf(candidate).some((group) => calls.has(group)),
+  ) ?? null;
+
+/** Lists the other stages of the cycle, in the order in which they follow the current one. */
+export const listFollowingStages = ({ intersection: { stages }, stage }: TrafficView): Stage[] => {
   const index = stages.findIndex(({ id }) => id === stage.id);
-  const order = [...stages.slice(index + 1), ...stages.slice(0, Math.max(0, index))];
-  return (
-    order.find((candidate) => greenGroupsOf(candidate).some((group) => calls.has(group))) ?? null
-  );
+  return [...stages.slice(index + 1), ...stages.slice(0, Math.max(0, index))];
 };

@@ -8,6 +8,7 @@ import { lampIn, openGreenOf } from '../../intersection-model/green-times.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { QUEUE_GAP_S } from '../../intersection-model/tuning.ts';
 import { isOpposedTurn } from '../../intersection-model/turn-index.ts';
+import { listFollowingStages } from '../actuated/actuation.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { GreenLimits, TimedView, TrafficView } from '../planner/planner-input.ts';
 import { stageTableOf } from '../planner/stage-table.ts';
@@ -83,9 +84,7 @@ const listMaxima = (view: TimedView): Maximum[] => {
 export const listStagesInOrder = (view: TrafficView): Stage[] => {
   const { intersection, stage, expected } = view;
   const waiting = listWaitingGroups(view);
-  const { stages } = intersection;
-  const index = stages.findIndex(({ id }) => id === stage.id);
-  const order = [...stages.slice(index + 1), ...stages.slice(0, Math.max(0, index))];
+  const order = listFollowingStages(view);
   const blocked = listBlockedGroups(expected);
   const turns = expected.lanes
     .flatMap(({ vehicles: [first] }) => (first && first.waitedS > 0 ? first.groups : []))

@@ -66,7 +66,12 @@ const listActuatedCodes = (run: LoggedRun, green: EndedGreen, maxMs: number): nu
   const isRecalled = phaseOf(run, green.group)?.recall === 'maximum';
   const isExtended = isRecalled || wasOccupied;
   const hasReachedMaximum = green.untilMs - green.fromMs >= maxMs;
+  const { parents = [] } = run.sheet.overlaps.find(({ id }) => id === green.group) ?? {};
+  const endsWithParent = run.events.some(
+    ({ group, atMs }) => parents.includes(group) && Math.abs(atMs - green.untilMs) <= DECISION_MS,
+  );
   return [
+    ...(isExtended && green.isProtected && endsWithParent ? [FORCE_OFF] : []),
     ...(wasEmpty && !isRecalled ? [GAP_OUT] : []),
     ...(isExtended && hasReachedMaximum ? [MAX_OUT] : []),
   ];

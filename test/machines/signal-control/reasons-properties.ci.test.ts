@@ -43,6 +43,8 @@ const runLogged = (seed: number, control: 'actuated' | 'coordinated') => {
   const groups = drawn.intersection.groups.map((group) => ({
     ...group,
     maxGreenS: between(random, 8, 40),
+    // The oracle does not cover the waiting limit, which a group without calls would reach.
+    ...(control === 'actuated' && { skipWhenEmpty: true }),
   }));
   const intersection = { ...drawn.intersection, control, groups };
   const { bench, record } = runRingPlan(random, { ...drawn, intersection });
