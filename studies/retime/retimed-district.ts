@@ -7,6 +7,7 @@
 
 import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
 import { modToMs } from '../../integrations/sumo/import/program-greens.ts';
+import { withRecalledCrossings } from '../../integrations/sumo/programs/uncalled-crossings.ts';
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import { assert } from '../../protocol/assert.ts';
@@ -26,6 +27,7 @@ import type { Timing } from './timing.ts';
 /**
  * Imports the district of the existing programs, whose intersections are in the order of the
  * lights. The stages of a dual-ring controller depend on its splits, which `timing` may replace.
+ * The result runs on fixed times, so its greens cover the crossings on call too.
  */
 export const importFiledDistrict = (
   { file, roads }: Pick<SumoScenario, 'file' | 'roads'>,
@@ -35,7 +37,9 @@ export const importFiledDistrict = (
   const replacements = new Map(
     lights.map((light, k) => [light.rings?.program, light.toFixedTime(timing[k] ?? light.filed)]),
   );
-  const programs = roads.programs.map((program) => replacements.get(program) ?? program);
+  const programs = roads.programs.map((program) =>
+    withRecalledCrossings(replacements.get(program) ?? program),
+  );
   const imported = importNetwork(
     { ...roads, programs },
     {

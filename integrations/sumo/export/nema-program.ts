@@ -56,14 +56,18 @@ export const buildNemaProgram = (
   if (shortPhase)
     return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
   const { states, unseen } = computePhaseStates(fitted, phases, lamps, network.connections);
-  const crossings = phases.flatMap(describeCrossing);
-  // SUMO's controller has no pedestrian intervals, so a crossing on recall is a minimum green.
-  const recalledS = ({ number, walkS, flashingDontWalkS }: ActuatedPhase) =>
-    lamps.some(
+  const isOnCall = ({ number }: ActuatedPhase) =>
+    !lamps.some(
       ({ group }) => group.kind === 'pedestrian' && group.number === number && !group.onCall,
-    )
-      ? roundToMs(walkS + flashingDontWalkS)
-      : 0;
+    );
+  const crossings = phases.flatMap((phase, k) =>
+    describeCrossing(phase, k).map((one) =>
+      isOnCall(phase) ? { ...one, isOnCall: true as const } : one,
+    ),
+  );
+  // SUMO's controller has no pedestrian intervals, so a crossing on recall is a minimum green.
+  const recalledS = (phase: ActuatedPhase) =>
+    isOnCall(phase) ? 0 : roundToMs(phase.walkS + phase.flashingDontWalkS);
   const program = {
     light: fitted.light.id,
     type: 'NEMA',

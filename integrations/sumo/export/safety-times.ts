@@ -102,6 +102,7 @@ const locateCrossing = (
       phases: own,
       neededS: roundToMs(delayS + walkS + afterS + laterS),
       ...(delayS > 0 && { delayS }),
+      ...(crossing.onCall && { isOnCall: true as const }),
     };
   });
 };

@@ -16,8 +16,8 @@ import { BUFFER_S, RED_CLEARANCE_S_MAX } from './signal-times.ts';
 import type { GroupedLight } from './stages.ts';
 
 /** A longer gap between a crossing and conflicting traffic is not just a clearance. */
-const CHANGE_S_MAX = 10;
-const INTERVAL_S_MIN = 1;
+export const CHANGE_S_MAX = 10;
+export const INTERVAL_S_MIN = 1;
 
 /** One run of consecutive phases in which a stated crossing is served. */
 interface CrossingWindow {

@@ -2,7 +2,8 @@
  * Keeps the time of crossings that a program states but the network lacks. Nobody can call such a
  * crossing, so its time becomes the minimum green of the parallel links, as on pedestrian recall.
  * If no green covers it, as in a pedestrian-only phase, its phases are marked, and the import
- * gives it a signal group.
+ * gives it a signal group. The import first removes the crossings that are on call
+ * (`on-call-crossings.ts`). A retiming keeps the time of those too.
  */
 
 import { roundToMs } from '../../../protocol/arithmetic.ts';
@@ -45,7 +46,7 @@ const isCovered = (program: SumoProgram, crossing: StatedCrossing): boolean => {
 };
 
 /** Returns the links whose green matches the phases of a crossing best. Protected greens come first. */
-const findParallelLinks = (program: SumoProgram, crossing: StatedCrossing) => {
+export const findParallelLinks = (program: SumoProgram, crossing: StatedCrossing) => {
   const { phases } = program;
   const measureS = (matches: (state: string) => boolean) =>
     measureRunS(

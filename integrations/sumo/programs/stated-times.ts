@@ -13,6 +13,8 @@ export interface StatedCrossing {
   readonly neededS: number;
   /** The part of that time that precedes the walk, such as a red clearance. */
   readonly delayS?: number;
+  /** True if it runs only after a call, as from a push button. */
+  readonly isOnCall?: true;
 }
 
 export interface StatedTimes {
@@ -32,8 +34,8 @@ export const formatStatedTimes = (stated: StatedTimes = {}): [key: string, value
   return [
     ...(minGreensS ? [['minGreens', minGreensS.join(' ')]] : []),
     ...Object.entries(intergreensS).map(([link, row]) => [`intergreens:${link}`, row.join(' ')]),
-    ...crossings.map(({ id, walkS, clearanceS, neededS, delayS, phases }) => [
-      `crossing:${phases.join(',')}:${id}`,
+    ...crossings.map(({ id, walkS, clearanceS, neededS, delayS, phases, isOnCall }) => [
+      `${isOnCall ? 'crossingOnCall' : 'crossing'}:${phases.join(',')}:${id}`,
       `${walkS} ${clearanceS} ${neededS}${delayS ? ` ${delayS}` : ''}`,
     ]),
   ].map(([key, value = '']) => [`${STATED_PREFIX}${key}`, value]);
@@ -54,9 +56,11 @@ export const addStatedTime = (
   if (name === 'minGreens') return { ...stated, minGreensS: timesS };
   const [, link] = /^intergreens:(\d+)$/.exec(name) ?? [];
   if (link) return { ...stated, intergreensS: { ...stated?.intergreensS, [Number(link)]: timesS } };
-  const [, phases, id] = /^crossing:(\d+(?:,\d+)*):(.+)$/.exec(name) ?? [];
+  const [, onCall, phases, id] = /^crossing(OnCall)?:(\d+(?:,\d+)*):(.+)$/.exec(name) ?? [];
   if (!phases || !id)
-    return fail(`${key} is unknown; use minGreens, intergreens:LINK or crossing:PHASES:NAME`);
+    return fail(
+      `${key} is unknown; use minGreens, intergreens:LINK, crossing:PHASES:NAME or crossingOnCall:PHASES:NAME`,
+    );
   if (timesS.length < 2) fail(`${key} must list the walk and the pedestrian clearance`);
   const [walkS = 0, clearanceS = 0, neededS = walkS + clearanceS, delayS] = timesS;
   const crossing = {
@@ -65,6 +69,7 @@ export const addStatedTime = (
     clearanceS,
     neededS,
     ...(delayS && { delayS }),
+    ...(onCall && { isOnCall: true as const }),
     phases: phases.split(',').map(Number),
   };
   return { ...stated, crossings: [...(stated?.crossings ?? []), crossing] };

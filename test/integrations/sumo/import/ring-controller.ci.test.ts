@@ -92,7 +92,11 @@ describe('a crossing that needs 21 s beside a minimum green of 8 s', () => {
     expect((await prepareRun(utdf)).minimumsS).toEqual([21, 21]);
   });
 
-  test('keeps its time in an imported district file', async () => {
-    expect(groupOf(await importRoads(), 4).minGreenS).toBe(21);
+  test('becomes a signal group on call in an imported district file', async () => {
+    const district = await importRoads();
+    const crossing = district.intersections[0]?.groups.find(({ id }) => id === 'ped4');
+    expect(groupOf(district, 4).minGreenS).toBe(8);
+    expect(crossing).toMatchObject({ onCall: true });
+    expect((crossing?.minGreenS ?? 0) + (crossing?.amberS ?? 0)).toBe(21);
   });
 });
