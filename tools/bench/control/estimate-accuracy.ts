@@ -18,8 +18,10 @@ import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { formatTable } from '../markdown.ts';
 import { addEstimateErrors, createQueueObserver, type EstimateErrors } from './estimate-errors.ts';
-import { CORRIDORS } from './networks.ts';
+import { CORRIDORS, ESTIMATE_CORRIDORS } from './networks.ts';
 import { prepareScenario } from './scenarios.ts';
+
+const STREETS = [...CORRIDORS, ...ESTIMATE_CORRIDORS];
 
 const command = new Command('estimate-accuracy')
   .description("Compares the traffic estimate from loops with SUMO's vehicles.")
@@ -27,7 +29,7 @@ const command = new Command('estimate-accuracy')
   .argument('<work>', 'a folder for scenarios')
   .addOption(
     new Option('--only <corridors...>', 'default: all that are not held out').choices(
-      CORRIDORS.map(({ name }) => name),
+      STREETS.map(({ name }) => name),
     ),
   )
   .option('--earlier <checkout>', 'also judge this built checkout of an earlier release')
@@ -95,7 +97,7 @@ const judge = async (file: string): Promise<void> => {
         const queues = observe(sightings, timeS);
         for (const { build, detect } of detections) {
           const estimate = detect(frame, lamps, timeS * 1000);
-          addEstimateErrors(build.errors, intersection, { lamps, estimate, queues });
+          addEstimateErrors(build.errors, intersection, { lamps, estimate, queues, frame });
         }
       }
     }
@@ -104,7 +106,7 @@ const judge = async (file: string): Promise<void> => {
   }
 };
 
-for (const corridor of CORRIDORS) {
+for (const corridor of STREETS) {
   if (options.only ? !options.only.includes(corridor.name) : corridor.isHeldOut) continue;
   await judge(await prepareScenario(corridor, { data, work }));
   console.error(`finished ${corridor.name}`);

@@ -2,9 +2,14 @@
  * Compares a node's traffic estimate with SUMO's vehicles, lane by lane. A vehicle is *queued* from
  * its first stop until it passes the stop line, and its *wait* is the time since that stop.
  */
+import { isTurnLane } from '../../../machines/intersection-model/turn-index.ts';
 import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { streetOf } from '../../../protocol/district/queries.ts';
 import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
 
 const STOPPED_MPS = 0.5;
@@ -20,7 +25,7 @@ export interface ErrorSums {
   waitErrorS: number;
 }
 
-/** The sums by `KIND OF LANE|SIGNAL STATE`. */
+/** The sums by `KIND OF LANE|SIGNAL STATE`. Two more keys cover all turn bays and long queues. */
 export type EstimateErrors = Record<string, ErrorSums>;
 
 interface Queue {
@@ -28,25 +33,37 @@ interface Queue {
   readonly longestWaitS: number;
 }
 
-const NO_QUEUE: Queue = { vehicles: 0, longestWaitS: 0 };
+interface TrueQueue extends Queue {
+  /** The distance from the stop line to its last vehicle. */
+  readonly reachM: number;
+}
+
+const NO_QUEUE: TrueQueue = { vehicles: 0, longestWaitS: 0, reachM: 0 };
 
 /** Returns a function that gives the true queue of each lane. It must be called in every step. */
 export const createQueueObserver = ({ id, groups }: Intersection) => {
   const movements = groups.flatMap((group) => group.movements ?? []);
   const lanesByLink = new Map(movements.map(({ link, from }) => [link, from]));
   let stopsS = new Map<string, number>();
-  return (sightings: readonly VehicleObservation[], timeS: number): ReadonlyMap<string, Queue> => {
+  return (
+    sightings: readonly VehicleObservation[],
+    timeS: number,
+  ): ReadonlyMap<string, TrueQueue> => {
     const queued = sightings.filter(
       ({ intersection, vehicle, speedMps }) =>
         intersection === id && (speedMps < STOPPED_MPS || stopsS.has(vehicle)),
     );
     stopsS = new Map(queued.map(({ vehicle }) => [vehicle, stopsS.get(vehicle) ?? timeS]));
-    const queues = new Map<string, Queue>();
-    for (const { vehicle, link = -1 } of queued) {
+    const queues = new Map<string, TrueQueue>();
+    for (const { vehicle, link = -1, distanceM } of queued) {
       const lane = lanesByLink.get(link) ?? '';
-      const { vehicles, longestWaitS } = queues.get(lane) ?? NO_QUEUE;
+      const { vehicles, longestWaitS, reachM } = queues.get(lane) ?? NO_QUEUE;
       const waitS = timeS - (stopsS.get(vehicle) ?? timeS);
-      queues.set(lane, { vehicles: vehicles + 1, longestWaitS: Math.max(longestWaitS, waitS) });
+      queues.set(lane, {
+        vehicles: vehicles + 1,
+        longestWaitS: Math.max(longestWaitS, waitS),
+        reachM: Math.max(reachM, distanceM),
+      });
     }
     return queues;
   };
@@ -74,36 +91,70 @@ const STATES: Partial<Record<Lamps[string], string>> = {
   greenPermissive: 'Permissive green',
 };
 
+interface Sample {
+  readonly lamps: Lamps;
+  readonly frame: Pick<SensorFrame, 'readings'>;
+  readonly estimate: Pick<TrafficEstimate, 'lanes'>;
+  readonly queues: ReadonlyMap<string, TrueQueue>;
+}
+
 /** Adds the errors of one estimate to `errors`. */
 export const addEstimateErrors = (
   errors: EstimateErrors,
   intersection: Intersection,
-  sample: {
-    readonly lamps: Lamps;
-    readonly estimate: Pick<TrafficEstimate, 'lanes'>;
-    readonly queues: ReadonlyMap<string, Queue>;
-  },
+  { lamps, frame, estimate, queues }: Sample,
 ): void => {
-  for (const { lane, group, kind } of classifyLanes(intersection)) {
-    const actual = sample.queues.get(lane) ?? NO_QUEUE;
-    const waitsS = (sample.estimate.lanes.find((one) => one.lane === lane)?.vehicles ?? [])
+  const lanes = classifyLanes(intersection).map((one) => {
+    const waitsS = (estimate.lanes.find(({ lane }) => lane === one.lane)?.vehicles ?? [])
       .map(({ waitedS }) => waitedS)
       .filter((waitedS) => waitedS > 0);
-    if (actual.vehicles + waitsS.length === 0) continue;
-    const key = `${kind}|${STATES[sample.lamps[group] ?? 'red'] ?? 'Amber or red'}`;
-    errors[key] ??= {
-      ...{ samples: 0, queue: 0, queueBias: 0, queueError: 0 },
-      ...{ waitS: 0, waitBiasS: 0, waitErrorS: 0 },
-    };
-    const sums = errors[key];
-    const queueBias = waitsS.length - actual.vehicles;
-    const waitBiasS = Math.max(0, ...waitsS) - actual.longestWaitS;
-    sums.samples += 1;
-    sums.queue += actual.vehicles;
-    sums.queueBias += queueBias;
-    sums.queueError += Math.abs(queueBias);
-    sums.waitS += actual.longestWaitS;
-    sums.waitBiasS += waitBiasS;
-    sums.waitErrorS += Math.abs(waitBiasS);
+    const estimated = { vehicles: waitsS.length, longestWaitS: Math.max(0, ...waitsS) };
+    return { ...one, estimated, actual: queues.get(one.lane) ?? NO_QUEUE };
+  });
+  for (const { lane, group, kind, estimated, actual } of lanes) {
+    const state = STATES[lamps[group] ?? 'red'] ?? 'Amber or red';
+    addError(errors, `${kind}|${state}`, { estimated, actual });
+    if (isTurnLane(intersection, lane))
+      addError(errors, 'All turn bays|Any', { estimated, actual });
   }
+  const advanceLoops = frame.readings.flatMap((one) =>
+    one.kind === 'loop' && one.place === 'advance' ? one : [],
+  );
+  for (const approach of groupBy(lanes, ({ lane }) => streetOf(lane)).values()) {
+    const passesLoop = approach.some(({ lane, actual }) =>
+      advanceLoops.some((loop) => loop.lanes.includes(lane) && actual.reachM > loop.distanceM),
+    );
+    if (!passesLoop) continue;
+    addError(errors, 'Whole approach, queue beyond its loop|Any', {
+      estimated: mergeQueues(approach.map(({ estimated }) => estimated)),
+      actual: mergeQueues(approach.map(({ actual }) => actual)),
+    });
+  }
+};
+
+const mergeQueues = (queues: readonly Queue[]): Queue => ({
+  vehicles: sumOf(queues.map(({ vehicles }) => vehicles)),
+  longestWaitS: Math.max(...queues.map(({ longestWaitS }) => longestWaitS)),
+});
+
+const addError = (
+  errors: EstimateErrors,
+  key: string,
+  { estimated, actual }: { readonly estimated: Queue; readonly actual: Queue },
+): void => {
+  if (actual.vehicles + estimated.vehicles === 0) return;
+  errors[key] ??= {
+    ...{ samples: 0, queue: 0, queueBias: 0, queueError: 0 },
+    ...{ waitS: 0, waitBiasS: 0, waitErrorS: 0 },
+  };
+  const sums = errors[key];
+  const queueBias = estimated.vehicles - actual.vehicles;
+  const waitBiasS = estimated.longestWaitS - actual.longestWaitS;
+  sums.samples += 1;
+  sums.queue += actual.vehicles;
+  sums.queueBias += queueBias;
+  sums.queueError += Math.abs(queueBias);
+  sums.waitS += actual.longestWaitS;
+  sums.waitBiasS += waitBiasS;
+  sums.waitErrorS += Math.abs(waitBiasS);
 };

@@ -63,6 +63,15 @@ export const CORRIDORS = [
   defineCorridor('Kyrene Road', [180, 196, 208], HELD_OUT),
 ];
 
+/**
+ * Busy streets on which only the error of the loops' estimate is judged. They were chosen by their
+ * volumes, before any estimate was seen there.
+ */
+export const ESTIMATE_CORRIDORS = [
+  defineCorridor('48th Street', [83, 84], HELD_OUT),
+  defineCorridor('Guadalupe Road', [181, 183, 184], HELD_OUT),
+];
+
 export const PRETIMED_CORRIDORS = [
   defineCorridor('Elliot Road', [213, 215, 216, 219], EAST_WEST),
   defineCorridor('Broadway Road', [94, 96, 97], EAST_WEST),
