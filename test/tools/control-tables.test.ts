@@ -87,6 +87,19 @@ test('a second baseline gets columns and a sentence, and no target applies to it
   expect(listMissedTargets(corridors)).toEqual([]);
 });
 
+test('`vehicles` and the collisions of `sumo-actuated` get columns only if they were measured', () => {
+  const insert = (control: string, figures: Figures) => (row: Row) =>
+    row.control === 'Existing' ? [row, { ...row, control, figures }] : [row];
+  const corridors = createCorridorRows(() => 60);
+  const tracked = corridors.flatMap(insert('vehicles', { delayS: [45, 45] }));
+  expect(TABLE_FORMATS.corridors(corridors)).not.toContain('`vehicles`');
+  expect(TABLE_FORMATS.corridors(tracked)).toContain('| 60.0 ± 0.0 | −40 ± 0 % | 45.0 ± 0.0 |');
+  const networks = createRows('networks', 'acosta', { collisions: [9, 9] }, { collisions: [5, 5] });
+  const actuated = networks.flatMap(insert('sumo-actuated', { collisions: [7, 8] }));
+  expect(TABLE_FORMATS.networks(networks)).not.toContain('Collisions under');
+  expect(TABLE_FORMATS.networks(actuated)).toContain('| 9.0 → 5.0 | 7.5 |');
+});
+
 test('a measurement replaces only its tables, and the others keep their version', () => {
   const measure = (version: number, ...tables: TableName[]): Results => ({
     conditions: { version: `${version}`, sumo: '1.15.0' },
@@ -160,9 +173,13 @@ test('the published results meet every target', () => {
 });
 
 test('the published results have every network, control and seed', () => {
+  // The corridors of 0.8.0 were measured without `vehicles`.
+  const lacksVehicles = conditionsOf(readResults(), 'corridors').version === '0.8.0';
   const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
     one.networks.flatMap(({ name }) =>
-      Object.keys(one.controls).map((control) => `${table} ${name} ${control} ${one.seedCount}`),
+      Object.keys(one.controls)
+        .filter((control) => !(lacksVehicles && control === 'vehicles'))
+        .map((control) => `${table} ${name} ${control} ${one.seedCount}`),
     ),
   );
   const retimed = RETIMED_CORRIDORS.map(({ name }) => `synchro-retiming ${name} Existing 5`);

@@ -1,5 +1,5 @@
 /**
- * The runs of the traffic tables. All of them together must stay within about four processor hours,
+ * The runs of the traffic tables. All of them together must stay within about six processor hours,
  * so that each release measures them again.
  */
 import type { StudyOptions } from '../../../studies/comparison/study-run.ts';
@@ -24,7 +24,7 @@ export interface Control {
 
 export interface Table {
   readonly networks: readonly Network[];
-  /** The first is the main baseline. Tables share the runs of equal controls. */
+  /** The first is the main baseline, and the last is compared with it. Tables share the runs of equal controls. */
   readonly controls: Readonly<Record<string, Control>>;
   readonly seedCount: number;
   readonly figures: readonly RunFigure[];
@@ -44,6 +44,7 @@ export const STUDY_TABLES = {
     controls: {
       Existing: { ...EXISTING, countsEvents: true },
       Retimed: { ...EXISTING, isRetimed: true },
+      vehicles: withLoops({ control: 'adaptive', sensing: 'vehicles' }),
       Adaptive: { ...ADAPTIVE, countsEvents: true },
     },
     seedCount: 5,

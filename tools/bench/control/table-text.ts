@@ -50,6 +50,12 @@ const bothMeans =
     return markRise(one, figure, means.map((mean) => mean.toFixed(digits)).join(' → '));
   };
 
+/** The mean of the baseline. */
+const baselineMean =
+  (figure: Figure, digits: number): Cell =>
+  ({ before }) =>
+    computeMean(valuesOf(before, figure)).toFixed(digits);
+
 const interval =
   (side: 'before' | 'after', figure: Figure, digits: number): Cell =>
   (one) =>
@@ -96,10 +102,13 @@ const ACTUATED: SecondBaseline = {
   lead: 'On public networks, against SUMO’s own actuation of the lights that have fixed times',
 };
 
+/** Adaptive control without the errors of the loops' estimate. */
+const VEHICLES = { control: 'vehicles' };
+
 /** Returns columns whose cells compare with the second baseline. */
 const against = (
   rows: readonly Row[],
-  { control }: SecondBaseline,
+  { control }: Pick<SecondBaseline, 'control'>,
   columns: Record<string, Cell>,
 ): Record<string, Cell> =>
   Object.fromEntries(
@@ -161,6 +170,9 @@ const formatCorridors: Format = (rows) => {
       'Corridor (`INTID`)': nameWithSignals,
       ...delayColumns('Existing', 'Adaptive'),
       ...secondDelayColumns(rows, RETIMED),
+      ...against(rows, VEHICLES, {
+        'Adaptive delay with `vehicles` (s)': interval('before', 'delayS', 1),
+      }),
       'Stops from end to end': bothMeans('endToEndStops', 2),
       'Stranded turns': bothMeans('strandedTurns', 1),
       'Collisions at signals': bothMeans('signalCollisions', 1),
@@ -215,6 +227,9 @@ const formatNetworks: Format = (rows) =>
       ...secondDelayColumns(rows, ACTUATED),
       Stops: bothMeans('stops', 2),
       Collisions: bothMeans('collisions', 1),
+      ...against(rows, ACTUATED, {
+        [`Collisions ${ACTUATED.heading}`]: baselineMean('collisions', 1),
+      }),
       'Runs that jam': ({ before, after }) => [before, after].map(countJams).join(' → '),
     }),
     ...summariseSecond(rows, ACTUATED),
