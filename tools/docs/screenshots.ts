@@ -10,6 +10,11 @@ import { launchBrowser, serveStatic } from '../bench/browser.ts';
 
 const WIDTH = 1440;
 const HEIGHT = 860;
+const FIRE_ENGINE_ROUTE = [
+  { intersection: 'a1', group: 'W-s' },
+  { intersection: 'a2', group: 'W-sr' },
+  { intersection: 'a3', group: 'W-sr' },
+];
 
 interface Screenshot {
   readonly name: string;
@@ -23,7 +28,14 @@ interface Screenshot {
 }
 
 const SCREENSHOTS: readonly Screenshot[] = [
-  { name: 'streets', district: 'arterial', seed: 5, atMs: 75_000, view: 'map' },
+  {
+    name: 'streets',
+    district: 'arterial',
+    seed: 5,
+    atMs: 75_000,
+    view: 'map',
+    actions: [{ atMs: 69_000, deed: { kind: 'preempt', route: FIRE_ENGINE_ROUTE, forS: 15 } }],
+  },
   {
     name: 'cluster',
     district: 'arterial',
