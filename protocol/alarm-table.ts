@@ -373,6 +373,17 @@ export const alarmTable = {
       'The cabinet shows no green, because it may have lost an order. The reason begins with its start-up status.',
     see: '[Start-up](../operate/start-up.md)',
   },
+  planUnusable: {
+    severity: 'urgent',
+    subject: 'peerIntersection',
+    lifetime: 'incarnation',
+    owner: 'schedule',
+    rsmp: 'A0004',
+    alert: 'GreenwavePlanUnusable',
+    text: 'cannot use a scheduled plan at {about}',
+    meaning: 'A plan of the schedule cannot run at that intersection, or because of its node.',
+    see: '[Plans](../operate/schedules.md#if-a-plan-cannot-be-used)',
+  },
   processPaused: {
     severity: 'passing',
     subject: 'none',

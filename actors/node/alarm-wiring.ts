@@ -31,6 +31,7 @@ export const connectWatchers = (
     },
     readRoster: () => readRosterView(stateOf),
     readQuorum: () => readQuorumStatus(stateOf),
+    readPlans: () => stateOf('coordination')?.context,
     listPeers: () =>
       (stateOf('membership')?.context as Membership | undefined)?.view.map(([peer]) => peer) ?? [],
     readAddress: (peer) => readPeerAddress(stateOf, peer),

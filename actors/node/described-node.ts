@@ -31,8 +31,8 @@ import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import { canonicalJson, digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { resolveSchedule } from '../../protocol/district/schedule.ts';
 import { DriverSupport } from '../io/driver-support.ts';
 import { startVerifier, type Verifier } from '../verification/command-verifier.ts';
@@ -89,22 +89,30 @@ export const withRunningDescription = (options: ResolvedNodeOptions): ResolvedNo
   };
 };
 
+const readPlans = (district: District) => ({
+  plans: [...resolveSchedule(district)],
+  intersections: district.intersections.map(({ id }) => id),
+});
+
 /**
- * Gives the node the plans of its current file when any intersection is changed. A leader would
- * otherwise go on selecting plans that were made for the old description.
+ * Gives the node the plans of its current file when any intersection is changed or added. A leader
+ * would otherwise go on selecting plans that were made for the district as it was.
  */
 const reloadPlansOnChange = (
   { watch, send }: Pick<NodeWiring, 'watch' | 'send'>,
-  readPlans: () => readonly ConfiguredPlan[],
+  readFile: () => District,
 ): void => {
-  let active = readPlans();
+  let active = readPlans(readFile());
   watch((event) => {
     if (event.type !== 'replica.committed') return;
-    if (decodeCommand(event.command).kind !== 'description.change') return;
-    const plans = readPlans();
-    if (canonicalJson(plans) === canonicalJson(active)) return;
-    active = plans;
-    const replanned: Emitted = { type: 'enrolment.replanned', plans: [...plans] };
+    const command = decodeCommand(event.command);
+    const joined = command.kind === 'member.admit' ? command.intersection?.id : undefined;
+    const isAdded = joined !== undefined && !active.intersections.includes(joined);
+    if (!isAdded && command.kind !== 'description.change') return;
+    const current = readPlans(readFile());
+    if (canonicalJson(current.plans) === canonicalJson(active.plans)) return;
+    active = current;
+    const replanned: Emitted = { type: 'enrolment.replanned', ...current };
     send(replanned, 'enrolment');
   });
 };
@@ -143,8 +151,8 @@ export const connectDescription = (
 ): NodeDescription | undefined => {
   if (!options.cabinet) return undefined;
   const { file, driver } = options.cabinet;
-  let plans = resolveSchedule(options.district);
-  reloadPlansOnChange(wiring, () => plans);
+  let currentFile = options.district;
+  reloadPlansOnChange(wiring, () => currentFile);
   answerStartingPeers(wiring, options);
   // The reference is kept, because the next incarnation reads `agreed` after this one has stopped.
   const actor: ActorRefFrom<typeof descriptionMachine> =
@@ -181,7 +189,7 @@ export const connectDescription = (
     updateFile: (district) => {
       const intersection = intersectionOf(district, options.id);
       if (intersection?.id !== file.id) return;
-      plans = resolveSchedule(district);
+      currentFile = district;
       const changed: Emitted = { type: 'node.fileChanged', intersection };
       wiring.send(changed);
     },

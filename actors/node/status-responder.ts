@@ -22,6 +22,7 @@ import { computeNodeForecast } from '../observability/node-forecast.ts';
 import { OrderDurability } from '../observability/order-durability.ts';
 import { readRetimingExclusions } from '../observability/retiming-view.ts';
 import { readQuorumStatus } from '../observability/roster-view.ts';
+import { readScheduleStatus } from '../observability/schedule-view.ts';
 import { readServedPreemption } from '../observability/served-preemption.ts';
 import { readTimeBaseStatus } from '../observability/time-base-view.ts';
 import { connectWatchers } from './alarm-wiring.ts';
@@ -97,9 +98,10 @@ export const createStatusResponder = (
     const orders = replica?.leader === id ? replica.state.orders : undefined;
     return orders && { committedOrders: orders.slice(0, REPORTED_ORDERS_MAX) };
   };
-  const getNotRetimed = () => {
+  const getPlanning = () => {
     const notRetimed = readRetimingExclusions(wiring.stateOf);
-    return notRetimed && { notRetimed };
+    const schedule = readScheduleStatus(wiring.stateOf);
+    return notRetimed && { notRetimed, ...(schedule && { schedule }) };
   };
 
   const forecast = () => computeNodeForecast(wiring.stateOf, clock.now());
@@ -119,10 +121,10 @@ export const createStatusResponder = (
         const subscriber = { ...event.reply, untilMs: clock.now() + event.forMs };
         subscribers = withSubscriber(subscribers, subscriber, clock.now());
       }
-      if (event.alarms) sendAlarms(event.reply, { ...getDetails(), ...getNotRetimed() });
+      if (event.alarms) sendAlarms(event.reply, { ...getDetails(), ...getPlanning() });
     } else if (event.type === 'membership.announce') {
       if (event.forecast) forecastPublisher.subscribe(event, 0);
-      if (event.alarms) sendAlarms(event, { ...getCommittedOrders(), ...getNotRetimed() });
+      if (event.alarms) sendAlarms(event, { ...getCommittedOrders(), ...getPlanning() });
       // A waiting node may be outside the observer's cluster, where no status request reaches it.
       else if (event.phase === 'observer' && isWaiting(description?.startupStatus ?? ''))
         sendAlarms(event, getDetails());

@@ -20,7 +20,7 @@ import {
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
 import { operatorOptions } from '../options/options.ts';
-import { formatTimetable } from '../output/timetable-text.ts';
+import { describeTimetable } from '../output/timetable-text.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly set?: readonly string[];
@@ -73,12 +73,10 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     if (set && fromFile) throw new OperatorError('--set and --from-file cannot be used together');
     const district = readDistrict(file ?? shippedDistrict);
     if (!set && !fromFile) {
-      const { result, finish } = await readDistrictState(
-        district,
-        options,
-        (session) => session.state().timetable,
+      const { result, finish } = await readDistrictState(district, options, (session) =>
+        describeTimetable(session.state(), district),
       );
-      return finish(0, { timetable: result ?? null }, formatTimetable(result, district));
+      return finish(0, result.result, result.text);
     }
     const timetable = set && parseTimetable(set, district);
     const command = { kind: 'timetable.set' as const, ...(timetable && { timetable }) };

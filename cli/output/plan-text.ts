@@ -1,5 +1,6 @@
 /** Formats the results of `greenwave plan`. */
 
+import { formatUncoordinated } from '../../protocol/schedule-status.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/operator/plan-adoption.ts';
@@ -22,16 +23,6 @@ export const formatPlanEffect = (result: PlanResult, id: string): string | undef
     ? `${id}: in effect after ${formatDuration(Math.max(...litMs))}`
     : `${id}: received`;
 };
-
-const formatUncoordinated = ({ uncoordinated }: PlanResult): string[] =>
-  [...new Set(uncoordinated.map(({ control }) => control))].map((control) => {
-    const ids = uncoordinated.flatMap((one) => (one.control === control ? one.intersection : []));
-    const effect =
-      control === 'adaptive'
-        ? 'follows the plan only without working sensors, or under `order fixed`'
-        : 'ignores the plan';
-    return `${ids.join(', ')}: ${control} control ${effect}.`;
-  });
 
 export const formatPlanResult = (result: PlanResult): string => {
   const { nodes } = result;
@@ -59,7 +50,7 @@ export const formatPlanResult = (result: PlanResult): string => {
     `  received by   ${formatNodeTimes(nodes.map(({ takenMs }) => takenMs))}`,
     `  in effect at  ${formatNodeTimes(nodes.map(({ litMs }) => litMs))}`,
     formatTable(head, rows),
-    ...formatUncoordinated(result),
+    ...formatUncoordinated(result.uncoordinated),
     ...(pending.length > 0 ? [`Pending: ${cause}`] : []),
   ].join('\n');
 };

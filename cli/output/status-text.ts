@@ -23,6 +23,7 @@ import { extractStreets, formatIntersection } from '../../visualizer/model/distr
 import { formatLogTime } from './journal-text.ts';
 import { formatCalls, formatObstacles } from './obstacle-text.ts';
 import { formatOrdersTable } from './orders-table.ts';
+import { formatSchedules } from './schedule-text.ts';
 import { formatTimeBases } from './time-base-text.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
 
@@ -39,6 +40,7 @@ export const formatStatusLines = (
     ...formatTimeBases(status.nodes),
     ...formatStartup(status.nodes),
     ...formatModes(status.nodes),
+    ...formatSchedules(status.groups),
     ...formatExclusions(status.groups),
     ...formatForecasts(status.forecasts, district),
     ...formatOrders(status.orders, district),

@@ -1,23 +1,60 @@
 /** Formats the timetable that `greenwave timetable` shows. */
 
-import type { Timetable } from '../../protocol/district/plan-timetable.ts';
+import { findTimingProblem } from '../../machines/coordination/configured-plans.ts';
+import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
+import { operatorPlanOf } from '../../machines/replicated-state/plan-ids.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
+import { followsPlan } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { listScheduledPlans, resolveSchedule } from '../../protocol/district/schedule.ts';
+import { formatUncoordinated, listUncoordinated } from '../../protocol/schedule-status.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
 
-export const formatTimetable = (timetable: Timetable | undefined, { plans }: District): string => {
-  const head = ['days', 'from', 'plan'];
-  const rows: TableRow[] = [];
-  if (timetable) {
-    rows.push(...formatTimetableRows(timetable));
-    return formatTable(head, rows);
-  }
-  const scheduled = plans.flatMap(({ id, hours }) => (hours ? [{ id, hours }] : []));
-  for (const { id, hours } of scheduled) {
-    rows.push([hours.days?.join(',') ?? 'daily', `${hours.from} to ${hours.to}`, id]);
-  }
+/** Returns the result of `--json`, and the text. */
+export const describeTimetable = (state: State, district: District) => {
+  const scheduled = listScheduledPlans(resolveSchedule(district, state.timetable));
+  const intersections = scheduled.length > 0 ? intersectionsOf(state) : [];
+  const uncoordinated = listUncoordinated(intersections);
+  const untimed = scheduled.flatMap((plan) => {
+    const lacking = intersections.filter((one) => followsPlan(one) && findTimingProblem(plan, one));
+    const ids = lacking.map(({ id }) => id).join(', ');
+    return lacking.length > 0
+      ? `${ids}: the plan ${plan.id} of this district file has no valid timing.`
+      : [];
+  });
+  const operatorPlan = operatorPlanOf(state);
+  const lines = [
+    formatSchedule(state, district),
+    ...(operatorPlan
+      ? [`An operator has set the plan ${operatorPlan.id}, which takes precedence.`]
+      : []),
+    ...formatUncoordinated(uncoordinated),
+    ...untimed,
+  ];
+  const result = {
+    timetable: state.timetable ?? null,
+    ...(district.timetable && { fileTimetable: district.timetable }),
+    ...(uncoordinated.length > 0 && { uncoordinated }),
+  };
+  return { result, text: lines.join('\n') };
+};
+
+const formatSchedule = (state: State, district: District): string => {
+  const timetable = state.timetable ?? district.timetable;
+  // Without its periods, a timetable leaves only the `hours` that still apply beside it.
+  const plans = resolveSchedule(district, timetable && { ...timetable, tables: [] });
+  const rows: TableRow[] = [
+    ...(timetable ? formatTimetableRows(timetable) : []),
+    ...plans.flatMap(({ id, hours }) =>
+      hours ? [[hours.days?.join(',') ?? 'daily', `${hours.from} to ${hours.to}`, id]] : [],
+    ),
+  ];
+  const table = formatTable(['days', 'from', 'plan'], rows);
+  if (state.timetable) return table;
+  if (timetable) return `The timetable in the district file applies.\n${table}`;
   const heading = 'The hours in the district file apply.';
-  return scheduled.length > 0
-    ? `${heading}\n${formatTable(head, rows)}`
+  return rows.length > 0
+    ? `${heading}\n${table}`
     : `${heading} No plan has scheduled hours, so the leader selects the plan.`;
 };

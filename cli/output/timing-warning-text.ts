@@ -2,7 +2,12 @@
 import { formatProblemPath, type Problem } from '../../protocol/assert.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Numbered } from '../../protocol/district/numbers.ts';
-import type { Plan } from '../../protocol/district/plan.ts';
+import {
+  listScheduledPlans,
+  resolveSchedule,
+  type ScheduleSource,
+} from '../../protocol/district/schedule.ts';
+import { findScheduleWarnings } from '../../protocol/district/schedule-warnings.ts';
 import type { TimingWarning } from '../../protocol/district/timing-warning.ts';
 import { findTimingWarnings } from '../../protocol/district/timing-warnings.ts';
 import { readDistrictFile } from '../../runtime/files/district-file.ts';
@@ -26,16 +31,20 @@ const listPaths = (problems: readonly Problem[]) =>
 
 /** Returns the lines to print, which are none if the district has no timing warnings. */
 export const formatTimingWarnings = (
-  district: {
+  district: ScheduleSource & {
     readonly intersections: readonly Intersection[];
-    readonly plans?: readonly Plan[];
     readonly numbered?: Numbered;
   },
   { detail = 'summary', isSelected = () => true, list = listPaths }: WarningTextOptions,
 ): string[] => {
   if (detail === 'none') return [];
+  const scheduled = listScheduledPlans(resolveSchedule(district));
+  const findAll = (intersection: Intersection) => [
+    ...findScheduleWarnings(intersection, scheduled),
+    ...findTimingWarnings(intersection, district.plans),
+  ];
   const warnings = (district.numbered ?? district).intersections.flatMap((intersection, k) =>
-    (isSelected(intersection) ? findTimingWarnings(intersection, district.plans) : []).map(
+    (isSelected(intersection) ? findAll(intersection) : []).map(
       ({ code, path, message }): TimingWarning => ({
         code,
         path: path[0] === 'plans' ? path : ['intersections', k, ...path],

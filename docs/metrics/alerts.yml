@@ -25,6 +25,13 @@ groups:
         annotations:
           summary: "The district file of node {{ $labels.node }} differs from the district's description of {{ $labels.intersection }}"
           action: "Restore the file, or approve it: greenwave change {{ $labels.intersection }} FILE"
+      - alert: GreenwavePlanUnusable
+        expr: greenwave_alarm{alarm="planUnusable"} == 1
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Node {{ $labels.node }} cannot use a scheduled plan"
+          action: "Read the plan, the place and the remedy in greenwave status"
       - alert: GreenwaveKeysNotStored
         expr: max without (acknowledged) (greenwave_alarm{alarm="keysNotStored"} or greenwave_alarm_ended{alarm="keysNotStored"}) == 1
         labels: { severity: critical }

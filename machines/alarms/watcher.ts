@@ -6,6 +6,7 @@
  * Watchers are not statecharts, because most have a single mode, and no decision about the cluster
  * or the signals depends on them.
  */
+
 import type { AlarmKind, AlarmOwner, KindOwnedBy } from '../../protocol/alarm-table.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { BusEvent, Only, Stamped } from '../../protocol/cluster/event.ts';
@@ -13,6 +14,7 @@ import type { Command, State, Voter } from '../../protocol/cluster/log-commands.
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { QuorumStatus } from '../../protocol/quorum-status.ts';
+import type { PlanSources } from '../coordination/configured-plans.ts';
 import type { ClockFault } from '../time-base/majority-time.ts';
 
 export interface RosterView {
@@ -46,6 +48,8 @@ export interface NodeView {
   /** Returns undefined while the node belongs to no cluster, as does `readQuorum`. */
   readRoster(): RosterView | undefined;
   readQuorum(): QuorumStatus | undefined;
+  /** Returns the plans of the node's file with the committed state. */
+  readPlans(): PlanSources | undefined;
   /** Returns the ids of the peers in the membership view. */
   listPeers(): readonly string[];
   /** Returns `HOST:PORT` of a peer, or undefined if it is not in the membership view. */

@@ -1,4 +1,5 @@
 /** All watchers of a node. They receive each event in this order. */
+
 import type { AlarmOwner } from '../../protocol/alarm-table.ts';
 import { clocksWatcher } from './clocks.ts';
 import { descriptionWatcher } from './description.ts';
@@ -12,6 +13,7 @@ import { ordersWatcher } from './orders.ts';
 import { outsidersWatcher } from './outsiders.ts';
 import { pausesWatcher } from './pauses.ts';
 import { rosterWatcher } from './roster.ts';
+import { scheduleWatcher } from './schedule.ts';
 import { sensorsWatcher } from './sensors.ts';
 import { storeWatcher } from './store.ts';
 import { verificationWatcher } from './verification.ts';
@@ -28,6 +30,7 @@ export const watchers: Readonly<Record<Exclude<AlarmOwner, 'host'>, AnyWatcher>>
   pauses: pausesWatcher,
   leadership: leadershipWatcher,
   roster: rosterWatcher,
+  schedule: scheduleWatcher,
   store: storeWatcher,
   lamps: lampsWatcher,
   sensors: sensorsWatcher,

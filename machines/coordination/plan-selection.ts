@@ -135,7 +135,8 @@ const withSuffix = (plan: Plan | undefined, { term, count }: PlanningState): Pla
 
 const NO_DAYS: Days = { today: [], yesterday: [] };
 
-const selectDuePlan = (planning: PlanningState): Plan | undefined => {
+/** Returns the usable plan that is due, if any. */
+export const selectDuePlan = (planning: PlanningState): Plan | undefined => {
   const { minute, days = NO_DAYS } = planning;
   return minute === null ? undefined : withSuffix(findDuePlan(planning, minute, days), planning);
 };

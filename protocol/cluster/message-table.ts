@@ -147,6 +147,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'All operator overrides in the replicated state. Only the leader includes them, in response to an announcement.',
       calls:
         'The calls over the network at the node’s intersection. The leader includes those of the whole district.',
+      schedule:
+        'The plan that is `due`, the one that is `running`, and the intersections whose control takes precedence. Only the leader includes it, with `notRetimed`, if a schedule is in force.',
       notRetimed:
         'The `intersections` that automatic retiming leaves alone, by `reason`. Only the leader includes them, in response to an announcement or a status request.',
       wallMs: 'The time on which most hosts agree, in milliseconds since the Unix epoch.',

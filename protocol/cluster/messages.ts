@@ -11,6 +11,7 @@ import { GROUPS_MAX } from '../district/district.ts';
 import { discoverySchema, timingSchema } from '../district/timing.ts';
 import { quorumStatusSchema } from '../quorum-status.ts';
 import { retimingExclusionsSchema } from '../retiming-exclusion.ts';
+import { scheduleStatusSchema } from '../schedule-status.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
@@ -229,6 +230,7 @@ export const messages = {
       committedOrders: Type.Optional(Type.Array(orderSchema, { maxItems: REPORTED_ORDERS_MAX })),
       calls: Type.Optional(Type.Array(callStatusSchema, { maxItems: CALLS_MAX })),
       notRetimed: Type.Optional(retimingExclusionsSchema),
+      schedule: Type.Optional(scheduleStatusSchema),
       quorum: Type.Optional(quorumStatusSchema),
       control: Type.Optional(modeReportSchema),
       preemption: Type.Optional(

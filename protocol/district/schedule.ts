@@ -94,3 +94,8 @@ export const findScheduledPlan = (
   });
   return due.sort((a, b) => b.precedence - a.precedence)[0]?.plan;
 };
+
+/** Returns each plan that a resolved schedule runs at some time, once. */
+export const listScheduledPlans = (schedule: readonly ConfiguredPlan[]): ConfiguredPlan[] => [
+  ...new Map(schedule.flatMap((plan) => (plan.hours ? [[plan.id, plan]] : []))).values(),
+];

@@ -18,6 +18,8 @@ export type TimingWarningCode =
   | 'conflictingFlash'
   | 'ignoredFaultDisplay'
   | 'unusedMainStreet'
+  | 'ignoredSchedule'
+  | 'unscheduledIntersection'
   | 'unstatedOpposing'
   | 'unstatedLeadingInterval'
   | 'greenTooLong'

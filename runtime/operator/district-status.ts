@@ -22,6 +22,7 @@ import {
   withBrokenLinks,
 } from '../../protocol/quorum-status.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
+import type { ScheduleStatus } from '../../protocol/schedule-status.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
 import { findObstacles, type Site } from './obstacles.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
@@ -83,6 +84,8 @@ export interface ClusterStatus {
   readonly outdated?: readonly string[];
   /** The intersections that automatic retiming leaves alone. Absent unless the leader reports them. */
   readonly notRetimed?: readonly RetimingExclusion[];
+  /** The plan that is due. Absent unless the leader reports a schedule. */
+  readonly schedule?: ScheduleStatus;
   /** The ids of the nodes, grouped by the digest of their cluster configuration. */
   readonly contract: Readonly<Record<string, readonly string[]>>;
   readonly nextContract: Readonly<Record<string, readonly string[]>>;
@@ -118,7 +121,7 @@ export const computeStatus = (
     (entry) => !only || entry.district === only.name,
   );
   const groups = summariseClusters(nodes).map((cluster) =>
-    withExclusions(withQuorum(cluster, received), received),
+    withPlanning(withQuorum(cluster, received), received),
   );
   return {
     groups,
@@ -256,9 +259,9 @@ const withQuorum = (cluster: ClusterStatus, received: ReceivedStatuses): Cluster
   return { ...cluster, voters, ...roster, failuresTolerated: countToleratedFailures(voters) };
 };
 
-const withExclusions = (cluster: ClusterStatus, { alarms }: ReceivedStatuses): ClusterStatus => {
-  const notRetimed = alarms.get(cluster.leader ?? '')?.notRetimed;
-  return notRetimed ? { ...cluster, notRetimed } : cluster;
+const withPlanning = (cluster: ClusterStatus, { alarms }: ReceivedStatuses): ClusterStatus => {
+  const { notRetimed, schedule } = alarms.get(cluster.leader ?? '') ?? {};
+  return { ...cluster, ...(notRetimed && { notRetimed }), ...(schedule && { schedule }) };
 };
 
 /**

@@ -11,7 +11,7 @@ import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { isShared } from '../../protocol/district/queries.ts';
+import { listUncoordinated } from '../../protocol/schedule-status.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
@@ -64,13 +64,6 @@ export interface PlanResult {
    */
   readonly replacedBy?: string;
 }
-
-export const listUncoordinated = (
-  intersections: readonly Intersection[],
-): PlanResult['uncoordinated'] =>
-  intersections
-    .filter((one) => !isShared(one) && one.control !== 'coordinated')
-    .map(({ id, control = 'adaptive' }) => ({ intersection: id, control }));
 
 const isConfirmed = ({ takenMs, litMs, onCall, ignoresPlan, runsFree }: NodeResult): boolean =>
   onCall || litMs !== null || ((ignoresPlan || !!runsFree) && takenMs !== null);

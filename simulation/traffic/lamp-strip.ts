@@ -67,7 +67,7 @@ export interface Timetable {
 
 /**
  * Computes the sequence of lamp states that the plan prescribes. Returns an empty sequence if the
- * plan does not include the intersection.
+ * plan does not include the intersection, or lets it run free.
  */
 export const buildPlannedStrip = (
   intersection: Intersection,
@@ -76,7 +76,7 @@ export const buildPlannedStrip = (
   { fromMs, toMs }: TimeRange,
 ): LampInterval[] => {
   const timing = plan.intersections.find(({ id }) => id === intersection.id);
-  if (!timing || !(toMs > fromMs)) return [];
+  if (!timing || timing.free || !(toMs > fromMs)) return [];
   const cycleMs = (timing.cycleS ?? plan.cycleS) * 1000;
   const timelines = buildPlannedTimelines(intersection, timing);
   const cycles = groups

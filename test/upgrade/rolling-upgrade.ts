@@ -21,6 +21,8 @@ export class MixedDistrict {
   readonly nodes = new Map<number, Process>();
   /** All lamp drivers that each host has run, oldest first. */
   readonly drivers = new Map<number, Process[]>(HOSTS.map((host) => [host, []]));
+  /** Selects the district file of a release, because an earlier one rejects later fields. */
+  fileNameOf = (_build: Release) => 'town.json';
   #planCount = 0;
 
   readonly #keys: KeyKind;
@@ -54,17 +56,21 @@ export class MixedDistrict {
   /** Runs a command, and returns its exit code followed by its output. */
   async run(build: Release, words: string): Promise<string> {
     const key = this.#keys === 'shared' ? 'town.operator.key' : 'admin.key';
-    const command = this.launch(build, `${words} town.json --key-file ${key}`);
+    const command = this.launch(build, `${words} ${this.fileNameOf(build)} --key-file ${key}`);
     return `${await command.ended(COMMAND_MS)} ${command.stdout}${command.stderr}`;
   }
 
   startDriver(host: number, build: Release): void {
-    const words = `lamps town.json x${host} --driver memory`;
+    const words = `lamps ${this.fileNameOf(build)} x${host} --driver memory`;
     this.drivers.get(host)?.push(this.#launchAt(host, build, words));
   }
 
   launchNode(host: number, build: Release): Process {
-    const node = this.#launchAt(host, build, `node town.json n${host} --data n${host} --lamps own`);
+    const node = this.#launchAt(
+      host,
+      build,
+      `node ${this.fileNameOf(build)} n${host} --data n${host} --lamps own`,
+    );
     this.nodes.set(host, node);
     return node;
   }

@@ -3,6 +3,7 @@
  * It mutates the model in place and has no other side effects. `history.ts` stores copies of the
  * model for earlier points in time.
  */
+
 import { applyOrder, endOrders } from '../../machines/replicated-state/orders.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
@@ -10,6 +11,7 @@ import type { Fact } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, isSameCluster, logOf } from './clusters.ts';
 import {
@@ -320,8 +322,9 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
       const lastIndex = logOf(district).at(-1)?.index ?? 0;
       const isNew = index >= lastIndex;
       const isAhead = index > lastIndex;
-      if (state.plan && isNew && district.plan?.plan.id !== state.plan.id) {
-        district.plan = { plan: state.plan, sinceMs: t };
+      const plan = planOf(state);
+      if (plan && isNew && district.plan?.plan.id !== plan.id) {
+        district.plan = { plan, sinceMs: t };
       }
       if (isNew) district.orders = state.orders ?? [];
       if (state.voters.length > 0) district.voters = state.voters;
@@ -373,7 +376,7 @@ const applyCommitted = (
   // commit time.
   const isNew = last === undefined || index > last.index || term > last.term;
   if (!isNew) return;
-  if (command.kind === 'plan.adopt') district.plan = { plan: command.plan, sinceMs: line.t };
+  if (command.kind === 'plan.adopt') district.plan = { plan: planOf(command), sinceMs: line.t };
   if (command.kind === 'district.admit' && command.intersection) {
     replaceDescription(district, command.intersection);
   }

@@ -108,6 +108,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   RevokedKey: [`greenwave_alarm{${node}, alarm="revokedKey"}`],
   KeyFileUnusable: [`greenwave_alarm{${node}, alarm="keyFileUnusable"}`],
   DescriptionDiffers: [`greenwave_alarm{${node}, alarm="descriptionDiffers"}`],
+  PlanUnusable: [`greenwave_alarm{${node}, alarm="planUnusable"}`],
   DriverTooOld: [`greenwave_alarm{${node}, alarm="driverTooOld"}`],
   StoreFailed: [`greenwave_alarm{${node}, alarm="storeFailed"}`],
   EntriesLost: [`greenwave_alarm{${node}, alarm="entriesLost"}`],

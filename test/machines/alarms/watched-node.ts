@@ -31,6 +31,7 @@ export const createWatchedNode = () => {
     driverLacksFlash: false,
     readRoster: () => undefined,
     readQuorum: () => undefined,
+    readPlans: () => undefined,
     listPeers: () => [],
     readAddress: () => undefined,
     compareClocks: () => [],

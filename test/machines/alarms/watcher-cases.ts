@@ -9,9 +9,12 @@ import { buildLossReport } from '../../../machines/consensus/lost-entries.ts';
 import { initialState } from '../../../machines/replicated-state/apply-command.ts';
 import type { ClockFault } from '../../../machines/time-base/majority-time.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import type { VoterStatus } from '../../../protocol/quorum-status.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { createFreePlan } from '../../simulation/time-base/town.ts';
 import type { Input } from './watched-node.ts';
 
 type Case = readonly [name: string, inputs: readonly Input[], changes: string];
@@ -47,6 +50,14 @@ const roster = (absent: string[], fields: Partial<State> = {}) =>
       liveStoreOf: (node) => (absent.includes(node) ? undefined : 's'),
     }),
   });
+const night = { ...createFreePlan(3), hours: { from: '22:00', to: '06:00' } };
+const plans = (plan: ConfiguredPlan, outdated = '', fields: Partial<State> = {}) => {
+  const featuresOf = (node: string) =>
+    NODE_FEATURES.filter((feature) => node !== outdated || feature !== 'freePlans');
+  const known = members.map((one) => ({ ...one, features: featuresOf(one.node) }));
+  const state = { voters: members, members: known, ...fields };
+  return view({ readPlans: () => ({ filed: [plan], state }) });
+};
 const withConflicts = (...conflicts: string[]): Input => ({
   type: 'replica.restored',
   state: {
@@ -88,6 +99,49 @@ export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[
         5_000,
       ],
       '12 +clockDiffers n2, 22 -clockDiffers n2, 22 +clockJumped n1, 27 -clockJumped n1',
+    ],
+  ],
+  schedule: [
+    [
+      'names the intersection that a plan lacks, while this node leads',
+      [
+        committed,
+        plans({ ...night, ...createFreePlan(2) }),
+        elected('n1'),
+        5_000,
+        elected('n2'),
+        5_000,
+      ],
+      '2 +planUnusable x3, 7 -planUnusable x3',
+    ],
+    [
+      'names the intersection of a member that is too old, also if that member leads',
+      [
+        committed,
+        plans(night, 'n2'),
+        elected('n3'),
+        5_000,
+        elected('n2'),
+        5_000,
+        plans(night),
+        elected('n2'),
+        5_000,
+      ],
+      '7 +planUnusable x2, 12 -planUnusable x2',
+    ],
+    [
+      'names itself if its file lacks a plan of the timetable',
+      [
+        plans(night, '', {
+          timetable: {
+            week: Array(7).fill(1),
+            tables: [{ number: 1, switches: [{ minute: 0, plan: 'other' }] }],
+          },
+        }),
+        elected('n1'),
+        5_000,
+      ],
+      '2 +planUnusable x1',
     ],
   ],
   orders: [

@@ -15,5 +15,10 @@ test.for(Array.from({ length: 20 }, (_, k) => k * BATCH + 1))(
         verdicts.some(({ counts }) => counts[kind] > 10),
         kind,
       ).toBe(true);
+    for (const kind of ['free', 'edited', 'added'] as const)
+      expect(
+        verdicts.some(({ cases }) => cases[kind] > 0),
+        kind,
+      ).toBe(true);
   },
 );

@@ -1,17 +1,30 @@
 /**
  * Runs a district through plan changes and a change of its offset from UTC or of the date, while
- * links, power and clocks fail at random, and judges the end of every green.
+ * links, power and clocks fail at random, and judges the end of every green. Meanwhile an operator
+ * edits the timetable, adds an intersection that the other files lack, and retires one.
  *
  * The faults themselves excuse nothing. A green is exempt only during a transition that is due: after
  * its node's start, a change of plan, midnight or daylight saving time, or a change of the time that
- * its node can know.
+ * its node can know. An alarm about a plan excuses only the intersection that it names.
  */
+import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
+import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
 import { createRandom, type Random } from '../../../simulation/district/random.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
-import { computeLatenessS, findDuePlan, type GreenEnd, readClock, wrap } from './plan-oracle.ts';
+import { submitAsOperator } from '../../../simulation/scenarios/maintenance.ts';
+import {
+  computeLatenessS,
+  findExpectedPlan,
+  type GreenEnd,
+  readClock,
+  type Schedule,
+  wrap,
+} from './plan-oracle.ts';
 import { createStreet } from './street.ts';
-import { createTown, HOUR_MS, MINUTE_MS, slowTiming } from './town.ts';
+import { createFreePlan, createTown, HOUR_MS, MINUTE_MS, slowTiming, withoutLast } from './town.ts';
 
 const RUN_MS = 18 * MINUTE_MS;
 const TRANSITION_MS = 110_000;
@@ -19,6 +32,8 @@ const TRANSITION_MS = 110_000;
 const PLAN_DELAY_MS = 150_000;
 /** A leader first notices whom it has lost, and then corrects the time and tells the others. */
 const CORRECTION_MS = 45_000;
+/** An operator acts this long before the next fault, so that a command is committed or lost by then. */
+const OPERATION_MS = 15_000;
 const DRIFT_PPM = 100;
 const TOLERANCE_S = 1 + (DRIFT_PPM * RUN_MS) / 1e9;
 const IN_STEP_S = 0.15;
@@ -44,7 +59,21 @@ interface Host {
   /** Since when the node has had the same leader, and that leader has had the same clocks to go by. */
   ledSinceMs: number;
   ledBy: string;
+  /** The schedule of the latest log entry that the node has received, and since when. */
+  schedule: Schedule;
+  scheduleIndex: number;
+  rescheduledMs: number;
+  /** The last time at which an alarm, or the leader's file, excused the intersection. */
+  excusedMs: number;
+  mode?: string;
 }
+
+const partition = (simulation: Simulation, hosts: readonly Host[]) =>
+  simulation.partition(
+    [...new Set(hosts.map(({ side }) => side))].map((side) =>
+      hosts.filter((host) => host.side === side).map(({ id }) => id),
+    ),
+  );
 
 const injectFault = (simulation: Simulation, hosts: Host[], random: Random, unsetMs: number) => {
   const some = hosts.filter(() => random.chance(0.4));
@@ -88,9 +117,7 @@ const injectFault = (simulation: Simulation, hosts: Host[], random: Random, unse
   } else {
     const sides = kind === 'heal' ? 1 : random.pick([2, 2, hosts.length]);
     for (const host of hosts) host.side = Math.floor(random.between(0, sides));
-    simulation.partition(
-      hosts.map((_, side) => hosts.filter((host) => host.side === side).map(({ id }) => id)),
-    );
+    partition(simulation, hosts);
   }
 };
 
@@ -122,10 +149,36 @@ const assessHosts = (simulation: Simulation, hosts: readonly Host[]) => {
   }
 };
 
+/** Returns the hosts on the side of a leader that has kept its office for a while, the leader first. */
+const findLedHosts = (simulation: Simulation, hosts: readonly Host[]): Host[] => {
+  const running = hosts.filter(({ id }) => simulation.node(id).standing === 'running');
+  const leader = running.find(
+    (host) => host.leader === host.id && simulation.now() - host.ledSinceMs > CORRECTION_MS / 2,
+  );
+  return leader
+    ? [leader, ...running.filter((host) => host !== leader && host.side === leader.side)]
+    : [];
+};
+
+/** A leader gives a substitute timing to an intersection that its file lacks, and must say so. */
+const recordExcuses = (simulation: Simulation, hosts: readonly Host[]) => {
+  for (const host of hosts) {
+    if (host.leader === undefined) continue;
+    const { alarms, file } = simulation.node(host.leader);
+    const own = `x${host.id.slice(1)}`;
+    const isNamed = alarms.some(({ alarm, about }) => alarm === 'planUnusable' && about === own);
+    const isUnscheduled = !host.schedule.within && !host.schedule.outside;
+    const isUnknown = file.intersections.every(({ id }) => id !== own);
+    if (isNamed || (isUnscheduled && isUnknown)) host.excusedMs = simulation.now();
+  }
+};
+
 export interface Verdict {
   readonly problems: string[];
   /** The greens that were compared with the true time, with and without a leader, and with others. */
   readonly counts: { led: number; leaderless: number; inStep: number };
+  /** Of the first two, those under a free plan, and those after each of the operator's actions. */
+  readonly cases: { free: number; edited: number; added: number; retired: number };
 }
 
 /** Returns the lateness that each plan would mean, for a green whose node may have any time. */
@@ -143,48 +196,114 @@ const runNight = async (seed: number, timeZone: string, changeMs: number, verdic
     { from: planChange, to: '12:00' },
     { from: '12:00', to: planChange },
   ]);
-  const district = {
-    ...createTown({ count: random.pick([3, 3, 4, 5]), timeZone, hours }),
-    timing: slowTiming(),
-  };
+  const count = random.pick([3, 3, 4, 5]);
+  const town = createTown({ count: count + 1, timeZone, hours });
+  const plans = [...town.plans, createFreePlan(count + 1)];
+  const district = { ...town, expect: count, plans, timing: slowTiming() };
   const clocks = { offsetMsMax: 1e8, driftPpmMax: DRIFT_PPM };
   const { simulation, ends } = createStreet({ seed, district, startWallMs, clocks });
-  const hosts = simulation.ids.map(
-    (id): Host => ({
+  const filed: Schedule = { ...hours, within: 'rush', outside: undefined };
+  const schedules = new Map<string, Schedule>();
+  const hosts: Host[] = [];
+  const addHost = (id: string) => {
+    const nowMs = simulation.now();
+    const host: Host = {
       id,
       errorMs: 0,
       side: 0,
       isRight: true,
-      movedMs: 0,
-      ledSinceMs: 0,
+      movedMs: nowMs,
+      ledSinceMs: nowMs,
       ledBy: '',
-    }),
-  );
-  for (let atMs = MINUTE_MS; atMs < RUN_MS; atMs += random.between(20_000, 240_000))
-    simulation.at(atMs, () => injectFault(simulation, hosts, random, -startWallMs));
-  for (const host of hosts) {
-    simulation.node(host.id).onEvent = (event) => {
+      schedule: filed,
+      scheduleIndex: 0,
+      rescheduledMs: 0,
+      excusedMs: 0,
+    };
+    const receive = (index: number, timetable: Timetable | undefined) => {
+      const schedule = schedules.get(canonicalJson(timetable ?? null)) ?? filed;
+      if (index <= host.scheduleIndex) return;
+      if (schedule !== host.schedule) host.rescheduledMs = simulation.now();
+      Object.assign(host, { schedule, scheduleIndex: index });
+    };
+    simulation.node(id).onEvent = (event) => {
       if (event.type === 'election.elected') host.leader = event.leader;
       if (event.type === 'election.lost') host.leader = undefined;
+      if (event.type === 'mode.changed') host.mode = event.mode;
+      if (event.type === 'replica.restored') receive(event.index, event.state.timetable);
+      if (event.type === 'replica.committed' && event.command.kind === 'timetable.set')
+        receive(event.index, event.command.timetable);
     };
+    hosts.push(host);
+    simulation.start([id]);
+  };
+  for (const id of simulation.ids.slice(0, count)) {
+    simulation.node(id).file = withoutLast(district);
+    addHost(id);
   }
-  simulation.start();
+
+  const done = new Set<'edited' | 'added' | 'retired'>();
+  const operator = createRandom(seed, `operator ${changeMs}`);
+  const operate = () => {
+    const [leader, ...followers] = findLedHosts(simulation, hosts);
+    const state = leader && simulation.node(leader.id).observed.replica()?.state;
+    if (!leader || !state) return;
+    const action = operator.pick(['edited', 'edited', 'added', 'retired'] as const);
+    if (action === 'edited') {
+      const pickPlan = () => operator.pick(['rush', 'night', undefined, undefined]);
+      const schedule = { ...hours, within: pickPlan(), outside: pickPlan() };
+      const rows = [
+        `daily ${hours.from} ${schedule.within ?? '-'}`,
+        `daily ${hours.to} ${schedule.outside ?? '-'}`,
+      ];
+      const timetable = operator.chance(0.85) ? parseTimetable(rows, district) : undefined;
+      if (timetable) schedules.set(canonicalJson(timetable), schedule);
+      simulation
+        .node(leader.id)
+        .propose({ kind: 'timetable.set', ...(timetable && { timetable }) });
+    } else if (action === 'added') {
+      if (done.has(action)) return;
+      addHost(`n${count + 1}`);
+      Object.assign(hosts.at(-1) ?? {}, { side: leader.side });
+      partition(simulation, hosts);
+    } else {
+      const [host] = followers;
+      if (!host || followers.length < 3) return;
+      const retirement = { nodes: [], intersections: [`x${host.id.slice(1)}`] };
+      submitAsOperator(simulation, leader.id, buildRetireCommand(state, retirement));
+      simulation.at(simulation.now() + OPERATION_MS / 2, () => {
+        simulation.kill(host.id);
+        hosts.splice(hosts.indexOf(host), 1);
+      });
+    }
+    done.add(action);
+  };
+  for (let atMs = MINUTE_MS; atMs < RUN_MS; atMs += random.between(20_000, 240_000)) {
+    if (atMs < RUN_MS * 0.7) simulation.at(atMs - OPERATION_MS, operate);
+    simulation.at(atMs, () => injectFault(simulation, hosts, random, -startWallMs));
+  }
 
   const lastEnds = new Map<string, GreenEnd>();
   const judge = (end: GreenEnd) => {
-    const host = hosts.find(({ id }) => id.slice(1) === end.intersection.slice(1)) as Host;
+    const host = hosts.find(({ id }) => id.slice(1) === end.intersection.slice(1));
+    if (!host) return;
     const nowMs = end.atMs - startWallMs;
-    const plan = findDuePlan(district, end.atMs);
+    const plan = findExpectedPlan(district, host.schedule, end.atMs);
     const settledMs = PLAN_DELAY_MS + TRANSITION_MS;
     const isPlanNew = [-30_000, 60_000, 120_000, 180_000, settledMs].some(
-      (ms) => findDuePlan(district, end.atMs - ms) !== plan,
+      (ms) => findExpectedPlan(district, host.schedule, end.atMs - ms) !== plan,
     );
     const isOffsetNew =
       end.atMs > changeMs - 30_000 && end.atMs < changeMs + 30_000 + TRANSITION_MS;
     if (isPlanNew || isOffsetNew || simulation.node(host.id).standing !== 'running') return;
+    if (nowMs - Math.max(host.rescheduledMs, host.excusedMs) < settledMs) return;
     const place = `seed ${seed}, ${timeZone} ${readClock(timeZone, end.atMs)} (${Math.round(nowMs / 1000)} s): ${end.intersection}`;
     if (host.isRight && nowMs - host.movedMs > settledMs) {
       verdict.counts[host.ledBy ? 'led' : 'leaderless'] += 1;
+      const isFree = plan.id === 'night';
+      for (const kind of isFree ? [...done, 'free' as const] : done) verdict.cases[kind] += 1;
+      if (host.mode !== (isFree ? 'free' : 'coordinated'))
+        verdict.problems.push(`${place} has the mode ${host.mode} under the plan ${plan.id}`);
       const latenessS = computeLatenessS(district, plan, end);
       if (Math.abs(latenessS) > TOLERANCE_S)
         verdict.problems.push(`${place} is ${latenessS.toFixed(1)} s off the plan ${plan.id}`);
@@ -204,6 +323,7 @@ const runNight = async (seed: number, timeZone: string, changeMs: number, verdic
   while (simulation.now() < RUN_MS && simulation.violations.length === 0) {
     await simulation.runFor(1_000);
     assessHosts(simulation, hosts);
+    recordExcuses(simulation, hosts);
     for (const end of ends.splice(0)) judge(end);
   }
   verdict.problems.push(
@@ -213,7 +333,11 @@ const runNight = async (seed: number, timeZone: string, changeMs: number, verdic
 
 /** Runs a midnight, and the nights in which daylight saving time begins and ends. */
 export const runBadNights = async (seed: number): Promise<Verdict> => {
-  const verdict: Verdict = { problems: [], counts: { led: 0, leaderless: 0, inStep: 0 } };
+  const verdict: Verdict = {
+    problems: [],
+    counts: { led: 0, leaderless: 0, inStep: 0 },
+    cases: { free: 0, edited: 0, added: 0, retired: 0 },
+  };
   const [timeZone, changes] = createRandom(seed, 'zone').pick(Object.entries(NIGHTS));
   for (const change of changes) await runNight(seed, timeZone, Date.parse(change), verdict);
   return verdict;

@@ -1,6 +1,6 @@
 /**
- * Says when a green should end. It knows only the district file and the true time, and shares no
- * code with the nodes.
+ * Says when a green should end. It knows only the district file, the operator's schedule and the true
+ * time, and shares no code with the nodes.
  */
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -23,17 +23,24 @@ export const readClock = (timeZone: string, unixMs: number): string => {
   return format.format(unixMs);
 };
 
-export const findDuePlan = (
+/** The plans within and outside a daily period. Without one, no plan is due. */
+export interface Schedule {
+  readonly from: string;
+  readonly to: string;
+  readonly within: string | undefined;
+  readonly outside: string | undefined;
+}
+
+/** Returns the plan that is due, or else the first of the file, which is the default plan. */
+export const findExpectedPlan = (
   { plans, timeZone = 'UTC' }: District,
+  { from, to, within, outside }: Schedule,
   unixMs: number,
 ): ConfiguredPlan => {
   const time = readClock(timeZone, unixMs).slice(0, 5);
-  const isDue = ({ hours }: ConfiguredPlan) =>
-    hours &&
-    (hours.from < hours.to
-      ? time >= hours.from && time < hours.to
-      : time >= hours.from || time < hours.to);
-  return plans.find(isDue) ?? (plans[0] as ConfiguredPlan);
+  const isWithin = from < to ? time >= from && time < to : time >= from || time < to;
+  const due = isWithin ? within : outside;
+  return plans.find(({ id }) => id === due) ?? (plans[0] as ConfiguredPlan);
 };
 
 export const wrap = (seconds: number, cycleS: number): number =>
@@ -47,7 +54,8 @@ export const computeLatenessS = (
 ): number => {
   const [hour = 0, minute = 0, second = 0] = readClock(timeZone, atMs).split(':').map(Number);
   const sinceMidnightS = hour * 3600 + minute * 60 + second + (atMs % 1000) / 1000;
-  const offsetS = intersections.find(({ id }) => id === intersection)?.offsetS ?? Number.NaN;
-  const forceOffS = offsetS + (group === 'NS' ? cycleS / 2 : cycleS) - CHANGE_S;
+  const { offsetS = Number.NaN, splits = [] } =
+    intersections.find(({ id }) => id === intersection) ?? {};
+  const forceOffS = offsetS + (group === 'NS' ? (splits[0]?.splitS ?? 0) : cycleS) - CHANGE_S;
   return wrap(sinceMidnightS - forceOffS, cycleS);
 };

@@ -117,9 +117,17 @@ test('a new intersection costs the others neither the due plan nor the default p
   simulation.start(['n3']);
   await street.runFor(2 * MINUTE_MS);
   expect(['x1', 'x2', 'x3'].map((id) => measureS(id, 'NS'))).toEqual([34, 34, 34]);
+  expect(simulation.ids.flatMap((id) => simulation.node(id).alarms)).toMatchObject([
+    {
+      alarm: 'planUnusable',
+      about: 'x3',
+      reason: expect.stringContaining('rush has no timing for x3'),
+    },
+  ]);
   street.setTimetable('daily 00:00 -');
   await street.runFor(2 * MINUTE_MS);
   expect(['x1', 'x2', 'x3'].map((id) => measureS(id, 'NS'))).toEqual([28, 28, 28]);
+  expect(simulation.ids.flatMap((id) => simulation.node(id).alarms)).toEqual([]);
   expect(new Set(street.adopted)).toEqual(new Set(['rush', 'usual']));
 });
 

@@ -1,6 +1,9 @@
 /** Table of the entries whose commit the journal has recorded, newest first. */
+
 import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
+import { planOf } from '../../../protocol/compatibility/free-plans.ts';
+import { describeCycle } from '../../../protocol/district/plan.ts';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { listClusters, logOf } from '../../model/clusters.ts';
 import type { LogEntry } from '../../model/district-view.ts';
@@ -64,7 +67,7 @@ export const LogTable = ({ playback }: { playback: PlaybackFrame }) => {
 const describeSubject = (entry: LogEntry, log: readonly LogEntry[]): string => {
   const { command } = entry;
   if (command.kind === 'district.admit') return formatEntry(entry, log);
-  if ('plan' in command) return `${command.plan.id}, cycle ${command.plan.cycleS} s`;
+  if ('plan' in command) return `${command.plan.id}, ${describeCycle(planOf(command))}`;
   if ('voters' in command) return command.voters.map(({ node }) => node).join(' ');
   if (decodeCommand(command).kind === 'roster.retire') return formatLogCommand(command);
   if (command.kind === 'term.open') return command.leader;

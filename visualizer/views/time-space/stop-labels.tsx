@@ -97,8 +97,10 @@ export const LeaderLines = ({ labels, frame }: { labels: PlacedLabel[]; frame: F
 const describeControl = (district: DistrictView, id: string): string | undefined => {
   const node = [...district.nodes.values()].find(({ intersection }) => intersection === id);
   if (node?.standing === 'down') return 'node down';
+  const { free, offsetS } =
+    district.plan?.plan.intersections.find((entry) => entry.id === id) ?? {};
+  if (free && node?.mode === 'actuated') return 'free';
   if (node?.mode !== undefined && node.mode !== 'coordinated') return node.mode;
-  const offsetS = district.plan?.plan.intersections.find((entry) => entry.id === id)?.offsetS;
   return offsetS === undefined ? undefined : `offset ${Math.round(offsetS)} s`;
 };
 
