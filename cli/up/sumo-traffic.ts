@@ -34,6 +34,7 @@ import type { Trips } from '../../integrations/sumo/summary/output-figures.ts';
 import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { readDistrictFile } from '../../runtime/files/district-file.ts';
 import { formatDistrict } from '../../runtime/files/district-text.ts';
 import { toImportWarning } from '../../runtime/import/import-result.ts';
@@ -88,9 +89,10 @@ const printPlanOfCounts = (
 ): void => {
   const due = countedHour && findPlanOfHour(district, countedHour).due;
   if (!countedHour || due === undefined) return;
+  const command = suggestCommand({ name: 'plan', operands: [file], options: { '--plan': due } });
   printError(
     `note: the nodes run the plan that is due now, but the traffic was counted from ${formatCountedHour(countedHour)}; ` +
-      `for the plan of that hour, run greenwave plan ${file} --plan ${due}`,
+      `for the plan of that hour, run ${command}`,
   );
 };
 

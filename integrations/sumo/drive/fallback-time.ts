@@ -5,7 +5,7 @@
 import { followsPhases } from '../../../actors/observability/node-forecast.ts';
 import type { Context as Phases } from '../../../machines/signal-control/phases.ts';
 import { groupBy } from '../../../protocol/collections.ts';
-import { MODE_REASONS } from '../../../protocol/control-mode.ts';
+import { MODE_REASONS, type ModeReport } from '../../../protocol/control-mode.ts';
 import { CONTROLS, type Intersection } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
@@ -36,7 +36,7 @@ export class FallbackTime {
         const isRunning = phases !== undefined && followsPhases(phases);
         const report = isRunning ? (phases.context as Phases).mode.report : undefined;
         this.#samples += 1;
-        if (report && !isFallback(intersection, report.mode)) continue;
+        if (report && !isFallback(intersection, report)) continue;
         this.#fallbackSamples += 1;
         const reason = report?.reason ?? 'notCycling';
         const ids = this.#idsByReason.get(reason) ?? new Set();
@@ -55,8 +55,12 @@ export class FallbackTime {
   }
 }
 
-/** Preemption and external control are not control modes of the district file, and do not count. */
-const isFallback = ({ control = 'adaptive' }: Intersection, mode: string): boolean => {
+/** Preemption, external control and running free under a plan are intended, and do not count. */
+const isFallback = (
+  { control = 'adaptive' }: Intersection,
+  { mode, reason }: ModeReport,
+): boolean => {
+  if (reason === 'freePlan' && control === 'coordinated') return false;
   const lowerModes: readonly string[] = CONTROLS.slice(0, CONTROLS.indexOf(control));
   return lowerModes.includes(mode === 'free' ? 'fixed' : mode);
 };

@@ -6,6 +6,7 @@
 import { WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
+import { followsPlan } from '../../../protocol/district/queries.ts';
 import {
   findScheduledPlan,
   resolveSchedule,
@@ -72,6 +73,24 @@ export const choosePlan = (
 export const usesPlans = ({ plans = [], intersections }: DistrictFile): boolean =>
   plans.length > 0 &&
   intersections.some((one) => one.control === 'coordinated' || one.nodes || one.mainStreetPriority);
+
+/**
+ * Warns of intersections whose control mode ignores the plans. A single plan that nobody asked for
+ * only repeats the timing that fixed-time and actuated intersections have themselves.
+ */
+export const findIgnoredPlans = (district: DistrictFile, named: string | undefined): string[] => {
+  const { plans = [], intersections } = district;
+  const ids = intersections.flatMap((one) => (one.nodes || followsPlan(one) ? [] : one.id));
+  const hasChoice = plans.length > 1 || named !== undefined;
+  if (usesPlans(district)) {
+    return hasChoice && ids.length > 0
+      ? [`the plan does not apply at ${formatList(ids)}, whose \`control\` is fixed or actuated`]
+      : [];
+  }
+  return hasChoice || (plans.length > 0 && ids.length < intersections.length)
+    ? ['has plans, but no intersection is `coordinated`; add --control coordinated to run them']
+    : [];
+};
 
 const hasWeeklyTimetable = ({ timetable }: DistrictFile): boolean =>
   new Set(timetable?.week).size > 1;

@@ -32,7 +32,7 @@ import { readEditedDistrict } from './edited-district.ts';
 import { findImplausibleTimes } from './implausible-times.ts';
 import { type KeptPrograms, selectLeftLights } from './left-lights.ts';
 import { selectLights } from './pilot.ts';
-import { choosePlan, type PlanChoice, usesPlans } from './plan-choice.ts';
+import { choosePlan, findIgnoredPlans, type PlanChoice, usesPlans } from './plan-choice.ts';
 import { findReplacedClearances } from './replaced-clearances.ts';
 import { alignWithScenario } from './scenario-time.ts';
 import { findUnkeptTimes } from './unkept-times.ts';
@@ -65,9 +65,6 @@ export const buildScenarioDistrict = (
     importScenarioDistrict(scenario, settings, onWarnings).district,
     scenario,
   );
-
-const UNUSED_PLANS =
-  'has plans, but no intersection is `coordinated`; add --control coordinated to run them';
 
 type Scenario = Pick<SumoScenario, 'roads' | 'network' | 'beginS' | 'countedHour'>;
 /** The options of a run, with a control mode that nodes can run. */
@@ -114,11 +111,14 @@ export const importScenarioDistrict = (
     control: intersection.control ?? settings.control,
     ...(!settings.forecasts && { forecasts: false }),
   }));
-  const planned = choosePlan({ ...district, intersections }, { ...scenario, plan: options.plan });
-  const hasOwnPlans =
-    (districtFile ?? options.plan) !== undefined && Boolean(district.plans?.length);
-  const isPlanned = usesPlans({ ...district, intersections });
-  const planWarnings = isPlanned ? planned.warnings : [UNUSED_PLANS];
+  const configured = { ...district, intersections };
+  const planned = choosePlan(configured, { ...scenario, plan: options.plan });
+  const hasOwnPlans = (districtFile ?? options.plan) !== undefined;
+  const isPlanned = hasOwnPlans && usesPlans(configured);
+  const planWarnings = [
+    ...(hasOwnPlans ? findIgnoredPlans(configured, options.plan) : []),
+    ...(isPlanned ? planned.warnings : []),
+  ];
   const suggestsGeometry =
     settings.control === 'adaptive' && !settings.trustsGeometry && districtFile === undefined;
   const unlogged =
@@ -136,7 +136,7 @@ export const importScenarioDistrict = (
     })),
     ...(suggestsGeometry ? warnAboutAssumptions(district, scenario.roads) : []),
     ...unfavoured,
-    ...(hasOwnPlans ? planWarnings.map((message) => ({ place: source, message })) : []),
+    ...planWarnings.map((message) => ({ place: source, message })),
     ...findUnusedPriority(planned.district),
     ...warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])),
     ...(districtFile === undefined ? warnAboutUncalledCrossings(filed.roads.programs) : []),
@@ -144,7 +144,7 @@ export const importScenarioDistrict = (
   return {
     district: alignWithScenario(planned.district, scenario.beginS),
     left,
-    ...(hasOwnPlans && isPlanned && { planChoice: planned.choice }),
+    ...(isPlanned && { planChoice: planned.choice }),
   };
 };
 

@@ -9,6 +9,7 @@ import { prepareDrive } from '../../../integrations/sumo/drive/drive-setup.ts';
 import { driveScenario } from '../../../integrations/sumo/index.ts';
 import { importUtdf } from '../../../integrations/synchro/import/import-utdf.ts';
 import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
+import type { Context as Phases } from '../../../machines/signal-control/phases.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import { performRun } from '../../../studies/comparison/study-run.ts';
@@ -113,6 +114,29 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
       .changesOf('3')
       .find(({ lamps }) => stage?.green.some((group) => lamps?.[group] === 'green'));
     expect(Math.abs((start?.atMs ?? 0) - 20_000)).toBeLessThanOrEqual(1000);
+  });
+
+  test('runs free under a named plan, which is no fallback', async () => {
+    const imported = importDistrict();
+    const [filed] = imported.plans ?? [];
+    if (!filed) throw new Error('the import has no plan');
+    const intersections = filed.intersections.map((part) => ({ ...part, free: true }));
+    const districtFile = write({
+      ...imported,
+      plans: [filed, { ...filed, id: 'night', intersections }],
+    });
+    const modes = new Set<string | undefined>();
+    const options = { districtFile, plan: 'night', control: 'coordinated', endS: 30 } as const;
+    const outcome = await drive({
+      ...(await prepareDrive(file, { ...options, sensing: 'loops' }, () => {})),
+      onStep: async ({ districts }) => {
+        const phases = districts.all[0]?.node('n1').getSnapshot('phases');
+        modes.add((phases?.context as Phases | undefined)?.mode.report?.reason);
+      },
+    });
+    expect(outcome.plan?.periods).toEqual([{ atS: 0, plan: 'night' }]);
+    expect(modes).toContain('freePlan');
+    expect(outcome).toMatchObject({ fallbackPercent: 0, unsafe: 0 });
   });
 
   test('has only its intersections in the scenario simulated', async () => {

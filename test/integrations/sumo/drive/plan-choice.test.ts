@@ -1,11 +1,11 @@
 /** The choice of the plan of a SUMO run. */
 import { describe, expect, test } from 'vitest';
 import { restrictDistrict } from '../../../../integrations/sumo/drive/pilot.ts';
-import { choosePlan } from '../../../../integrations/sumo/drive/plan-choice.ts';
+import { choosePlan, findIgnoredPlans } from '../../../../integrations/sumo/drive/plan-choice.ts';
 import { describePlans } from '../../../../integrations/sumo/drive/plan-history.ts';
 import { alignWithScenario } from '../../../../integrations/sumo/drive/scenario-time.ts';
 import { readSumoConfig } from '../../../../integrations/sumo/io/config.ts';
-import type { DistrictFile } from '../../../../protocol/district/district.ts';
+import type { Control, DistrictFile } from '../../../../protocol/district/district.ts';
 
 const createPlan = (id: string, at = 'x1') => ({
   id,
@@ -91,6 +91,27 @@ test('without an hour, the timetable of Wednesday counts from SUMO time 0', () =
 test('a pilot runs its default plan where the due one has none of its intersections', () => {
   const { timetable } = restrictDistrict(district, new Set(['x1']));
   expect(timetable?.tables[0]?.switches.at(-1)).toEqual({ minute: 22 * 60 });
+});
+
+test.each<[Control[], number, RegExp]>([
+  [['fixed', 'actuated'], 1, /^$/],
+  [['coordinated', 'actuated'], 1, /^$/],
+  [['coordinated', 'actuated'], 2, /does not apply at x2/],
+  [['fixed', 'fixed'], 2, /add --control coordinated/],
+  [['adaptive'], 1, /add --control coordinated/],
+])('the control modes %j with %i plans give the warning %s', (controls, count, warning) => {
+  const empty = { groups: [], conflicts: [], yields: [], stages: [] };
+  const file: DistrictFile = {
+    name: 'town',
+    plans: [createPlan('am'), createPlan('pm')].slice(0, count),
+    intersections: controls.map((control, k) => ({
+      ...empty,
+      id: `x${k + 1}`,
+      position: [0, 0],
+      control,
+    })),
+  };
+  expect(findIgnoredPlans(file, undefined).join()).toMatch(warning);
 });
 
 test('the summary says so if the nodes did not adopt the selected plan', () => {
