@@ -1,7 +1,7 @@
 /** Table of nodes, showing each node's own state and its status as observed by its peers. */
 
 import { signal } from '@preact/signals';
-import { countToleratedFailures } from '../../../protocol/quorum-status.ts';
+import { countToleratedFailures, withBrokenLinks } from '../../../protocol/quorum-status.ts';
 import { roleSymbolOf } from '../../elements/badge.ts';
 import { indexClusterViews, listClusters } from '../../model/clusters.ts';
 import {
@@ -109,7 +109,7 @@ export const NodeTable = ({ model, playback }: Props) => {
 /** A voter counts towards the majority if it runs and follows the leader, if there is one. */
 const describeVoters = (district: DistrictView): string => {
   const leader = leaderOf(district)?.node;
-  const voters = district.voters.map(({ node }) => {
+  const statuses = district.voters.map(({ node }) => {
     const voter = district.nodes.get(node);
     const isLive = voter?.standing === 'up' && (!leader || voter.leader === leader);
     const problems = {
@@ -124,9 +124,14 @@ const describeVoters = (district: DistrictView): string => {
       text: isLive ? node : `${node} (${problems[voter?.standing ?? 'unknown']})`,
     };
   });
+  const voters = withBrokenLinks(statuses, district.alarms);
   const count = countToleratedFailures(voters);
   const tolerance = `tolerates ${count} ${count === 1 ? 'failure' : 'failures'}`;
-  const names = voters.map(({ text }) => text).sort();
+  const names = voters
+    .map(({ text, cannotReach }) =>
+      cannotReach ? `${text} (no link to ${cannotReach.join(', ')})` : text,
+    )
+    .sort();
   return `${names.join(', ')}; ${count < 0 ? 'no majority' : leader ? tolerance : 'no leader'}`;
 };
 
