@@ -185,7 +185,18 @@ describe('the replay of a crashed leader', () => {
     );
     const other = replayAt(KILL_MS, new History({ ...opening, lines: batched }));
     expectTakeover(other.steps, between(KILL_MS, RESTART_MS), killed);
-    expect(stepOf(other, 'votes').text).toBe(stepOf(replay, 'votes').text);
+    // A vote in the millisecond of the win is concurrent with it, so either order is true.
+    const { text, events = [] } = stepOf(replay, 'elected');
+    expect(stepOf(other, 'elected').text).toBe(text);
+    const listEarlierVoters = ({ steps }: Replay) =>
+      steps
+        .flatMap((step) => step.events ?? [])
+        .filter(({ kind }) => kind === 'votes')
+        .filter(({ node, line }) => line.t < (events[0]?.line.t ?? 0) || text.includes(node))
+        .map(({ node }) => node)
+        .sort();
+    expect(listEarlierVoters(other)).toEqual(listEarlierVoters(replay));
+    expect(listEarlierVoters(replay).length).toBeGreaterThanOrEqual(2);
   });
 
   test('begins with the crash, even if that is recorded after the election', () => {
