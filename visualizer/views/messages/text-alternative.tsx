@@ -24,11 +24,11 @@ const describeExchange = (exchange: Exchange, leader: string | undefined): strin
     arrivals.map(({ node }) => node).join(' ');
   return [
     `${formatMessageType(type)} from ${from}${from === leader ? ' (the leader)' : ''} to ${to}`,
-    ...[summarise(exchange)].filter(Boolean),
     deliveries.length > 0 ? `received by ${joinNames(deliveries)}` : 'not received by any node',
     ...(repeated.length > 0 ? [`received twice by ${joinNames(repeated)}`] : []),
     ...(missed.length > 0
       ? [`${isOver ? 'not received by' : 'in transit to'} ${missed.join(' ')}`]
       : []),
+    ...[summarise(exchange)].filter(Boolean),
   ].join('; ');
 };
