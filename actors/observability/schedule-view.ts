@@ -4,7 +4,7 @@ import { intersectionsOf } from '../../machines/replicated-state/apply-command.t
 import { planNameOf } from '../../machines/replicated-state/plan-ids.ts';
 import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { findScheduledPlan, listScheduledPlans } from '../../protocol/district/schedule.ts';
-import { listUncoordinated, type ScheduleStatus } from '../../protocol/schedule-status.ts';
+import { listUncoordinated, type ScheduleStatus } from '../../protocol/district/schedule-status.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** Returns undefined unless the node is the leader, and a schedule is in force. */

@@ -1,6 +1,6 @@
 /** Formats the results of `greenwave plan`. */
 
-import { formatUncoordinated } from '../../protocol/schedule-status.ts';
+import { formatUncoordinated } from '../../protocol/district/schedule-status.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { findUnconfirmed, type PlanResult } from '../../runtime/operator/plan-adoption.ts';

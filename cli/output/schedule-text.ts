@@ -1,5 +1,8 @@
 /** Formats the section of `greenwave status` about the plan that is due. */
-import { formatUncoordinated, type ScheduleStatus } from '../../protocol/schedule-status.ts';
+import {
+  formatUncoordinated,
+  type ScheduleStatus,
+} from '../../protocol/district/schedule-status.ts';
 
 const describeDuePlan = ({ due, running = 'no plan' }: ScheduleStatus): string => {
   if (due === undefined) return `No plan is due, and ${running} runs.`;

@@ -7,7 +7,7 @@ import type { State } from '../../protocol/cluster/log-commands.ts';
 import { followsPlan } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { listScheduledPlans, resolveSchedule } from '../../protocol/district/schedule.ts';
-import { formatUncoordinated, listUncoordinated } from '../../protocol/schedule-status.ts';
+import { formatUncoordinated, listUncoordinated } from '../../protocol/district/schedule-status.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
 

@@ -8,10 +8,10 @@ import { ALARMS_MAX, alarmSchema, ENDED_ALARMS_MAX, endedAlarmSchema } from '../
 import { lampSchema } from '../cabinet/lamp.ts';
 import { modeReportSchema } from '../control-mode.ts';
 import { GROUPS_MAX } from '../district/district.ts';
+import { scheduleStatusSchema } from '../district/schedule-status.ts';
 import { discoverySchema, timingSchema } from '../district/timing.ts';
 import { quorumStatusSchema } from '../quorum-status.ts';
 import { retimingExclusionsSchema } from '../retiming-exclusion.ts';
-import { scheduleStatusSchema } from '../schedule-status.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';

@@ -14,6 +14,7 @@ import type { Order } from '../../protocol/cluster/orders.ts';
 import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import type { ScheduleStatus } from '../../protocol/district/schedule-status.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
 import {
@@ -22,7 +23,6 @@ import {
   withBrokenLinks,
 } from '../../protocol/quorum-status.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
-import type { ScheduleStatus } from '../../protocol/schedule-status.ts';
 import type { ExpectedChange, GroupForecast } from '../../protocol/signal-forecast.ts';
 import { findObstacles, type Site } from './obstacles.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';

@@ -11,7 +11,7 @@ import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import { listUncoordinated } from '../../protocol/schedule-status.ts';
+import { listUncoordinated } from '../../protocol/district/schedule-status.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';

@@ -1,7 +1,7 @@
 /** `greenwave plan` says where the control mode takes precedence over the plan. */
 import { expect, test } from 'vitest';
 import { formatPlanResult } from '../../../cli/output/plan-text.ts';
-import { listUncoordinated } from '../../../protocol/schedule-status.ts';
+import { listUncoordinated } from '../../../protocol/district/schedule-status.ts';
 import { crossroads } from '../../machines/signal-control/two-stage-intersection.ts';
 
 test('intersections that are not coordinated are listed by control mode', () => {

@@ -1,7 +1,8 @@
 /** What a leader reports about the schedule, and the intersections that their `control` keeps from a plan. */
-import type { Control, Intersection } from './district/district.ts';
-import { isShared } from './district/queries.ts';
-import { type Static, Type } from './schema.ts';
+
+import { type Static, Type } from '../schema.ts';
+import type { Control, Intersection } from './district.ts';
+import { isShared } from './queries.ts';
 
 const name = Type.String({ minLength: 1, maxLength: 200 });
 
