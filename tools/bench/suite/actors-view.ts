@@ -18,11 +18,24 @@ const EVENTS_PER_SECOND = 200;
 const WARM_UP_S = 20;
 const LOAD_S = 60;
 const MEMORY_INTERVAL_S = 20;
+const WAIT_MS = 60_000;
 
 interface Scene {
   readonly page: Page;
   readonly actor: AnyActorRef;
 }
+
+/** The page's content security policy forbids Playwright's `waitForFunction` with a text. */
+const waitUntilPainted = (page: Page, condition: string): Promise<void> =>
+  page.evaluate(`new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject(new Error('the page is not updated')), ${WAIT_MS});
+    const check = () => {
+      if (!(${condition})) return requestAnimationFrame(check);
+      clearTimeout(timer);
+      requestAnimationFrame(() => resolve());
+    };
+    requestAnimationFrame(check);
+  })`);
 
 /** Opens a new inspector and page, starts the machine, and returns the time until it is drawn. */
 const showMachine = async (
@@ -45,11 +58,7 @@ const showMachine = async (
     const startMs = performance.now();
     inspector.start();
     const actor = createActor(machine, { inspect: inspector.inspect }).start();
-    await page.waitForFunction(`document.querySelectorAll('[data-state]').length > ${STATES}`);
-    // The callback of the second frame runs after the first has been painted.
-    await page.evaluate(
-      'new Promise((r) => requestAnimationFrame(() => requestAnimationFrame(r)))',
-    );
+    await waitUntilPainted(page, `document.querySelectorAll('[data-state]').length > ${STATES}`);
     const elapsedMs = performance.now() - startMs;
     await onShown?.({ page, actor });
     return elapsedMs;
@@ -83,7 +92,8 @@ const measureLoad = async ({ table }: BenchRun, { page, actor }: Scene): Promise
         heapsMb.push((await readMetric('JSHeapUsedSize')) / 2 ** 20);
       }
       const [busyBeforeS, sentMs] = [await readMetric('ThreadTime'), performance.now()];
-      await page.waitForFunction(
+      await waitUntilPainted(
+        page,
         `JSON.parse(document.querySelector('[aria-label=Context] pre').textContent).count >= ${sentCount}`,
       );
       lagsMs.push(performance.now() - sentMs);

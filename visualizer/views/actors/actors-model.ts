@@ -63,14 +63,19 @@ export class ActorsModel {
     const socket = new WebSocket(`ws://${host}${ACTORS_PATH}`);
     this.#socket = socket;
     const log = new ActorLog();
+    let frame = 0;
     socket.addEventListener('message', ({ data }) => {
       const { acceptsActors, refusedCount, changes }: ActorBatch = JSON.parse(String(data));
       for (const change of changes) log.apply(change);
-      batch(() => {
-        this.acceptsActors.value = acceptsActors;
-        this.refusedCount.value = refusedCount;
-        this.#latest.value = log.toHistory();
-      });
+      // A slow or hidden page skips the batches between two frames, so it never falls behind.
+      cancelAnimationFrame(frame);
+      frame = requestAnimationFrame(() =>
+        batch(() => {
+          this.acceptsActors.value = acceptsActors;
+          this.refusedCount.value = refusedCount;
+          this.#latest.value = log.toHistory();
+        }),
+      );
     });
     socket.addEventListener('close', () =>
       setTimeout(() => this.#socket === socket && this.open(host), RECONNECT_DELAY_MS),

@@ -2,6 +2,8 @@
  * Draws a statechart with states as boxes and transitions as edges. Each state names the nodes that
  * are in it. The active states and the last transition of the selected node are highlighted.
  */
+import type { VNode } from 'preact';
+import { useMemo } from 'preact/hooks';
 import { type ChartTransition, formatPath } from './chart.ts';
 import { type ChartCoverage, findWorstStatus } from './coverage.ts';
 import {
@@ -40,32 +42,50 @@ export const Drawing = (props: DrawingProps) => {
     content.transitions.some((transition) => taken.includes(transition));
   // Draw the last transition on top of the others.
   const edges = layout.edges.toSorted((a, b) => Number(isTaken(a)) - Number(isTaken(b)));
+  // Preact skips an element that it has already rendered. So a transition in a large chart renders
+  // only the few parts that are highlighted, or were.
+  const plain = useMemo(() => new Map<string, VNode>(), [layout, coverage]);
+  const reuse = (key: string, isHighlighted: boolean, create: () => VNode): VNode => {
+    if (isHighlighted) return create();
+    const element = plain.get(key) ?? create();
+    plain.set(key, element);
+    return element;
+  };
   return (
     <g class={hasSpotlight ? 'spotlight' : ''}>
       <Arrowhead id="arrow" size={8} />
       <Arrowhead id="arrow-taken" size={13} />
-      {layout.nodes.map((node) => (
-        <Node key={node.id} node={node} active={active} coverage={coverage} />
-      ))}
-      {edges.map((edge) => (
-        <path
-          key={edge.id}
-          class={`edge ${isTaken(edge) ? 'taken' : (findWorstStatus(coverage, edge.content.transitions) ?? '')}`}
-          d={buildRoundedPath(edge.points)}
-          marker-end={`url(#${isTaken(edge) ? 'arrow-taken' : 'arrow'})`}
-        />
-      ))}
-      {layout.nodes.map((node) => (
-        <Name key={node.id} node={node} />
-      ))}
+      {layout.nodes.map((node) =>
+        reuse(
+          `node ${node.id}`,
+          node.content.kind === 'state' && active.has(node.content.state.path),
+          () => <Node key={node.id} node={node} active={active} coverage={coverage} />,
+        ),
+      )}
+      {edges.map((edge) =>
+        reuse(`edge ${edge.id}`, isTaken(edge), () => (
+          <path
+            key={edge.id}
+            class={`edge ${isTaken(edge) ? 'taken' : (findWorstStatus(coverage, edge.content.transitions) ?? '')}`}
+            d={buildRoundedPath(edge.points)}
+            marker-end={`url(#${isTaken(edge) ? 'arrow-taken' : 'arrow'})`}
+          />
+        )),
+      )}
+      {layout.nodes.map((node) =>
+        reuse(`name ${node.id}`, false, () => <Name key={node.id} node={node} />),
+      )}
       {!coverage &&
+        occupancy.size > 0 &&
         layout.nodes.map((node) => (
           <Tokens key={node.id} node={node} selectedNode={selectedNode} occupancy={occupancy} />
         ))}
       {/* Labels keep their order: Chromium does not restyle the children of a moved element. */}
-      {layout.edges.map((edge) => (
-        <Label key={edge.id} edge={edge} taken={taken} />
-      ))}
+      {layout.edges.map((edge) =>
+        reuse(`label ${edge.id}`, isTaken(edge), () => (
+          <Label key={edge.id} edge={edge} taken={taken} />
+        )),
+      )}
       {!edges.some(isTaken) && taken[0] && <FoldedEdge layout={layout} transition={taken[0]} />}
     </g>
   );
