@@ -39,6 +39,7 @@ import type { LastSequence } from '../protocol/cluster/incarnation.ts';
 import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
+import { formatCommand } from '../protocol/suggested-command.ts';
 import { FallbackPlayer } from './fallback-player.ts';
 import { SignalHeads, type TargetLookup } from './heads.ts';
 import { type DriverClock, DriverTimer, readClock } from './host/driver-timer.ts';
@@ -780,7 +781,7 @@ class LampDriver implements Driver {
   }
 
   get #remedy(): string {
-    return `after the repair, run: greenwave clear ${this.intersection.id}`;
+    return `after the repair, run: ${formatCommand({ name: 'clear', operands: [this.intersection.id] })}`;
   }
 
   #areTimelinesFinished(nowMs: number): boolean {

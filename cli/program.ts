@@ -2,10 +2,12 @@
  * The `greenwave` program: registers the subcommands and maps errors to exit codes. The exit codes
  * are listed in `options/documented-command.ts`.
  */
+
 import { existsSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
+import { formatCommand } from '../protocol/suggested-command.ts';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
 import {
   MissingFileError,
@@ -96,7 +98,7 @@ const isFile = (name: string) => existsSync(name) && statSync(name).isFile();
 const describeUserError = (error: unknown, called: Command): string | undefined => {
   if (error instanceof MissingFileError) {
     const reordered = reorderArguments(called.args, error.file, isFile);
-    const suggestion = reordered && ['greenwave', called.name(), ...reordered].join(' ');
+    const suggestion = reordered && formatCommand({ name: called.name(), operands: reordered });
     return `${error.message}${suggestion ? `. Did you mean ${suggestion}?` : ''}`;
   }
   if (error instanceof OperatorError || error instanceof ConfigError) return error.message;

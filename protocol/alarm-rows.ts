@@ -36,7 +36,7 @@ export const formatAlarm = ({ alarm, about, nodes }: MergedAlarm): string => {
  * to that peer's intersection, and any other to the intersection of its reporter.
  */
 export const concernsIntersection = (
-  { alarm, about = '', nodes: reporters }: MergedAlarm,
+  { alarm, about = '', nodes: reporters }: Pick<MergedAlarm, 'alarm' | 'about' | 'nodes'>,
   { id, nodes }: { readonly id: string; readonly nodes: readonly string[] },
 ): boolean => {
   const subject = definitionOf(alarm)?.subject;

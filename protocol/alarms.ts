@@ -6,6 +6,8 @@
  * An alarm is identified by the node that raised it, its kind and its subject. If a node fails,
  * several peers each raise an alarm, because none of them can know whether the others have done so.
  */
+import { differOnlyInFigures } from './compatibility/alarm-reasons.ts';
+import { digestOf } from './digest.ts';
 import { type Static, Type } from './schema.ts';
 
 /**
@@ -20,12 +22,16 @@ export const REASON_CHARS_MAX = 300;
 
 /**
  * Fields that describe an alarm. `alarm` is the alarm kind, which may be any string because later
- * software versions may add kinds. `about` is the affected intersection, sensor or peer.
+ * software versions may add kinds. `about` is the affected intersection, sensor or peer. `reason`
+ * is for people, and `cause` is its code for programs. `causeDigest` distinguishes faults with the
+ * same code, for example by the voters that are missing. Releases up to 0.8.0 give only `reason`.
  */
 export const alarmFields = {
   alarm: Type.String({ maxLength: 64 }),
   about: Type.Optional(Type.String({ maxLength: 200 })),
   reason: Type.Optional(Type.String({ maxLength: REASON_CHARS_MAX })),
+  cause: Type.Optional(Type.String({ maxLength: 64 })),
+  causeDigest: Type.Optional(Type.String({ maxLength: 64 })),
 };
 
 /**
@@ -52,15 +58,35 @@ export interface AlarmChange {
   readonly alarm: string;
   readonly about?: string;
   readonly reason?: string;
+  readonly cause?: string;
+  readonly causeDigest?: string;
   readonly by?: string;
 }
 
-/** A number with its optional unit of time. Digits in an id or an address are not matched. */
-const FIGURE = /(?<![\w.:-])\d+(?:\.\d+)?(?![\w-]|[.:]\d)(?: (?:ms|s|min|h|d)\b)?/g;
+/** Why an alarm is active. */
+export type Explanation = Pick<Alarm, 'reason' | 'cause' | 'causeDigest'>;
+export type Cause = Required<Pick<Alarm, 'cause' | 'causeDigest'>>;
 
-/** True if two reasons of an alarm differ at most in their figures, such as a duration. */
-export const isSameCause = (reason = '', other = ''): boolean =>
-  reason.replace(FIGURE, '') === other.replace(FIGURE, '');
+export const explanationOf = ({ reason, cause, causeDigest }: Explanation): Explanation => ({
+  ...(reason !== undefined && { reason }),
+  ...(cause !== undefined && { cause }),
+  ...(causeDigest !== undefined && { causeDigest }),
+});
+
+/** @param details What distinguishes faults with this code. Never a measurement, such as a duration. */
+export const createCause = (cause: string, details: unknown): Cause => ({
+  cause,
+  causeDigest: digestOf(details),
+});
+
+/** The cause of every alarm that a node's process reports, such as the error of a file. */
+export const HOST_CAUSE = 'reportedByHost';
+
+/** True if two reports of one alarm differ at most in their measurements. */
+export const isSameCause = (one: Explanation, other: Explanation): boolean =>
+  one.cause === undefined && other.cause === undefined
+    ? differOnlyInFigures(one.reason, other.reason)
+    : one.cause === other.cause && one.causeDigest === other.causeDigest;
 
 const isSameAlarm = (
   entry: Pick<DistrictAlarm, 'node' | 'alarm' | 'about'>,
@@ -73,21 +99,23 @@ const isSameAlarm = (
  */
 export const applyAlarmChange = (
   alarms: readonly DistrictAlarm[],
-  { standing: transition, node, alarm, about, reason, by }: AlarmChange,
+  change: AlarmChange,
   t: number,
 ): readonly DistrictAlarm[] => {
+  const { standing: transition, node, alarm, about, by } = change;
   const fields = {
     node,
     alarm,
     ...(about !== undefined && { about }),
-    ...(reason !== undefined && { reason }),
+    ...explanationOf(change),
   };
   const index = alarms.findIndex((entry) => isSameAlarm(entry, fields));
   const existing = alarms[index];
   if (transition === 'raised') {
-    return existing
-      ? alarms.with(index, { ...existing, ...fields })
-      : [...alarms, { ...fields, sinceMs: t }];
+    if (!existing) return [...alarms, { ...fields, sinceMs: t }];
+    // The former code must not stay beside a new reason that has none.
+    const { cause: _cause, causeDigest: _digest, ...kept } = existing;
+    return alarms.with(index, { ...kept, ...fields });
   }
   if (!existing) return alarms;
   if (transition === 'ended') return alarms.toSpliced(index, 1);

@@ -1,5 +1,7 @@
 /** What keeps an operator command from taking effect. Commands and `status` print it with `--json`. */
 
+import { completeCommands, type Invocation, type SuggestedCommand } from './suggested-command.ts';
+
 export interface Obstacle {
   /** The first four kinds concern the whole district, and the others one intersection. */
   readonly kind:
@@ -19,6 +21,16 @@ export interface Obstacle {
   readonly remedy: string;
   /** True if the obstacle will not pass by itself while a command waits. */
   readonly needsPerson: boolean;
+  /** The kind of an active alarm that reports the same fault. */
+  readonly alarm?: string;
+  /** The commands that `remedy` suggests, without a district file. */
+  readonly commands?: readonly SuggestedCommand[];
 }
 
 export const formatObstacle = ({ cause, remedy }: Obstacle): string => `${cause}. ${remedy}`;
+
+/** Adds the user's district file and options to the commands that an obstacle suggests. */
+export const completeObstacle = (obstacle: Obstacle, invocation: Invocation): Obstacle => ({
+  ...obstacle,
+  remedy: completeCommands(obstacle.remedy, obstacle.commands ?? [], invocation),
+});

@@ -3,6 +3,8 @@
  * what the lamps show under each status, and what ends it.
  */
 
+import { type SuggestedCommand, suggestCommand } from './suggested-command.ts';
+
 /** The statuses of a cabinet that knows that it may have lost an order, with their causes. */
 const LOSS_CAUSES = {
   damagedStore: 'its store was damaged',
@@ -56,10 +58,17 @@ export interface NodeWait {
 export const findWait = (node: string, status = ''): NodeWait[] =>
   isWaiting(status) ? [{ node, status }] : [];
 
+export const createAcceptLossCommand = (intersection: string): SuggestedCommand => ({
+  name: 'clear',
+  operands: [intersection],
+  options: { '--accept-lost-orders': true },
+  isAtCabinet: true,
+});
+
 /** Says what ends a wait. */
 export const describeRemedy = (status: WaitingStatus, intersection = 'INTERSECTION'): string =>
   mayHaveLostOrder(status)
-    ? `${REMEDIES[status]}; if nobody works on the road, run "greenwave clear ${intersection} --accept-lost-orders" at the cabinet, with its file`
+    ? `${REMEDIES[status]}. If nobody works on the road, run ${suggestCommand(createAcceptLossCommand(intersection))} at the cabinet`
     : REMEDIES[status];
 
 export const describeWait = ({ node, status }: NodeWait, intersection?: string): string =>

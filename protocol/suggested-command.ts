@@ -10,6 +10,8 @@ export interface SuggestedCommand {
   readonly operands?: readonly string[];
   /** The options by their long flags, such as `{ '--for': '2h', '--all': true }`. */
   readonly options?: Readonly<Record<string, string | true | undefined>>;
+  /** True if the command works only on the host of an intersection. */
+  readonly isAtCabinet?: true;
 }
 
 /** How the printing process has reached its district. A command for the same host repeats this. */
@@ -17,10 +19,14 @@ export interface Invocation {
   /** The district file, as the user gave it. Absent for the default district. */
   readonly file?: string | undefined;
   readonly options?: SuggestedCommand['options'];
+  /** True if the cabinets run on this host, as under `greenwave up`. */
+  readonly isLocal?: boolean;
 }
 
-/** Stands for the district file of another host, whose path this process does not know. */
-export const AT_CABINET: Invocation = { file: 'FILE' };
+/** A cabinet is reached without the network, and only its own host knows the path of its file. */
+const toCabinet = ({ file, isLocal }: Invocation): Invocation => ({
+  file: isLocal ? file : 'FILE',
+});
 
 /** Quotes an argument, so that a POSIX shell takes a user's text as text. */
 const quoteArgument = (word: string): string =>
@@ -28,10 +34,10 @@ const quoteArgument = (word: string): string =>
 
 /** Formats a command for a line of its own. */
 export const formatCommand = (command: SuggestedCommand, invocation: Invocation = {}): string => {
-  const { file } = invocation;
+  const { file, options: repeated } = command.isAtCabinet ? toCabinet(invocation) : invocation;
   const operands = [...(command.operands ?? []), ...(file === undefined ? [] : [file])];
-  const options = Object.entries({ ...command.options, ...invocation.options }).flatMap(
-    ([flag, value]) => (value === undefined ? [] : value === true ? flag : [flag, value]),
+  const options = Object.entries({ ...command.options, ...repeated }).flatMap(([flag, value]) =>
+    value === undefined ? [] : value === true ? flag : [flag, value],
   );
   // The parser would take such an operand for an option.
   const words = operands.some((operand) => operand.startsWith('-'))
@@ -43,3 +49,17 @@ export const formatCommand = (command: SuggestedCommand, invocation: Invocation 
 /** Formats a command for use within a sentence. */
 export const suggestCommand = (command: SuggestedCommand, invocation?: Invocation): string =>
   `\`${formatCommand(command, invocation)}\``;
+
+/**
+ * Completes the given commands in a text that was written without an invocation, such as the reason
+ * of an alarm.
+ */
+export const completeCommands = (
+  text: string,
+  commands: readonly SuggestedCommand[],
+  invocation: Invocation,
+): string =>
+  commands.reduce(
+    (result, one) => result.split(suggestCommand(one)).join(suggestCommand(one, invocation)),
+    text,
+  );

@@ -12,6 +12,7 @@ import {
 } from '../../machines/alarms/watcher.ts';
 import { watchers } from '../../machines/alarms/watchers.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
+import { createCause } from '../../protocol/alarms.ts';
 import { appendTo } from '../../protocol/collections.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { AlarmTracker } from './alarm-tracker.ts';
@@ -70,7 +71,8 @@ export class AlarmRunner {
       this.#tracker.end(alarm, about);
       return;
     }
-    this.#tracker.raise(alarm, change.reason, about);
+    const { reason, cause, details = reason } = change;
+    this.#tracker.raise(alarm, reason, about, createCause(cause, details));
     const { lifetime } = alarmTable[alarm];
     if (typeof lifetime === 'string') return;
     this.#setTimer(`${alarm} ${about}`, lifetime.quietMs, () => this.#tracker.end(alarm, about));

@@ -8,6 +8,7 @@ import {
   type Alarm,
   type AlarmChange,
   applyAlarmChange,
+  type Cause,
   type DistrictAlarm,
   ENDED_ALARMS_MAX,
   type EndedAlarm,
@@ -48,16 +49,19 @@ export class AlarmTracker {
   }
 
   /**
-   * Raises an alarm, or replaces the reason of the active one, which keeps its start time. A reason
-   * that differs only in its figures is not reported as a change.
+   * Raises an alarm, or replaces the reason of the active one, which keeps its start time. A new
+   * reason with the same cause is not reported as a change.
    */
-  raise(alarm: AlarmKind, reason?: string, about?: string): void {
+  raise(alarm: AlarmKind, reason?: string, about?: string, cause?: Cause): void {
     const active = this.#alarms.find((one) => one.alarm === alarm && one.about === about);
     if (active ? reason === undefined : this.#alarms.length >= ALARMS_MAX) return;
-    const reasonField = reason === undefined ? {} : { reason: reason.slice(0, REASON_CHARS_MAX) };
-    if (active && isSameCause(active.reason, reasonField.reason)) {
-      this.#alarms = this.#alarms.with(this.#alarms.indexOf(active), { ...active, ...reasonField });
-    } else this.#applyChange({ standing: 'raised', alarm, ...toAboutField(about), ...reasonField });
+    const fields = {
+      ...(reason !== undefined && { reason: reason.slice(0, REASON_CHARS_MAX) }),
+      ...cause,
+    };
+    if (active && isSameCause(active, fields)) {
+      this.#alarms = this.#alarms.with(this.#alarms.indexOf(active), { ...active, ...fields });
+    } else this.#applyChange({ standing: 'raised', alarm, ...toAboutField(about), ...fields });
   }
 
   end(alarm: AlarmKind, about?: string): void {

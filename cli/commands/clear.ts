@@ -5,7 +5,7 @@
  * `--accept-lost-orders`, it instead asks the node to end its wait at start-up.
  */
 
-import { formatObstacle } from '../../protocol/obstacle.ts';
+import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
 import { isWaiting } from '../../protocol/startup-status.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
@@ -14,6 +14,7 @@ import { withoutLink } from '../../runtime/operator/command-runner.ts';
 import { endWait, findLocalNode } from '../../runtime/operator/end-wait.ts';
 import { findCabinetObstacles } from '../../runtime/operator/obstacles.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { readInvocation } from '../options/invocation.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';
 import { districtArgument, keyFileOption, parseSocketPath } from '../options/options.ts';
 import { formatClearResult, formatEndWaitResult } from '../output/clear-text.ts';
@@ -96,9 +97,9 @@ Cleared: the intersection shows steady red, then resumes normal control.`,
     const node = await findLocalNode(district, id);
     const { status: startup = '', awaitsAddress } = node ?? {};
     // An order keeps the signals flashing or dark, with or without a latch.
-    const obstacles = findCabinetObstacles({ id, node, driver: undefined }).filter(
-      ({ kind }) => kind === 'order',
-    );
+    const obstacles = findCabinetObstacles({ id, node, driver: undefined })
+      .filter(({ kind }) => kind === 'order')
+      .map((one) => completeObstacle(one, readInvocation(file, {})));
     const result = {
       ...cleared,
       ...(isWaiting(startup) && { startup }),

@@ -1,5 +1,7 @@
 /** `greenwave flash`: lets a technician at the cabinet switch the signals to flash, without a node. */
+
 import { cabinetSocket } from '../../cabinet/host/address.ts';
+import { formatCommand } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -16,7 +18,7 @@ interface Options {
 
 const formatResult = ({ intersection, refused }: CabinetFlashResult): string =>
   refused === undefined
-    ? `${intersection} flashes until you run: greenwave clear ${intersection}`
+    ? `${intersection} flashes until you run: ${formatCommand({ name: 'clear', operands: [intersection] })}`
     : `${intersection} may still be cycling: ${refused}`;
 
 export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')

@@ -193,7 +193,7 @@ const runClear = async ({ district, file, route }: Request, options: Options) =>
 
 const adviseLocal = ({ kind, intersection }: Obstacle): string | undefined =>
   intersection === undefined || kind === 'nodeLost'
-    ? 'If the cabinet’s own node runs, "greenwave preempt --local" there needs no network or majority, except at a shared intersection'
+    ? 'If the cabinet’s own node runs, this command with --local there needs no network or majority, except at a shared intersection'
     : undefined;
 
 const runCalls = async ({ district, file, route }: Request, options: Options) => {

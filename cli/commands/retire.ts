@@ -2,6 +2,7 @@
 
 import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { formatCommand } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import {
@@ -49,7 +50,7 @@ const warnOfRetiredKeys = (keyring: Keyring | undefined, state: State): void => 
   for (const label of keyring ? listRetiredKeys(keyring, state) : []) {
     printError(
       `warning: ${label} is a valid key of a retired node; unless it is the key of a replacement, ` +
-        `run greenwave key revoke ${label}`,
+        `run ${formatCommand({ name: 'key revoke', operands: [label] })}`,
     );
   }
 };

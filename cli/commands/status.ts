@@ -7,9 +7,10 @@
 import pc from 'picocolors';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { formatObstacle } from '../../protocol/obstacle.ts';
+import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
 import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { layOutText } from '../../runtime/io/text-layout.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { multicastAdvice } from '../../runtime/multicast-advice.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
@@ -18,6 +19,7 @@ import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
 import { type Survey, surveyNodes } from '../../runtime/operator/status-survey.ts';
 import { findRosterWarnings, findStatusWarnings } from '../../runtime/operator/status-warnings.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { readInvocation } from '../options/invocation.ts';
 import { natsOptions } from '../options/nats-options.ts';
 import {
   insecureOption,
@@ -34,9 +36,11 @@ import { formatStatusLines, formatStatusSummary } from '../output/status-text.ts
  * every five seconds, so this is long enough to receive both.
  */
 const LISTEN_S = 5.5;
+const FULL_HINT = 'Add --full for control modes, times to green and every cause of an alarm.';
 
 interface Options extends KeyOptions, NetworkOptions, Partial<NatsOptions> {
   readonly for: number;
+  readonly full?: true;
   readonly json?: true;
 }
 
@@ -52,19 +56,22 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
     parseSeconds,
     LISTEN_S,
   )
+  .option('--full', 'on a terminal, print every section, and every cause of the alarms')
   .option('--json', 'print the status as JSON')
   .document({
     notes: [
+      'On a terminal, the output shows the nodes, and whatever is wrong or overridden. With ' +
+        '`--full`, or through a pipe, it also has the local time, the start-up status, the ' +
+        'control modes, the intersections that the leader does not retime, the times to green, ' +
+        'and every cause of the alarms.',
       'φ is the failure detector’s suspicion level for a node; peers suspect the node when ' +
         'φ reaches 8. `contract` identifies the cluster configuration, the timing parameters ' +
-        'that all nodes of a district share. The control modes, the intersections that the ' +
-        'leader does not retime, the times to green, overrides, calls and obstacles to commands ' +
-        'come first. The nodes, alarms and warnings come last, so that they stay on the screen.',
+        'that all nodes of a district share.',
     ],
     examples: [
       {
-        does: 'Show the nodes on this machine',
-        run: 'greenwave status',
+        does: 'Show the nodes on this machine, with all details',
+        run: 'greenwave status --full',
         prints: `…
 Cluster … of arterial: 6 nodes, leader n2, term 1, commit 12
 contract …
@@ -84,7 +91,10 @@ voters …; tolerates 2 failures
     const isDefault = file === undefined || file === shippedDistrict;
     const surveyed = await survey(district, { ...options, asksAll: isDefault });
     const { received, warnings: surveyWarnings, rejections, silenceAdvice } = surveyed;
-    const status = computeStatus(received, isDefault ? undefined : district, district);
+    const invocation = readInvocation(file, options);
+    const computed = computeStatus(received, isDefault ? undefined : district, district);
+    const obstacles = computed.obstacles.map((one) => completeObstacle(one, invocation));
+    const status = { ...computed, obstacles };
     const warnings = [
       // Programs look here for a lost majority.
       ...status.obstacles.filter(({ intersection }) => !intersection).map(formatObstacle),
@@ -98,14 +108,17 @@ voters …; tolerates 2 failures
       ? [multicastAdvice(options.interface, district.discovery, options.peers)]
       : [];
     if (silenceAdvice && status.nodes.length === 0) advice.push(silenceAdvice);
-    printResult({ ...status, warnings: [...warnings, ...rejections, ...advice] }, options, () =>
-      [
-        ...formatStatusLines(status, { district, isRejected }),
+    const isBrief = process.stdout.isTTY === true && !options.full;
+    printResult({ ...status, warnings: [...warnings, ...rejections, ...advice] }, options, () => {
+      const text = [
+        ...formatStatusLines(status, { district, isRejected, isBrief, invocation }),
         ...[...warnings, ...rejections].map((warning) => pc.yellow(warning)),
         ...advice,
-        ...formatStatusSummary(status),
-      ].join('\n'),
-    );
+        ...(isBrief && status.nodes.length > 0 ? [pc.dim(FULL_HINT)] : []),
+      ].join('\n');
+      const fitsScreen = isBrief && layOutText(text).split('\n').length < process.stdout.rows;
+      return [text, ...(fitsScreen ? [] : formatStatusSummary(status))].join('\n');
+    });
     if (status.nodes.length === 0) process.exitCode = 1;
     // Exit explicitly, so that SIGINT or SIGTERM ends the command before the listening time has
     // elapsed.

@@ -13,8 +13,10 @@ export const readInvocation = (file: string | undefined, options: object): Invoc
     const text = name === 'nats' && /@/.test(value) ? 'URL' : `${value}`;
     return [[flag, value === true || text] as const];
   });
+  const isLocal = !entries.some(([flag]) => ['--interface', '--peers', '--nats'].includes(flag));
   return {
     file: file === shippedDistrict ? undefined : file,
     options: Object.fromEntries(entries),
+    isLocal,
   };
 };

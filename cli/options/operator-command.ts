@@ -3,7 +3,7 @@
  * happens. With `--json`, the progress goes to standard error.
  */
 
-import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
+import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
@@ -14,6 +14,7 @@ import {
   runCommand,
 } from '../../runtime/operator/command-runner.ts';
 import { quoteArgument } from '../../runtime/operator/quote-argument.ts';
+import { readInvocation } from './invocation.ts';
 
 export interface OutputOptions {
   readonly json?: true;
@@ -68,7 +69,11 @@ export const runOperatorCommand = async <L extends Link, R>(
   onStopSignal(() => stop.abort());
   const withAdvice = (obstacle: Obstacle): Obstacle => {
     const remedy = [obstacle.remedy, advise?.(obstacle)].filter(Boolean).join('. ');
-    return { ...obstacle, remedy };
+    // The socket is that of a lamp driver, which the commands of obstacles do not take.
+    return completeObstacle(
+      { ...obstacle, remedy },
+      readInvocation(file, { ...options, socket: undefined }),
+    );
   };
   const fileArgument = file === undefined || file === shippedDistrict ? [] : [quoteArgument(file)];
   const formatUndo = (undo: readonly string[]) =>

@@ -10,12 +10,15 @@ export const formatCalls = (calls: readonly CallStatus[]): string[] =>
     ? []
     : ['\nCalls', ...calls.map((call) => `${call.intersection}: ${formatCall(call)}`)];
 
-export const formatObstacles = (obstacles: readonly Obstacle[]): string[] => {
+export const formatObstacles = (
+  obstacles: readonly Obstacle[],
+  format = formatObstacle,
+): string[] => {
   if (obstacles.length === 0) return [];
   const omitted = obstacles.length - OBSTACLES_MAX;
   return [
     '\nObstacles to commands',
-    ...obstacles.slice(0, OBSTACLES_MAX).map(formatObstacle),
+    ...obstacles.slice(0, OBSTACLES_MAX).map(format),
     ...(omitted > 0 ? [`and ${omitted} more, which --json lists`] : []),
   ];
 };

@@ -1,5 +1,7 @@
 /** Formats the output of `greenwave retire`. */
+
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
+import { formatCommand } from '../../protocol/suggested-command.ts';
 import type { RetiredKeys } from '../../runtime/keys/administration/administration.ts';
 import type { RetirementEffect, RetirementResult } from '../../runtime/operator/retirement.ts';
 import { formatConfirmation, SHARED_KEYS_WARNING } from './holder-text.ts';
@@ -11,7 +13,7 @@ const formatKeys = (keys: RetiredKeys): string[] => [
   ...keys.revoked.map((label) => `  revoked the key ${label}`),
   ...keys.valid.map(
     (label) =>
-      `  a key is still valid; once its node does not vote, run greenwave key revoke ${label}`,
+      `  a key is still valid; once its node does not vote, run ${formatCommand({ name: 'key revoke', operands: [label] })}`,
   ),
   ...formatConfirmation(keys).map((line) => `  ${line}`),
   ...(keys.acceptsSharedKeys ? [SHARED_KEYS_WARNING] : []),

@@ -4,12 +4,14 @@ import pc from 'picocolors';
 import { formatNames, isPeerAlarm, isUrgent } from '../../protocol/alarm-rows.ts';
 import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
-import { formatMode } from '../../protocol/control-mode.ts';
+import { formatMode, type ModeReason } from '../../protocol/control-mode.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
-import { describeStartupStatus } from '../../protocol/startup-status.ts';
+import { describeStartupStatus, isWaiting } from '../../protocol/startup-status.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type {
   ClusterStatus,
@@ -27,27 +29,70 @@ import { formatSchedules } from './schedule-text.ts';
 import { formatTimeBases } from './time-base-text.ts';
 import { formatTimesToGreen } from './times-to-green.ts';
 
-/**
- * Formats all sections of the status output. The nodes and alarms come last, so that they stay on a
- * small screen. `isRejected` is true if any received message was rejected. The caller prints the
- * rejection warnings.
- */
-export const formatStatusLines = (
-  status: DistrictStatus,
-  { district, isRejected }: { district: District; isRejected: boolean },
-): string[] =>
+/** The reasons for a control mode that are faults without an alarm. */
+const FAULT_REASONS: readonly string[] = [
+  'commandRejected',
+  'noClusterTime',
+  'noDetections',
+  'lowDetectionRate',
+  'misprediction',
+] satisfies ModeReason[];
+
+interface StatusLayout {
+  readonly district: District;
+  /** True if any received message was rejected. The caller prints the warnings about them. */
+  readonly isRejected: boolean;
+  /** Limits the output to the nodes, and to whatever is wrong or overridden. */
+  readonly isBrief?: boolean;
+  readonly invocation?: Invocation;
+}
+
+const formatAllSections = (status: DistrictStatus, district: District): string[] => [
+  ...formatTimeBases(status.nodes),
+  ...formatStartup(status.nodes),
+  ...formatModes(status.nodes),
+  ...formatSchedules(status.groups),
+  ...formatExclusions(status.groups),
+  ...formatForecasts(status.forecasts, district),
+  ...formatOrders(status.orders, district),
+  ...formatCalls(status.calls),
+  ...formatObstacles(
+    status.obstacles.filter(({ intersection }) => intersection),
+    // The row of the alarm gives the remedy.
+    (obstacle) => (obstacle.alarm ? obstacle.cause : formatObstacle(obstacle)),
+  ),
+];
+
+const formatUnusualSections = (status: DistrictStatus, district: District): string[] => {
+  const { nodes, orders, calls, obstacles } = status;
+  const isListed = ({ kind, intersection, alarm }: Obstacle) =>
+    alarm !== undefined ||
+    kind === 'order' ||
+    (kind === 'preemption' && calls.some((call) => call.intersection === intersection));
+  const hasLeaderTime = ({ timeBase }: NodeStatus) =>
+    timeBase?.source === 'leader' && timeBase.localMs !== undefined;
+  return [
+    ...formatTimeBases(nodes.filter((node) => !hasLeaderTime(node))),
+    // A wait is an obstacle.
+    ...formatStartup(
+      nodes.filter(({ startup = '' }) => startup !== 'verified' && !isWaiting(startup)),
+    ),
+    ...formatModes(nodes.filter(({ modeReason = '' }) => FAULT_REASONS.includes(modeReason))),
+    ...formatSchedules(
+      status.groups.filter(({ schedule }) => schedule?.due && schedule.due !== schedule.running),
+    ),
+    ...formatOrders(orders, district),
+    ...formatCalls(calls),
+    ...formatObstacles(obstacles.filter((one) => one.intersection && !isListed(one))),
+  ];
+};
+
+/** Formats the sections of the output. The nodes and alarms come last, so that they stay on the screen. */
+export const formatStatusLines = (status: DistrictStatus, layout: StatusLayout): string[] =>
   [
-    ...formatTimeBases(status.nodes),
-    ...formatStartup(status.nodes),
-    ...formatModes(status.nodes),
-    ...formatSchedules(status.groups),
-    ...formatExclusions(status.groups),
-    ...formatForecasts(status.forecasts, district),
-    ...formatOrders(status.orders, district),
-    ...formatCalls(status.calls),
-    ...formatObstacles(status.obstacles.filter(({ intersection }) => intersection)),
-    ...formatClusterTables(status, { isRejected, district }),
-    ...formatAlarms(status, district),
+    ...(layout.isBrief ? formatUnusualSections : formatAllSections)(status, layout.district),
+    ...formatClusterTables(status, layout),
+    ...formatAlarms(status, layout),
   ].map((section, k) => (k === 0 ? section.trimStart() : section));
 
 /** Formats a last line with the essentials, because alarms can push the nodes off the screen. */
@@ -71,7 +116,7 @@ export const formatStatusSummary = (status: DistrictStatus): string[] => {
  */
 const formatClusterTables = (
   status: DistrictStatus,
-  { isRejected, district: localDistrict }: { isRejected: boolean; district: District },
+  { isRejected, isBrief = false, district: localDistrict }: StatusLayout,
 ): string[] => {
   const { nodes, groups } = status;
   if (nodes.length === 0) {
@@ -119,7 +164,7 @@ const formatClusterTables = (
       const title =
         group === '' ? 'Nodes without a cluster' : `Cluster ${group} of ${district ?? '?'}`;
       const voters = one.voters ? `voters ${formatVoters(one.voters)}\n` : '';
-      const summary = `${title}: ${pluralise(view.length, 'node')}, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one)}${voters}`;
+      const summary = `${title}: ${pluralise(view.length, 'node')}, leader ${leader ?? 'none'}, term ${term}, commit ${commit}\n${formatContract(one, { isBrief })}${voters}`;
       return `${summary}${table}`;
     })
     .join('\n\n');
@@ -135,7 +180,10 @@ const listLostNodes = ({ nodes, alarms }: DistrictStatus, group: string): string
   return [...new Set(lost)].filter((id) => !nodes.some(({ node }) => node === id));
 };
 
-const formatContract = ({ contract, nextContract }: ClusterStatus) => {
+const formatContract = (
+  { contract, nextContract }: ClusterStatus,
+  { isBrief }: { isBrief: boolean },
+) => {
   const active = Object.entries(contract);
   const result =
     active.length > 1
@@ -145,7 +193,10 @@ const formatContract = ({ contract, nextContract }: ClusterStatus) => {
     ([digest, nodes]) =>
       `; pending change to ${digest}, accepted by ${pluralise(nodes.length, 'node')}`,
   );
-  return result.length > 0 ? `contract ${result.join(', ')}${pending.join('')}\n` : '';
+  const isRoutine = result.length === 1 && pending.length === 0;
+  return result.length > 0 && !(isBrief && isRoutine)
+    ? `contract ${result.join(', ')}${pending.join('')}\n`
+    : '';
 };
 
 /** Formats one row for each start-up status, with its nodes. */
@@ -188,10 +239,15 @@ const formatForecasts = (forecasts: readonly NodeForecast[], district: District)
 };
 
 /** Formats the active alarms, each above its reasons. Returns no lines if none is active. */
-const formatAlarms = ({ alarms, nodes }: DistrictStatus, { timing }: District): string[] => {
+const formatAlarms = (
+  { alarms, nodes }: DistrictStatus,
+  { district, isBrief, invocation }: StatusLayout,
+): string[] => {
   if (alarms.length === 0) return [];
-  const running = nodes.filter(({ phi }) => phi < timing.suspicionPhi);
-  const rows = summariseAlarms(alarms, running).flatMap(({ first, alarms, text, reasons }) => {
+  const running = nodes.filter(({ phi }) => phi < district.timing.suspicionPhi);
+  const rows = summariseAlarms(alarms, running, invocation).flatMap((row) => {
+    const { first, alarms, text } = row;
+    const reasons = isBrief ? row.brief : row.reasons;
     const kinds = [...new Set(alarms.map(({ alarm }) => alarm))];
     const subjectsOf = (kind: string) =>
       formatNames(alarms.flatMap(({ alarm, about }) => (alarm === kind && about) || []));

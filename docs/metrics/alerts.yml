@@ -165,7 +165,7 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "The clock of {{ $labels.about }} differs from the district's time"
+          summary: "The clock of {{ $labels.about }} differs from the majority time"
           action: "Check the host's time synchronisation"
       - alert: GreenwaveOrderExpiryInDoubt
         expr: max without (acknowledged) (greenwave_alarm{alarm="orderExpiryInDoubt"}) == 1

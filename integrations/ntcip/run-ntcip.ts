@@ -7,6 +7,7 @@ import { AlarmTracker } from '../../actors/alarms/alarm-tracker.ts';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node-types.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
+import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { stripIntersectionLabels } from '../../protocol/district/numbers.ts';
@@ -191,8 +192,9 @@ const createAlarms = ({ id: node, journal }: NtcipOptions) => {
         active.delete(key);
         tracker.end(alarm, about);
       } else {
-        active.set(key, [alarm, reason, about]);
-        tracker.raise(alarm, reason, about);
+        const cause = createCause(HOST_CAUSE, reason);
+        active.set(key, [alarm, reason, about, cause]);
+        tracker.raise(alarm, reason, about, cause);
       }
     },
     attach: ({ alarms }: GreenwaveNode): void => {

@@ -9,11 +9,15 @@ const raiseFault = ({ node, fault, byMs }: ClockFault) =>
   fault === 'differs'
     ? raise('clockDiffers', {
         about: node,
-        reason: `the clock of ${node} is ${formatClockOffset(byMs)} the district's time; check its time synchronisation`,
+        cause: byMs > 0 ? 'ahead' : 'behind',
+        details: null,
+        reason: `the clock of ${node} is ${formatClockOffset(byMs)} the majority time; check its time synchronisation`,
       })
     : raise('clockJumped', {
         about: node,
-        reason: `the district's time has jumped, and is now ${formatClockOffset(byMs)} what it was; check the time synchronisation`,
+        cause: byMs > 0 ? 'forward' : 'back',
+        details: null,
+        reason: `the majority time has jumped, and is now ${formatClockOffset(byMs)} what it was; check the time synchronisation`,
       });
 
 export const clocksWatcher: Watcher<'clocks', { readonly isComparing: boolean }> = {

@@ -8,7 +8,7 @@ import {
 import { end, raise, type Watcher } from './watcher.ts';
 
 const describeLoss = (status: LossStatus, intersection: string): string =>
-  `${status}: ${describeStartupStatus(status)}, so it shows no green; ${describeRemedy(status, intersection)}`;
+  `${status}: ${describeStartupStatus(status)}, so it shows no green. To end the wait, ${describeRemedy(status, intersection)}`;
 
 export const descriptionWatcher: Watcher<'description', { readonly loss: LossStatus | null }> = {
   initial: { loss: null },
@@ -17,21 +17,24 @@ export const descriptionWatcher: Watcher<'description', { readonly loss: LossSta
       changes: [
         reason === undefined
           ? end('descriptionDiffers', about)
-          : raise('descriptionDiffers', { about, reason }),
+          : raise('descriptionDiffers', { about, cause: 'comparedWithDistrict', reason }),
       ],
     }),
     'startup.changed': ({ status }, { intersection: about }) => {
       if (about === undefined || !mayHaveLostOrder(status))
         return { state: { loss: null }, changes: [end('ordersUnknown', about)] };
       const reason = describeLoss(status, about);
-      return { state: { loss: status }, changes: [raise('ordersUnknown', { about, reason })] };
+      return {
+        state: { loss: status },
+        changes: [raise('ordersUnknown', { about, cause: status, reason })],
+      };
     },
     'startup.held': (_, { id, intersection: about }, { loss }) => {
       if (about === undefined || loss) return undefined;
       const reason =
-        `${id} shows no green until it has compared its file with the district; check its network ` +
+        `${id} shows no green until it has compared its file with the district. Check its network ` +
         `and key, or start it without --wait-for-district if ${about} is a new intersection`;
-      return { changes: [raise('descriptionUnchecked', { about, reason })] };
+      return { changes: [raise('descriptionUnchecked', { about, cause: 'noAnswer', reason })] };
     },
     'orders.checked': (_, { intersection }) => ({
       changes: [end('descriptionUnchecked', intersection)],

@@ -9,7 +9,7 @@ export const keysWatcher: Watcher<'keys'> = {
   on: {
     'wire.revokedKeyUsed': ({ name, host }) => {
       const reason = `a process at ${host} uses the revoked key of ${name}, and is refused: stop it, or give it a new key`;
-      return { changes: [raise('revokedKey', { about: name, reason })] };
+      return { changes: [raise('revokedKey', { about: name, cause: 'keyInUse', reason })] };
     },
   },
 };

@@ -15,7 +15,7 @@ interface Lamps {
  */
 const checkDriver = ({ intersection: about, driverLacksFlash }: NodeView, state: Lamps) =>
   about !== undefined && state.isFlashOrdered && driverLacksFlash
-    ? raise('driverTooOld', { about, reason: describeOldDriver(about) })
+    ? raise('driverTooOld', { about, cause: 'lacksFlash', reason: describeOldDriver(about) })
     : end('driverTooOld', about);
 
 export const lampsWatcher: Watcher<'lamps', Lamps> = {
@@ -26,7 +26,7 @@ export const lampsWatcher: Watcher<'lamps', Lamps> = {
       const hasPrefix = text.startsWith(LATCHED_PREFIX);
       if (!hasPrefix && code !== 'latched') return undefined;
       const reason = hasPrefix ? text.slice(LATCHED_PREFIX.length) : text;
-      return { changes: [raise('lampsLatched', { about, reason })] };
+      return { changes: [raise('lampsLatched', { about, cause: 'latched', reason })] };
     },
     'lamps.shown': ({ lamps }, node) =>
       isActive(node, 'lampsLatched') && !Object.values(lamps).every(isOutOfService)
@@ -35,8 +35,8 @@ export const lampsWatcher: Watcher<'lamps', Lamps> = {
     'lamps.lost': ({ reason, code }, { intersection: about }) => ({
       changes:
         code === undefined
-          ? [raise('lampsLost', { about, reason })]
-          : [end('lampsLost', about), raise('lampsMismatched', { about, reason })],
+          ? [raise('lampsLost', { about, cause: 'disconnected', reason })]
+          : [end('lampsLost', about), raise('lampsMismatched', { about, cause: code, reason })],
     }),
     'lamps.ready': (_, node, state) => ({
       changes: [
@@ -53,7 +53,7 @@ export const lampsWatcher: Watcher<'lamps', Lamps> = {
       if (reason === undefined) return { changes: [end('fallbackUnavailable', about)] };
       // A latch has an alarm of its own.
       if (parseRefusalCode(reason) === 'latched') return undefined;
-      return { changes: [raise('fallbackUnavailable', { about, reason })] };
+      return { changes: [raise('fallbackUnavailable', { about, cause: 'notAccepted', reason })] };
     },
   },
 };

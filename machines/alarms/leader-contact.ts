@@ -37,7 +37,10 @@ export const leaderContactWatcher: Watcher<'leaderContact', Contact> = {
       const reason =
         `the leader ${leader} at ${address} is heard, but does not answer; check that the network and ` +
         'the firewalls of both hosts pass TCP and UDP in both directions, and the MTU';
-      return { state, changes: [raise('leaderUnreachable', { about: node.id, reason })] };
+      return {
+        state,
+        changes: [raise('leaderUnreachable', { about: node.id, cause: 'noResponse', reason })],
+      };
     },
   },
 };

@@ -3,6 +3,7 @@
  * An application's members pass the text on, so it names neither lamps nor commands.
  */
 import { formatNames } from '../../protocol/alarm-rows.ts';
+import type { CauseOf } from '../../protocol/alarm-table.ts';
 import type { VoterStatus } from '../../protocol/quorum-status.ts';
 import type { NodeView } from './watcher.ts';
 
@@ -49,24 +50,34 @@ const describeMissingMajority = (missing: readonly VoterContact[]): string => {
 };
 
 /** @param heard The senders of recent datagrams. */
-export const describeMissingLeader = (node: NodeView, heard: readonly string[]): string => {
+export const explainMissingLeader = (
+  node: NodeView,
+  heard: readonly string[],
+): { readonly cause: CauseOf<'leaderless'>; readonly reason: string } => {
   const voters = readVoterContacts(node, heard);
-  if (voters.length === 0)
-    return 'no member of the cluster is heard; check the network, then the other hosts';
+  if (voters.length === 0) {
+    const reason = 'no member of the cluster is heard; check the network, then the other hosts';
+    return { cause: 'noMembers', reason };
+  }
   const missing = voters.filter(({ isLive }) => !isLive);
-  if (2 * missing.length >= voters.length) return describeMissingMajority(missing);
+  if (2 * missing.length >= voters.length)
+    return { cause: 'majorityMissing', reason: describeMissingMajority(missing) };
   const peers = voters.filter(({ isLive, address }) => isLive && address !== undefined);
-  if (peers.length === 0) return 'the only voter has not elected itself; check its other alarms';
+  if (peers.length === 0) {
+    const reason = 'the only voter has not elected itself; check its other alarms';
+    return { cause: 'soleVoter', reason };
+  }
   const unheard = peers.filter(({ isHeard }) => !isHeard);
   if (unheard.length > 0) {
-    return (
-      `no UDP datagrams arrive from ${formatAddresses(unheard)}; check the firewalls, and that ` +
-      'the network forwards multicast (IGMP snooping needs a querier)'
-    );
+    const reason =
+      `no UDP datagrams arrive from ${formatAddresses(unheard)}. Check the firewalls, and that ` +
+      'the network forwards multicast (IGMP snooping needs a querier)';
+    return { cause: 'datagramsMissing', reason };
   }
   const advice = node.readQuorum()
-    ? 'check that the network and its firewalls pass TCP and UDP in both directions'
-    : 'this node does not know the voters yet: see whether the others report missing voters, then check that the network passes TCP';
+    ? 'Check that the network and its firewalls pass TCP and UDP in both directions'
+    : 'This node does not know the voters yet: see whether the others report missing voters, then check that the network passes TCP';
   const absent = missing.length > 0 ? `; missing voters: ${formatIds(missing)}` : '';
-  return `datagrams arrive from ${formatAddresses(peers)}, but no leader is elected; ${advice}${absent}`;
+  const reason = `datagrams arrive from ${formatAddresses(peers)}, but no leader is elected. ${advice}${absent}`;
+  return { cause: 'electionFails', reason };
 };

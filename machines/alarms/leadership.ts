@@ -9,7 +9,7 @@
  * An alarm is renewed after each timeout, so that its reason follows what the node observes.
  */
 import type { KindOwnedBy } from '../../protocol/alarm-table.ts';
-import { describeMissingLeader } from './leaderless-reason.ts';
+import { explainMissingLeader } from './leaderless-reason.ts';
 import { type Change, end, type NodeView, raise, type Step, type Watcher } from './watcher.ts';
 
 type Kind = KindOwnedBy<'leadership'>;
@@ -62,8 +62,12 @@ export const leadershipWatcher: Watcher<'leadership', Leadership> = {
     'membership.announce': recordSender,
     'genesis.formed': forgetLeader,
     'election.advanced': forgetLeader,
-    'election.lost': ({ reason }, node, state) =>
-      update(node, { ...state, leaderTerm: null }, raise('leaderless', { reason })),
+    'election.lost': ({ reason, code = null }, node, state) =>
+      update(
+        node,
+        { ...state, leaderTerm: null },
+        raise('leaderless', { cause: 'leaderLost', details: code, reason }),
+      ),
     'election.elected': ({ term }, node, state) =>
       update(node, { ...state, leaderTerm: term }, end('leaderless')),
     'replica.appended': ({ commit, index, term, hasUnflushed }, node, known) => {
@@ -74,14 +78,14 @@ export const leadershipWatcher: Watcher<'leadership', Leadership> = {
         : update(node, state);
     },
     'progress.stalled': ({ reason }, { id }) => ({
-      changes: [raise('leaderStalled', { about: id, reason })],
+      changes: [raise('leaderStalled', { about: id, cause: 'steppedDown', reason })],
     }),
     'timekeeper.synced': (_, { id }) => ({ changes: [end('leaderStalled', id)] }),
     timeout: (_, node, state) => {
       const reason = `nothing was committed for ${timeoutMsOf(node) / 1000} s, so commands do not take effect; check the network, the voters and the other alarms`;
       const alarm = state.wait?.hasHadLeader
-        ? raise('commitsStalled', { reason })
-        : raise('leaderless', { reason: describeMissingLeader(node, state.wait?.heard ?? []) });
+        ? raise('commitsStalled', { cause: 'noCommit', reason })
+        : raise('leaderless', explainMissingLeader(node, state.wait?.heard ?? []));
       return update(node, { ...state, wait: null }, alarm);
     },
   },

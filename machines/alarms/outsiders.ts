@@ -6,6 +6,7 @@
  * Another cluster raises one alarm, about its leader if that is heard. The members of a large
  * cluster announce themselves too rarely to be followed one by one.
  */
+import type { CauseOf } from '../../protocol/alarm-table.ts';
 import type { FactOf } from '../../protocol/cluster/event.ts';
 import { endOthers, isActive, type NodeView, raise, type Watcher } from './watcher.ts';
 
@@ -34,24 +35,26 @@ interface Outsiders {
 }
 
 const FIREWALL_ADVICE =
-  'check that the network and the firewalls of both hosts pass UDP and TCP in both directions, ' +
-  'then the log of that node';
+  'Check that the network and the firewalls of both hosts pass UDP and TCP in both directions';
 /** A cluster without a leader may be right not to merge, and only its own nodes can tell. */
 const LEADERLESS =
-  'belongs to another cluster, which has no leader; see whether that node reports missing ' +
+  'belongs to another cluster, which has no leader. See whether that node reports missing ' +
   'voters, then check that the network passes UDP and TCP in both directions';
 
-const describeFault = ({ type, peer, group, leader }: Sighting): string => {
-  const isAnswering = type === 'membership.sighted';
-  if (group === '')
-    return `${isAnswering ? 'has joined no cluster' : 'does not answer'}; ${FIREWALL_ADVICE}`;
-  if (isAnswering && leader === undefined) return LEADERLESS;
+const raiseOutsider = ({ type, peer, host, port, group, leader }: Sighting) => {
+  const report = (cause: CauseOf<'nodeOutsideCluster'>, fault: string) => {
+    const reason = `${peer} at ${host}:${port} is heard, but ${fault}`;
+    return raise('nodeOutsideCluster', { about: peer, cause, reason });
+  };
   const role = leader === peer ? 'leads another cluster' : 'belongs to another cluster';
-  return `${role}, and ${isAnswering ? 'no merge succeeds' : 'does not answer'}; ${FIREWALL_ADVICE}`;
+  if (type === 'wire.unproven') {
+    const prefix = group === '' ? '' : `${role}, and `;
+    return report('noResponse', `${prefix}does not answer. ${FIREWALL_ADVICE}`);
+  }
+  if (group === '') return report('noCluster', `has joined no cluster. ${FIREWALL_ADVICE}`);
+  if (leader === undefined) return report('otherClusterLeaderless', LEADERLESS);
+  return report('otherCluster', `${role}, and no merge succeeds. ${FIREWALL_ADVICE}`);
 };
-
-const describe = (subject: Sighting): string =>
-  `${subject.peer} at ${subject.host}:${subject.port} is heard, but ${describeFault(subject)}`;
 
 const isSilent = ({ timing }: NodeView, silenceMs: number): boolean =>
   silenceMs > SILENT_INTERVALS * timing.announceMs;
@@ -75,12 +78,7 @@ const review = ({ at }: { readonly at: number }, node: NodeView, known: Outsider
   const peers = subjects.map(({ peer }) => peer);
   return {
     state,
-    changes: [
-      ...endOthers(node, 'nodeOutsideCluster', peers),
-      ...subjects.map((one) =>
-        raise('nodeOutsideCluster', { about: one.peer, reason: describe(one) }),
-      ),
-    ],
+    changes: [...endOthers(node, 'nodeOutsideCluster', peers), ...subjects.map(raiseOutsider)],
     timeoutMs: outsiders.length > 0 ? node.timing.announceMs : null,
   };
 };

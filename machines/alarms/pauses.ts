@@ -33,7 +33,10 @@ export const pausesWatcher: Watcher<'pauses', Heartbeats> = {
       const reason =
         `the process of ${node.id} was paused for about ${formatTimeSpan(pause.durationMs)}, and lost the ` +
         'leadership; its event loop was blocked, or its host is overloaded';
-      return { state, changes: [raise('processPaused', { reason })] };
+      return {
+        state,
+        changes: [raise('processPaused', { cause: 'heartbeatLate', details: null, reason })],
+      };
     },
   },
 };

@@ -4,12 +4,23 @@
  * after a power cut. An absent node may only be cut off, so no reason says that it is down.
  */
 
+import type { CauseOf } from '../../protocol/alarm-table.ts';
 import { ALARMS_MAX } from '../../protocol/alarms.ts';
-import { describeFallback, hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
+import { describeLostSignals, hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
+import { orderedLamps } from '../../protocol/cluster/orders.ts';
 import { isRetired, isVacant } from '../../protocol/cluster/roster.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
-import { end, endOthers, type NodeView, type RosterView, raise, type Watcher } from './watcher.ts';
+import {
+  end,
+  endOthers,
+  isActive,
+  type NodeView,
+  type RosterView,
+  raise,
+  type Watcher,
+} from './watcher.ts';
 
 /** Time for a node that has joined a cluster to discover its peers. */
 const DISCOVERY_MS = 10_000;
@@ -58,8 +69,26 @@ const compareNodes = (roster: RosterView, node: NodeView) => {
     .slice(0, ABSENCE_ALARMS_MAX)
     // The failure detector's reason is more specific, until a retirement changes the remedy.
     .filter(([peer]) => !isReported(peer) || hasRetired(roster.state, peer))
-    .map(([about, reason]) => raise('nodeLost', { about, reason }));
+    .map(([about, reason]) =>
+      raise('nodeLost', {
+        about,
+        cause: hasRetired(roster.state, about) ? 'retired' : 'absent',
+        reason,
+      }),
+    );
   return [...endOthers(node, 'nodeLost', [...absent.keys()]), ...raised];
+};
+
+/** Says what in the log may keep an intersection without a node from its fallback cycle. */
+const classifyFallback = (
+  state: RosterView['state'],
+  intersection: Intersection,
+): CauseOf<'fallbackActive'> => {
+  const isHere = (one: { readonly intersection: string }) => one.intersection === intersection.id;
+  const orders = state.orders?.filter(isHere) ?? [];
+  if (nodesOf(intersection).some((peer) => hasRetired(state, peer))) return 'retired';
+  if (orderedLamps(orders) || orders.some(({ order }) => order === 'stage')) return 'order';
+  return state.preemptions?.some(isHere) ? 'preemption' : 'noOverride';
 };
 
 const compareIntersections = ({ state, liveStoreOf }: RosterView, node: NodeView) => {
@@ -68,12 +97,9 @@ const compareIntersections = ({ state, liveStoreOf }: RosterView, node: NodeView
     .filter((one) => nodesOf(one).every((peer) => liveStoreOf(peer) === undefined));
   const raised = orphaned.slice(0, ABSENCE_ALARMS_MAX / 2).map((intersection) => {
     const { id } = intersection;
-    // A node that learns of its retirement makes the signals flash.
-    const condition = nodesOf(intersection).some((peer) => hasRetired(state, peer))
-      ? 'if its node was down when it was retired'
-      : 'if its node is down';
-    const reason = `orders and preemption cannot reach ${id} from there; ${condition}, its ${describeFallback(id)}`;
-    return raise('fallbackActive', { about: id, reason });
+    const cause = classifyFallback(state, intersection);
+    const reason = `remote commands cannot reach ${id}. ${describeLostSignals(cause)}`;
+    return raise('fallbackActive', { about: id, cause, reason });
   });
   const ids = orphaned.map(({ id }) => id);
   return [...endOthers(node, 'fallbackActive', ids), ...raised];
@@ -107,13 +133,20 @@ export const rosterWatcher: Watcher<'roster', Roster> = {
       ...scheduleComparison(state),
       changes: [
         how === 'failed'
-          ? raise('nodeLost', { about: peer, reason: `${reason}; check the network and its host` })
+          ? raise('nodeLost', {
+              about: peer,
+              cause: 'failureDetected',
+              details: null,
+              reason: `${reason}; check the network and its host`,
+            })
           : end('nodeLost', peer),
       ],
     }),
     'replica.restored': (_event, _node, state) => scheduleComparison(state),
-    'replica.committed': ({ command }, _, state) => {
-      if (!/^(district|voters)\./.test(command.kind)) return undefined;
+    'replica.committed': ({ command }, node, state) => {
+      const changesRoster = /^(district|voters)\./.test(command.kind);
+      // Many kinds of command can begin or end an order or a preemption.
+      if (!changesRoster && !isActive(node, 'fallbackActive')) return undefined;
       // While this node was down, the failed peer may have restarted and left gracefully.
       const changes = command.kind === 'district.dismiss' ? [end('nodeLost', command.node)] : [];
       return { ...scheduleComparison(state), changes };
@@ -127,7 +160,7 @@ export const rosterWatcher: Watcher<'roster', Roster> = {
         state.isRetiredElsewhere ||
         store.isRetired ||
         isRetired(roster.state, { node: id, store: store.id })
-          ? raise('nodeRetired', { about: id, reason: RETIRED_REASON })
+          ? raise('nodeRetired', { about: id, cause: 'retired', reason: RETIRED_REASON })
           : end('nodeRetired', id);
       return {
         state,

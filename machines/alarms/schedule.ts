@@ -3,6 +3,7 @@
  * that plan is due. Only the leader's district file decides what runs, so the leader reports. One of
  * an earlier release cannot, so its followers then report the plans that it keeps from running.
  */
+import type { CauseOf } from '../../protocol/alarm-table.ts';
 import { ALARMS_MAX } from '../../protocol/alarms.ts';
 import { findUnsupported, listLacking } from '../../protocol/cluster/features.ts';
 import { createAdoptCommand } from '../../protocol/compatibility/free-plans.ts';
@@ -28,7 +29,7 @@ const PLAN_NAMES_MAX = 5;
 interface Obstacle {
   readonly plan: string;
   readonly about: string;
-  readonly cause: 'earlierRelease' | 'noTiming' | 'unknownPlan';
+  readonly cause: CauseOf<'planUnusable'>;
   readonly reason: string;
 }
 
@@ -48,7 +49,7 @@ const findObstacles = (plan: Plan, { state }: PlanSources, { id }: NodeView): Ob
   return intersectionsOf(state).flatMap((one): Obstacle[] => {
     const problem = (isShared(one) || followsPlan(one)) && findTimingProblem(plan, one);
     if (!problem) return [];
-    const reason = `the scheduled plan ${plan.id} ${problem}, so ${one.id} runs a substitute timing; correct the plan in the district file of ${id}, and restart that node`;
+    const reason = `the scheduled plan ${plan.id} ${problem}, so ${one.id} runs a substitute timing. Correct the plan in the district file of ${id}, and restart that node`;
     return [{ plan: plan.id, about: one.id, cause: 'noTiming', reason }];
   });
 };
@@ -62,7 +63,7 @@ const listObstacles = (sources: PlanSources, node: NodeView): Obstacle[] => {
       plan,
       about: node.intersection ?? node.id,
       cause: 'unknownPlan',
-      reason: `the timetable names the plan ${plan}, which the district file of ${node.id} lacks, so all signals run the default plan in its place; add it, and restart that node`,
+      reason: `the timetable names the plan ${plan}, which the district file of ${node.id} lacks, so all signals run the default plan in its place. Add it, and restart that node`,
     }),
   );
   return [...unknown, ...scheduled.flatMap((plan) => findObstacles(plan, sources, node))];
@@ -105,7 +106,7 @@ export const scheduleWatcher: Watcher<'schedule', Schedule> = {
           PLAN_NAMES_MAX,
         );
         const reason = more.length > 0 ? `${first.reason}. Also affected: ${others}` : first.reason;
-        return raise('planUnusable', { about, reason });
+        return raise('planUnusable', { about, cause: first.cause, reason });
       });
       const changes = [...endOthers(node, 'planUnusable', places), ...raised];
       return { state: { ...state, isReviewDue: false }, changes };

@@ -11,11 +11,11 @@ export const sensorsWatcher: Watcher<'sensors'> = {
   initial: null,
   on: {
     'sensors.failed': ({ sensor, fault, reason = fault }) => ({
-      changes: [raise('sensorFailed', { about: sensor, reason })],
+      changes: [raise('sensorFailed', { about: sensor, cause: fault, reason })],
     }),
     'sensors.restored': ({ sensor }) => ({ changes: [end('sensorFailed', sensor)] }),
     'arrivals.lost': ({ reason }, { intersection }) => ({
-      changes: [raise('sensorsSilent', { about: intersection, reason })],
+      changes: [raise('sensorsSilent', { about: intersection, cause: 'noReadings', reason })],
     }),
     'arrivals.expected': (_, node) => endSilence(node),
     // A source with only push buttons and preemption contacts produces no traffic estimate.

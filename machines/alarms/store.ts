@@ -4,12 +4,14 @@ import { end, raise, type Watcher } from './watcher.ts';
 export const storeWatcher: Watcher<'store'> = {
   initial: null,
   on: {
-    'storage.stalled': ({ reason }) => ({ changes: [raise('storeFailed', { reason })] }),
+    'storage.stalled': ({ reason }) => ({
+      changes: [raise('storeFailed', { cause: 'writesStalled', reason })],
+    }),
     'storage.resumed': () => ({ changes: [end('storeFailed')] }),
     // The leader emits this event too. Only the follower that has the entries raises the alarm.
     'replica.refused': ({ code, peer, reason }, { id }) =>
       code === 'entriesLost' && peer !== id
-        ? { changes: [raise('entriesLost', { reason })] }
+        ? { changes: [raise('entriesLost', { cause: 'leaderStale', details: null, reason })] }
         : undefined,
     'replica.diverged': ({ leaders }) =>
       leaders.length === 0 ? { changes: [end('entriesLost')] } : undefined,

@@ -13,7 +13,7 @@ const describeRefusals = ({ refusedOrders, refused }: Findings): string | undefi
   ];
   if (items.length === 0) return undefined;
   return (
-    'no valid key has signed this, or it has already ended; give the command that should apply, ' +
+    'no valid key has signed this, or it has already ended. Give the command that should apply, ' +
     `and revoke the leader's key if nobody gave this one: ${items.join('; ')}`
   );
 };
@@ -21,7 +21,7 @@ const describeRefusals = ({ refusedOrders, refused }: Findings): string | undefi
 const describeRevoked = ({ revoked }: Findings): string | undefined =>
   revoked.length === 0
     ? undefined
-    : 'it is unsigned or its key is revoked, but it stays in force; check it, then give it again, replace it or end it: ' +
+    : 'it is unsigned or its key is revoked, but it stays in force. Check it, then give it again, replace it or end it: ' +
       revoked.map(formatLogCommand).join('; ');
 
 /** The state holds the latest findings until they are reported. */
@@ -34,13 +34,16 @@ export const verificationWatcher: Watcher<'verification', Findings | null> = {
     }),
     timeout: (_, { intersection: about }, findings) => {
       if (!findings) return undefined;
-      const set = (alarm: 'commandRefused' | 'commandRevoked', reason: string | undefined) =>
-        reason === undefined ? end(alarm, about) : raise(alarm, { about, reason });
+      const [refused, revoked] = [describeRefusals(findings), describeRevoked(findings)];
       return {
         state: null,
         changes: [
-          set('commandRefused', describeRefusals(findings)),
-          set('commandRevoked', describeRevoked(findings)),
+          refused === undefined
+            ? end('commandRefused', about)
+            : raise('commandRefused', { about, cause: 'unverified', reason: refused }),
+          revoked === undefined
+            ? end('commandRevoked', about)
+            : raise('commandRevoked', { about, cause: 'keyRevoked', reason: revoked }),
         ],
       };
     },

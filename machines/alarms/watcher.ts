@@ -6,8 +6,7 @@
  * Watchers are not statecharts, because most have a single mode, and no decision about the cluster
  * or the signals depends on them.
  */
-
-import type { AlarmKind, AlarmOwner, KindOwnedBy } from '../../protocol/alarm-table.ts';
+import type { AlarmKind, AlarmOwner, CauseOf, KindOwnedBy } from '../../protocol/alarm-table.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { BusEvent, Only, Stamped } from '../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../protocol/cluster/log-commands.ts';
@@ -67,7 +66,14 @@ export interface Raise<Kind = AlarmKind> {
   readonly type: 'raise';
   readonly alarm: Kind;
   readonly about?: string | undefined;
+  readonly cause: string;
+  /** What was observed, and then one remedy. */
   readonly reason: string;
+  /**
+   * What distinguishes faults with the same `cause`. An active alarm is reported again if either
+   * changes. Defaults to the reason, so a reason that contains a measurement needs this field.
+   */
+  readonly details?: unknown;
 }
 
 export interface End<Kind = AlarmKind> {
@@ -118,7 +124,7 @@ export const stepWatcher = (
 
 export const raise = <Kind extends AlarmKind>(
   alarm: Kind,
-  fields: Omit<Raise, 'type' | 'alarm'>,
+  fields: Omit<Raise, 'type' | 'alarm'> & { readonly cause: CauseOf<Kind> },
 ): Raise<Kind> => ({ type: 'raise', alarm, ...fields });
 
 export const end = <Kind extends AlarmKind>(alarm: Kind, about?: string): End<Kind> => ({

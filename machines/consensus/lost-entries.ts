@@ -18,7 +18,9 @@
  * that a follower with a restored store detects the rollback before anything is lost. This doubles
  * the state space of the model checker.
  */
+
 import type { Emitted, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { lastIndexOf, lastVoterChangeOf, termAt } from './log.ts';
 import { isFromOtherLeader } from './replica-follower.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
@@ -70,7 +72,7 @@ export const buildLossReport = (index: number, follower: string, leader: string)
   reason:
     `the leader lacks entries up to index ${index} that ${follower} has committed: a store was ` +
     'restored from an old backup. Erase no store. If this lasts, stop ' +
-    `${follower} and run "greenwave recover" on its store`,
+    `${follower} and run ${suggestCommand({ name: 'recover', operands: ['FILE', follower], options: { '--data': 'DIRECTORY' } })} on its host`,
   code: 'entriesLost',
 });
 

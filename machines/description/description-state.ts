@@ -2,11 +2,13 @@
  * Compares the description that a node runs with its file and with the replicated state. Pure helper
  * functions for `description.ts`.
  */
+
 import { listDifferences } from '../../protocol/change/differences.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { isSuperseded } from '../replicated-state/log-replay.ts';
 import {
   type AgreedDescription,
@@ -154,22 +156,23 @@ export const describeDifference = (descriptions: Descriptions): string | null =>
   const { node, file, choice, agreed, compared, objection, refusal } = descriptions;
   // A retired node has an alarm of its own.
   if (objection === 'retired' || descriptions.isRetiredElsewhere) return null;
+  const change = suggestCommand({ name: 'change', operands: [file.id, 'FILE'] });
   if (agreed.isUndecided) {
     return (
       `merged clusters had different files for ${file.id}, so ${node} shows no green; ` +
-      `choose one with "greenwave change ${file.id} FILE"`
+      `choose one with ${change}`
     );
   }
   if (agreed.isDisputed) {
     return (
       `merged clusters had approved different descriptions of ${file.id}, so ${node} ` +
-      `${objection === null ? 'keeps its own' : 'shows no green'}; choose one with "greenwave change ${file.id} FILE"`
+      `${objection === null ? 'keeps its own' : 'shows no green'}; choose one with ${change}`
     );
   }
   // The remedy comes before the difference, because long reasons are truncated.
   const describe = (effect: string, difference: string) =>
-    `the file of ${node} differs from the district, so ${effect}; run ` +
-    `"greenwave change ${file.id} FILE" or restore the file: ${difference}`;
+    `the file of ${node} differs from the district, so ${effect}. Run ` +
+    `${change} or restore the file: ${difference}`;
   if (objection === 'reassigned' && compared) {
     return describe(
       'it shows no green',

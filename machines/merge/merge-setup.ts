@@ -104,7 +104,7 @@ const UNBLOCK_ANNOUNCEMENTS = 4;
 const describeObstacle = (event: Events): string => {
   switch (event.type) {
     case 'membership.sighted':
-      return 'this recovered cluster has no leader: check the network and start its voters; if they are lost, run "greenwave recover" again';
+      return 'this recovered cluster has no leader: check the network and start its voters; if they are lost, repeat the recovery';
     case 'merge.refuse':
       return event.reason;
     default:

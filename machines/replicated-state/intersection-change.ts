@@ -38,6 +38,7 @@ import { checkIntersection, checkPlan } from '../../protocol/district/check-inte
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { greenGroupsOf, isShared, nodesOf } from '../../protocol/district/queries.ts';
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { findFlashOrder } from './flash-intervals.ts';
 import { computeSettlingTimeMs } from './right-of-way.ts';
 import { applyNodeChange, validateNodeChange } from './roster.ts';
@@ -93,7 +94,7 @@ export const validateChange = (
   if (!hasSameWiring(agreed, to) && !change.isMerge && !findFlashOrder(state, id)) {
     problems.push(
       `the signal groups or their wiring change, so ${id} must flash or be dark first: ` +
-        `greenwave order ${id} flash`,
+        suggestCommand({ name: 'order', operands: [id, 'flash'] }),
     );
   }
   return [...problems, ...findOrphanedOrders(state, to)];

@@ -4,8 +4,14 @@
  * each side, such as `n2 and n3 cannot reach n1 and n4, and have no leader`.
  */
 import { formatAlarm, formatNames, type MergedAlarm } from '../alarm-rows.ts';
-import { describeFallback } from '../cabinet/fallback-notice.ts';
-import { describeWait, isWaiting } from '../startup-status.ts';
+import {
+  adviseFlash,
+  describeLostSignals,
+  FALLBACK_EXCEPTIONS,
+} from '../cabinet/fallback-notice.ts';
+import { createAcceptLossCommand, describeWait, isWaiting } from '../startup-status.ts';
+import { completeCommands, type Invocation } from '../suggested-command.ts';
+import { explainAlarm } from './alarm-advice.ts';
 
 /** Maximum number of different reasons that a row lists. */
 const REASONS_MAX = 4;
@@ -20,6 +26,9 @@ export interface AlarmRow {
   /** All alarms of the row. */
   readonly alarms: readonly MergedAlarm[];
   readonly text: string;
+  /** What follows `text` at first sight: what the signals do, and one remedy. */
+  readonly brief: readonly string[];
+  /** Replaces `brief` on request, with every cause and exception. */
   readonly reasons: readonly string[];
 }
 
@@ -30,6 +39,13 @@ export interface RunningNode {
   /** The start-up status, if the view knows it. */
   readonly startup?: string | undefined;
 }
+
+interface Reader {
+  readonly running: readonly RunningNode[];
+  readonly invocation: Invocation;
+}
+
+type Explanations = Pick<AlarmRow, 'brief' | 'reasons'>;
 
 /** The nodes that the same reporters cannot reach, and the alarms that follow from that. */
 interface Outage {
@@ -117,64 +133,116 @@ const explainPartition = (subjects: readonly string[]): string =>
   `${formatNames(subjects)} ${subjects.length === 1 ? 'is' : 'are'} running, so check the network`;
 
 /** A node that waits at start-up may stay outside the cluster although the network works. */
-const explainRunning = (subjects: readonly string[], running: readonly RunningNode[]): string[] => {
+const explainRunning = (subjects: readonly string[], { running, invocation }: Reader): string[] => {
   const waits = running.flatMap(({ node, intersection, startup: status = '' }) =>
     subjects.includes(node) && isWaiting(status)
-      ? [{ node, text: describeWait({ node, status }, intersection ?? undefined) }]
+      ? [{ node, text: describeWait({ node, status }, intersection ?? undefined), intersection }]
       : [],
   );
   const cutOff = subjects.filter((subject) => !waits.some(({ node }) => node === subject));
   return [
     ...(cutOff.length > 0 ? [explainPartition(cutOff)] : []),
-    ...waits.slice(0, REASONS_MAX).map(({ text }) => text),
+    ...waits
+      .slice(0, REASONS_MAX)
+      .map(({ text, intersection }) =>
+        completeCommands(
+          text,
+          intersection ? [createAcceptLossCommand(intersection)] : [],
+          invocation,
+        ),
+      ),
   ];
 };
 
-const explainOutage = (
-  { isPartition, lost, fallbacks }: Outage,
-  running: readonly RunningNode[],
-): string[] => {
-  if (isPartition) return explainRunning(subjectsOf(lost), running);
-  const reasons = [...new Set(lost.flatMap(({ reason }) => reason ?? []))].map((reason) => {
-    const subjects = subjectsOf(lost.filter((alarm) => alarm.reason === reason));
-    const words = reason.split(/[ ,;]/);
-    return subjects.length === lost.length || subjects.every((about) => words.includes(about))
-      ? reason
-      : `${formatNames(subjects)}: ${reason}`;
-  });
+const limitReasons = (reasons: readonly string[]): string[] => {
   const omitted = reasons.length - REASONS_MAX;
-  const fallback =
-    fallbacks.length > 1
-      ? `orders and preemption from there cannot reach ${formatNames(subjectsOf(fallbacks))}; ` +
-        `where the node is down, the ${describeFallback('INTERSECTION')}`
-      : fallbacks[0]?.reason;
-  return [
-    ...reasons.slice(0, REASONS_MAX),
-    ...(omitted > 0 ? [`and ${omitted} more`] : []),
-    ...(fallback === undefined ? [] : [fallback]),
-  ];
+  return [...reasons.slice(0, REASONS_MAX), ...(omitted > 0 ? [`and ${omitted} more`] : [])];
 };
 
-const toOutageRow = (outage: Outage, running: readonly RunningNode[]): AlarmRow => {
-  const { first, lost, fallbacks, isLeaderless, minorityAlarms } = outage;
+/** Lists each reason once, with its nodes unless it applies to all of them or names them. */
+const listLossReasons = (lost: readonly MergedAlarm[]): string[] =>
+  limitReasons(
+    [...new Set(lost.flatMap(({ reason }) => reason ?? []))].map((reason) => {
+      const alarms = lost.filter((alarm) => alarm.reason === reason);
+      const namesNode = alarms.every(({ cause }) => cause === 'absent' || cause === 'retired');
+      return alarms.length === lost.length || namesNode
+        ? reason
+        : `${formatNames(subjectsOf(alarms))}: ${reason}`;
+    }),
+  );
+
+const explainFallbacks = (fallbacks: readonly MergedAlarm[], reader: Reader): Explanations => {
+  const brief = [...new Set(fallbacks.map(({ cause }) => cause))].map((cause) => {
+    const ids = subjectsOf(fallbacks.filter((alarm) => alarm.cause === cause));
+    return `Remote commands cannot reach ${formatNames(ids)}. ${describeLostSignals(cause, ids.length)}`;
+  });
+  const [id, ...others] = subjectsOf(fallbacks);
+  if (id === undefined) return { brief, reasons: [] };
+  const remedy = adviseFlash(others.length > 0 ? 'INTERSECTION' : id, reader.invocation);
+  return { brief, reasons: [...brief, FALLBACK_EXCEPTIONS, remedy] };
+};
+
+const explainLosses = ({ lost, fallbacks }: Outage, reader: Reader): Explanations => {
+  const signals = explainFallbacks(fallbacks, reader);
+  const retired = lost.filter(({ cause }) => cause === 'retired');
+  const silent = subjectsOf(lost.filter((alarm) => !retired.includes(alarm)));
+  const hosts = `the ${silent.length === 1 ? 'host' : 'hosts'} of ${formatNames(silent)}`;
+  return {
+    brief: [
+      ...signals.brief,
+      ...(silent.length > 0 ? [`Check the network and ${hosts}`] : []),
+      ...listLossReasons(retired),
+    ],
+    reasons: [...listLossReasons(lost), ...signals.reasons],
+  };
+};
+
+/**
+ * Lists the reasons of `leaderless` that the lost nodes do not explain, because a majority runs. An
+ * earlier release gives no cause, so its reason is kept.
+ */
+const listElectionFaults = ({ minorityAlarms }: Outage): string[] => {
+  const explained = ['leaderLost', 'noMembers', 'majorityMissing'];
+  const reasons = minorityAlarms.flatMap(({ alarm, cause = '', reason, nodes }) =>
+    alarm === 'leaderless' && reason && !explained.includes(cause)
+      ? `${formatNames(nodes)}: ${reason}`
+      : [],
+  );
+  return limitReasons(reasons);
+};
+
+const toOutageRow = (outage: Outage, reader: Reader): AlarmRow => {
+  const { first, lost, fallbacks, isPartition, isLeaderless, minorityAlarms } = outage;
   const verb = first.nodes.length === 1 ? 'has' : 'have';
   const isPartial = lost.some(({ nodes }) => nodes.length < first.nodes.length);
   const suffix = isLeaderless ? `, and ${verb} no leader` : '';
+  const running = explainRunning(subjectsOf(lost), reader);
+  const { brief, reasons } = isPartition
+    ? { brief: running, reasons: running }
+    : explainLosses(outage, reader);
+  const electionFaults = listElectionFaults(outage);
   return {
     first,
     alarms: [...lost, ...fallbacks, ...minorityAlarms],
     text: `${formatAlarm({ ...first, about: formatNames(subjectsOf(lost)) })}${suffix}`,
+    brief: [...brief, ...electionFaults.slice(0, 1)],
     reasons: [
-      ...explainOutage(outage, running),
+      ...reasons,
+      ...electionFaults,
       ...(isPartial ? ['not every node has reported each of these'] : []),
     ],
   };
 };
 
-const toSingleRow = (first: MergedAlarm, running: readonly RunningNode[]): AlarmRow => {
-  const isRefuted = first.alarm === 'fallbackActive' && isSubjectRunning(first, running);
-  const reason = isRefuted ? explainPartition(['its node']) : first.reason;
-  return { first, alarms: [first], text: formatAlarm(first), reasons: reason ? [reason] : [] };
+const toSingleRow = (first: MergedAlarm, reader: Reader): AlarmRow => {
+  const row = { first, alarms: [first], text: formatAlarm(first) };
+  const isFallback = first.alarm === 'fallbackActive';
+  if (isFallback && !isSubjectRunning(first, reader.running))
+    return { ...row, ...explainFallbacks([first], reader) };
+  const lines = isFallback
+    ? [explainPartition(['its node'])]
+    : explainAlarm(first, reader.invocation);
+  return { ...row, brief: lines, reasons: lines };
 };
 
 /**
@@ -184,11 +252,13 @@ const toSingleRow = (first: MergedAlarm, running: readonly RunningNode[]): Alarm
 export const summariseAlarms = (
   alarms: readonly MergedAlarm[],
   running: readonly RunningNode[] = [],
+  invocation: Invocation = {},
 ): AlarmRow[] => {
-  const outageRows = findOutages(alarms, running).map((outage) => toOutageRow(outage, running));
+  const reader = { running, invocation };
+  const outageRows = findOutages(alarms, running).map((outage) => toOutageRow(outage, reader));
   const rowOf = new Map(outageRows.flatMap((row) => row.alarms.map((alarm) => [alarm, row])));
   return alarms.flatMap((alarm) => {
-    const row = rowOf.get(alarm) ?? toSingleRow(alarm, running);
+    const row = rowOf.get(alarm) ?? toSingleRow(alarm, reader);
     return row.alarms[0] === alarm ? row : [];
   });
 };

@@ -3,7 +3,6 @@
  * once per occurrence. Programs may exit on a warning, so a brief fault must not cause one. A
  * reported fault is passed on again when a new cause has lasted as long.
  */
-import { isSameCause } from '../../protocol/alarms.ts';
 
 /** Several times as long as a bootstrap, an election or a merge takes. */
 export const DURATION_MS = 30_000;
@@ -18,6 +17,8 @@ export interface Fault {
    * left out while there is a fault that names a cause.
    */
   readonly timing: 'immediate' | 'lasting' | 'unexplained';
+  /** Differs exactly if the cause does. A message also differs in its measurements. */
+  readonly cause: string;
   readonly message: string;
 }
 
@@ -26,10 +27,10 @@ interface Occurrence {
   readonly timing: Fault['timing'];
   readonly sinceAt: number;
   readonly lastAt: number;
-  /** The latest message, and since when it has named the same cause. */
-  readonly message: string;
+  /** The latest cause, and since when it has been observed. */
+  readonly cause: string;
   readonly causeSinceAt: number;
-  /** The message that was last passed on. */
+  /** The cause that was last passed on. */
   readonly reported?: string;
 }
 
@@ -37,24 +38,17 @@ export type Occurrences = ReadonlyMap<string, Occurrence>;
 
 const extend = (
   known: Occurrence | undefined,
-  { timing, message }: Fault,
+  { timing, cause }: Fault,
   at: number,
 ): Occurrence => {
   const beganAt = at - DETECTION_MS;
-  const causeSinceAt = known && isSameCause(known.message, message) ? known.causeSinceAt : beganAt;
-  return { sinceAt: beganAt, ...known, timing, lastAt: at, message, causeSinceAt };
+  const causeSinceAt = known?.cause === cause ? known.causeSinceAt : beganAt;
+  return { sinceAt: beganAt, ...known, timing, lastAt: at, cause, causeSinceAt };
 };
 
-const isDue = ({
-  timing,
-  sinceAt,
-  lastAt,
-  message,
-  causeSinceAt,
-  reported,
-}: Occurrence): boolean => {
+const isDue = ({ timing, sinceAt, lastAt, cause, causeSinceAt, reported }: Occurrence): boolean => {
   if (reported === undefined) return timing === 'immediate' || lastAt - sinceAt >= DURATION_MS;
-  const hasNewCause = timing !== 'unexplained' && !isSameCause(reported, message);
+  const hasNewCause = timing !== 'unexplained' && reported !== cause;
   return hasNewCause && lastAt - causeSinceAt >= DURATION_MS;
 };
 
@@ -68,12 +62,12 @@ export const recordFaults = (
   const hasCause = [...occurrences.values(), ...faults].some((one) => one.timing !== 'unexplained');
   const messages: string[] = [];
   for (const fault of faults) {
-    const { key, timing, message } = fault;
+    const { key, timing, cause, message } = fault;
     if (timing === 'unexplained' && hasCause) continue;
     const occurrence = extend(occurrences.get(key), fault, at);
     if (isDue(occurrence)) {
       messages.push(message);
-      occurrences.set(key, { ...occurrence, reported: message });
+      occurrences.set(key, { ...occurrence, reported: cause });
     } else occurrences.set(key, occurrence);
   }
   return { occurrences, messages };

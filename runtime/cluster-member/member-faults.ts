@@ -5,6 +5,7 @@
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
+import type { Explanation } from '../../protocol/alarms.ts';
 import type { Fault } from './fault-reports.ts';
 
 type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
@@ -25,14 +26,17 @@ const TIMING_BY_ALARM: Partial<Record<string, Fault['timing']>> = {
   processPaused: 'immediate',
 } satisfies Partial<Record<AlarmKind, Fault['timing']>>;
 
+const identifyCause = ({ cause, causeDigest }: Explanation = {}): string =>
+  `${cause} ${causeDigest}`;
+
 export const listAlarmFaults = ({ id, alarms }: Node): Fault[] =>
-  alarms.standing().flatMap(({ alarm, about = id, reason }) => {
+  alarms.standing().flatMap(({ alarm, about = id, reason, ...cause }) => {
     const timing = TIMING_BY_ALARM[alarm];
     if (!timing) return [];
     const subject = alarm === 'nodeUnreachable' ? `${id} cannot fully reach ${about}` : id;
     const message =
       alarm === 'processPaused' ? `${reason}. ${PAUSE_ADVICE}` : `${subject}: ${reason}`;
-    return { key: `${alarm} ${about}`, timing, message };
+    return { key: `${alarm} ${about}`, timing, cause: identifyCause(cause), message };
   });
 
 /** @param sinceAt When the member last had a leader. */
@@ -41,24 +45,27 @@ export const describeLeaderless = (
   sinceAt: number,
   now: number,
 ): Fault => {
-  const reasonOf = (kind: AlarmKind) =>
-    alarms.standing().find(({ alarm }) => alarm === kind)?.reason;
+  const find = (kind: AlarmKind) => alarms.standing().find(({ alarm }) => alarm === kind);
+  const [leaderless, mergeBlocked] = [find('leaderless'), find('mergeBlocked')];
   const voters = readQuorumStatus(getSnapshot)?.voters ?? [];
   const missing = voters.filter(({ isLive }) => !isLive);
+  const lacksMajority = missing.length > 0 && 2 * missing.length >= voters.length;
   // A node raises the alarm only once it has a cluster.
-  const cause = reasonOf('leaderless') ?? 'check the network, then the other members';
+  const reason = leaderless?.reason ?? 'check the network, then the other members';
   const sentences = [
-    `${id} has had no leader for ${Math.floor((now - sinceAt) / 1000)} s: ${cause}`,
-    reasonOf('mergeBlocked'),
-    missing.length > 0 && 2 * missing.length >= voters.length && VOTER_ADVICE,
+    `${id} has had no leader for ${Math.floor((now - sinceAt) / 1000)} s: ${reason}`,
+    mergeBlocked?.reason,
+    lacksMajority && VOTER_ADVICE,
   ];
   const message = sentences.filter(Boolean).join('. ');
-  return { key: `leaderless ${sinceAt}`, timing: 'immediate', message };
+  const cause = [identifyCause(leaderless), identifyCause(mergeBlocked), lacksMajority].join();
+  return { key: `leaderless ${sinceAt}`, timing: 'immediate', cause, message };
 };
 
 export const describeLeaderLoss = ({ id }: Node, leader: string): Fault => ({
   key: 'leaderLost',
   timing: 'unexplained',
+  cause: 'leaderLost',
   message:
     `${id} keeps losing leaders that still run, most recently ${leader}; check the network for ` +
     'lost packets, and the members for a blocked event loop or an overloaded host',

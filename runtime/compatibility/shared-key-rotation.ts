@@ -3,6 +3,7 @@
  * it, and remove the old key. Also repairs key files that missed a step.
  */
 
+import { formatCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { readKeyFile, replaceKeyFiles } from '../keys/key-file.ts';
 import { operatorFileOf } from './shared-key-creation.ts';
@@ -85,7 +86,7 @@ const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: st
   const order = isOperatorKeyFile(first.content) ? [other, first.file] : [first.file, other];
   return (
     ': one of them missed a rotation step. List the file that the nodes use first: ' +
-    `greenwave key repair ${order.join(' ')}`
+    formatCommand({ name: 'key repair', operands: order })
   );
 };
 
@@ -108,10 +109,10 @@ const assertComplete = (contents: readonly { file: string; content: KeyFile }[])
   const [first] = contents;
   if (!first?.content.operator || operators.length > 0) return;
   const missing = operatorFileOf(first.file);
-  const all = [...contents.map(({ file }) => file), missing].join(' ');
+  const all = [...contents.map(({ file }) => file), missing];
   throw new OperatorError(
     `the operator key file (${missing}) belongs to the same district but was not specified. ` +
-      `Rotate all files together, or operators will be locked out: greenwave key rotate ${all}`,
+      `Rotate all files together, or operators will be locked out: ${formatCommand({ name: 'key rotate', operands: all })}`,
   );
 };
 

@@ -3,11 +3,13 @@
  * the lamps, the sensors and the local sockets of a cabinet, and `joinCluster` the events of an
  * application. Whatever both need belongs here.
  */
+
 import { realClock } from '../../actors/bus/clock.ts';
 import type { Store } from '../../actors/io/storage.ts';
 import type { NodeFactory, RestartOptions } from '../../actors/node/incarnations.ts';
 import type { GreenwaveNode, NodeOptions } from '../../actors/node/node.ts';
 import type { TimerLag } from '../../cabinet/host/process-metrics.ts';
+import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Transport } from '../../transport/transport.ts';
@@ -161,7 +163,10 @@ const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
       if (event.type === 'membership.duplicate') ended({ why: 'duplicate', reason: event.reason });
     });
     reporter.attach(node);
-    if (store.isSubstitute) node.alarms.raise('storeFailed', `cannot persist its state in ${data}`);
+    if (store.isSubstitute) {
+      const reason = `cannot persist its state in ${data}`;
+      node.alarms.raise('storeFailed', reason, undefined, createCause(HOST_CAUSE, reason));
+    }
     return node;
   };
 };

@@ -1,6 +1,7 @@
 /** Reports the problems of a node's host as warnings, and as alarms of the current incarnation. */
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { type AlarmKind, alarmTable } from '../../protocol/alarm-table.ts';
+import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
 
 export class NodeReporter {
   readonly #warn: (message: string) => void;
@@ -19,7 +20,8 @@ export class NodeReporter {
       if (!this.#alarms) return;
     }
     this.#warn(message);
-    if (alarm !== undefined) this.#alarms?.raise(alarm, message);
+    if (alarm !== undefined)
+      this.#alarms?.raise(alarm, message, undefined, createCause(HOST_CAUSE, message));
   };
 
   /** Raises an alarm, or ends it if there is no reason. */

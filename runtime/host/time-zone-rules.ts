@@ -54,8 +54,8 @@ export const watchTimeZoneRules = (options: TimeZoneWatchOptions): (() => void) 
       if (hostS === undefined || Math.abs(hostS * 1000 - ownMs) < MINUTE_MS) continue;
       const reason =
         `the time zone rules of Node.js give ${formatOffset(ownMs)} for ${timeZone ?? 'the host’s zone'} ` +
-        `${days === 0 ? 'now' : `by ${date}`}, and those of the host give ${formatOffset(hostS * 1000)}; ` +
-        `plans follow Node.js, whose rules have the version ${process.versions['tz']}: update the older of ` +
+        `${days === 0 ? 'now' : `by ${date}`}, and those of the host give ${formatOffset(hostS * 1000)}. ` +
+        `Plans follow Node.js, whose rules have the version ${process.versions['tz']}: update the older of ` +
         'Node.js and tzdata, and restart the node';
       return reason;
     }

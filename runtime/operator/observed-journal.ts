@@ -5,7 +5,7 @@
  */
 import { describeTimeBase } from '../../actors/observability/time-base-line.ts';
 import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
-import { type Alarm, type AlarmChange, isSameCause } from '../../protocol/alarms.ts';
+import { type Alarm, type AlarmChange, explanationOf, isSameCause } from '../../protocol/alarms.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { withoutState } from '../../protocol/cluster/event.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
@@ -160,9 +160,9 @@ export class ObservedJournal {
     const before = this.#alarms.get(node) ?? [];
     this.#alarms.set(node, alarms);
     const writeChange = ({ alarm, about, ...more }: Alarm, change: AlarmChange['standing']) => {
-      const { reason, by } = more;
+      const { by } = more;
       const subject = { alarm, ...(about !== undefined && { about }) };
-      const details = { ...(reason !== undefined && { reason }), ...(by !== undefined && { by }) };
+      const details = { ...explanationOf(more), ...(by !== undefined && { by }) };
       write({ t: wall(), node, kind: 'alarm', standing: change, ...subject, ...details });
     };
     const findAlarm = (list: readonly Alarm[], { alarm, about }: Alarm) =>
@@ -170,7 +170,7 @@ export class ObservedJournal {
     for (const entry of before) if (!findAlarm(alarms, entry)) writeChange(entry, 'ended');
     for (const entry of alarms) {
       const previous = findAlarm(before, entry);
-      if (!previous || !isSameCause(previous.reason, entry.reason)) writeChange(entry, 'raised');
+      if (!previous || !isSameCause(previous, entry)) writeChange(entry, 'raised');
       if (entry.by !== undefined && entry.by !== previous?.by) writeChange(entry, 'acknowledged');
     }
   }

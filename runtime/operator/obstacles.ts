@@ -4,8 +4,13 @@
  * so every remedy for it begins with the network.
  */
 import { formatNames } from '../../protocol/alarm-rows.ts';
-import { describeFallback } from '../../protocol/cabinet/fallback-notice.ts';
+import {
+  adviseFlash,
+  createFlashCommand,
+  describeLostSignals,
+} from '../../protocol/cabinet/fallback-notice.ts';
 import type { LampsStatus } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import { alarmAdvice } from '../../protocol/cluster/alarm-advice.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
@@ -13,7 +18,13 @@ import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';
 import { describeMode } from '../../protocol/control-mode.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
 import { countToleratedFailures } from '../../protocol/quorum-status.ts';
-import { describeRemedy, describeStartupStatus, isWaiting } from '../../protocol/startup-status.ts';
+import {
+  createAcceptLossCommand,
+  describeRemedy,
+  describeStartupStatus,
+  isWaiting,
+} from '../../protocol/startup-status.ts';
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { formatTimeSpan } from '../../protocol/time-span.ts';
 import type { LocalNode } from './end-wait.ts';
 
@@ -137,18 +148,18 @@ const findNoMajority = ({ reports }: Evidence): Obstacle[] => {
   const faulty = lacking.flatMap((one) => (one.cannotWrite || one.hasNewStore ? one.node : []));
   const lost = lacking.flatMap(({ node }) => (faulty.includes(node) ? [] : node));
   const causes = [
-    lost.length > 0 && `it cannot reach ${formatNames(lost)}, which may be cut off or stopped`,
+    lost.length > 0 && `It cannot reach ${formatNames(lost)}, which may be cut off or stopped`,
     faulty.length > 0 && `${formatNames(faulty)} cannot vote, because of a failed or lost store`,
   ];
   const remedies = [
     lost.length > 0 && `Check the network first, and then start ${formatNames(lost)}.`,
     faulty.length > 0 && `Repair ${formatNames(faulty)}.`,
-    'Only if those stores are lost for good, see "greenwave recover --help"',
+    `Only if those stores are lost for good, see ${suggestCommand({ name: 'recover', options: { '--help': true } })}`,
   ];
   return [
     {
       kind: 'noMajority',
-      cause: `${first.node} has no majority of the voters, so no command can be committed from here: ${causes.filter(Boolean).join('; ')}`,
+      cause: `${first.node} has no majority of the voters, so no command can be committed from here. ${causes.filter(Boolean).join('. ')}`,
       remedy: remedies.filter(Boolean).join(' '),
       needsPerson: false,
     },
@@ -206,7 +217,11 @@ const findAtNode = (evidence: Evidence, site: Site, node: string): Obstacle[] =>
   if (isWaiting(startup)) {
     const cause = `${node} is running, but waits with the status ${startup}: ${describeStartupStatus(startup)}`;
     const remedy = `To end the wait, ${describeRemedy(startup, site.id)}`;
-    return [{ kind: 'startUp', cause, remedy, needsPerson: true }];
+    const commands = [createAcceptLossCommand(site.id)];
+    const { alarm } = report?.alarms.find((one) => one.alarm === 'ordersUnknown') ?? {};
+    return [
+      { kind: 'startUp', cause, remedy, needsPerson: true, commands, ...(alarm && { alarm }) },
+    ];
   }
   const lost = findLostNode(evidence, site, node);
   if (!report || (lost.length > 0 && report.at < evidence.nowMs - CURRENT_MS)) return lost;
@@ -236,37 +251,49 @@ const findLostNode = (evidence: Evidence, site: Site, node: string): Obstacle[] 
   if (!alarm && !isStopped && !isSilent?.(node)) return [];
   const subject = `${node} of ${site.id}`;
   const lostForMs = report && alarm ? readWallMs(evidence, report) - alarm.sinceMs : 0;
-  const create = (cause: string, remedy: string): Obstacle[] => [
-    { kind: 'nodeLost', cause, remedy, needsPerson: lostForMs > RECOVERY_MS },
-  ];
-  const fallback = site.hasFallbackCycle ? `. If it is down, the ${describeFallback(site.id)}` : '';
-  if (isStopped) return create(`${subject} has been stopped`, `Start it${fallback}`);
-  if (alarm && (reports.get(node)?.at ?? -Infinity) > nowMs - Math.min(lostForMs, CURRENT_MS)) {
+  const lost = {
+    kind: 'nodeLost',
+    needsPerson: lostForMs > RECOVERY_MS,
+    ...(alarm && { alarm: alarm.alarm }),
+  } as const;
+  const reportedAt = reports.get(node)?.at ?? -Infinity;
+  if (!isStopped && alarm && reportedAt > nowMs - Math.min(lostForMs, CURRENT_MS)) {
     const cause = `${subject} has just responded here, but ${witness} cannot reach it`;
-    return create(cause, 'Check the network between them, and then its node');
+    return [{ ...lost, cause, remedy: 'Check the network between them, and then its node' }];
   }
-  const observed = alarm ? `${witness} cannot reach ${subject}` : `${subject} does not respond`;
-  return create(
-    `${observed}. It may be cut off, stopped or hung`,
-    `Check the network first, and then its node${fallback}`,
+  const silence = alarm ? `${witness} cannot reach ${subject}` : `${subject} does not respond`;
+  const cause = isStopped ? `${subject} has been stopped` : silence;
+  const remedy = isStopped ? 'Start it' : 'Check the network first, and then its node';
+  if (!site.hasFallbackCycle) return [{ ...lost, cause, remedy }];
+  const fallback = report?.alarms.find(
+    (one) => one.alarm === 'fallbackActive' && one.about === site.id,
   );
+  return [
+    {
+      ...lost,
+      cause: `${cause}. ${describeLostSignals(fallback?.cause)}`,
+      remedy: `${remedy}. ${adviseFlash(site.id)}`,
+      commands: [createFlashCommand(site.id)],
+    },
+  ];
 };
 
 const findDriverFaults = ({ alarms }: Report, id: string, wallMs: number): Obstacle[] =>
   alarms.flatMap(({ alarm, reason, sinceMs }): Obstacle | [] => {
     const detail = reason === undefined ? '' : `: ${reason}`;
     if (alarm === 'lampsLatched') {
-      const remedy = `Inspect the signals, and then run "greenwave clear ${id}" at the cabinet, with its district file`;
+      const { remedy, commands } = alarmAdvice.lampsLatched(id);
       const cause = `${id} is latched to flashing${detail}`;
-      return { kind: 'latched', cause, remedy, needsPerson: true };
+      return { kind: 'latched', cause, remedy, needsPerson: true, alarm, commands };
     }
     if (alarm !== 'lampsLost' && alarm !== 'lampsMismatched') return [];
     const isLost = alarm === 'lampsLost';
     return {
       kind: 'driverLost',
       cause: `the node of ${id} ${isLost ? 'has no connection to' : 'cannot use'} its lamp driver${detail}`,
-      remedy: `${isLost ? 'Start or restart the lamp driver' : 'Restart the lamp driver with the node’s file'} at the cabinet`,
+      remedy: alarmAdvice[alarm]().remedy,
       needsPerson: !isLost || wallMs - sinceMs > RECOVERY_MS,
+      alarm,
     };
   });
 
@@ -286,12 +313,14 @@ const findOrders = (
       const leftMs = Math.max(0, Math.ceil((untilMs - wallMs) / 1000) * 1000);
       const end = order.untilMs === undefined ? '' : `, for another ${formatTimeSpan(leftMs)}`;
       const hidden = suspended.map((one) => `; ${formatOrder(one)} is suspended`).join('');
+      const command = { name: 'order', operands: [id, 'normal'] };
       const all = suspended.length > 0 ? 'them' : 'it';
       const check = orderedLamps([order, ...suspended]) ? `If nobody relies on ${all}, end` : 'End';
       return {
         kind: 'order',
         cause: `${id} is under the order ${formatOrder(order)}${end}${hidden}`,
-        remedy: `${check} ${all} with "greenwave order ${id} normal" and the district file`,
+        remedy: `${check} ${all} with ${suggestCommand(command)}`,
+        commands: [command],
         needsPerson: leftMs > WAIT_MS_MAX || suspended.some((one) => one.untilMs === undefined),
       };
     });

@@ -96,7 +96,7 @@ test('the last good store is kept, and its alarm advises erasing nothing', async
     expect.objectContaining({
       alarm: 'entriesLost',
       reason: expect.stringMatching(
-        /Erase no store.*stop n3 and run "greenwave recover" on its store$/,
+        /Erase no store.*stop n3 and run `greenwave recover FILE n3 --data DIRECTORY` on its host$/,
       ),
     }),
   );

@@ -127,8 +127,8 @@ describe('retiring', () => {
 });
 
 test.each([
-  [false, /which is retired/, /if its node was down when it was retired, its signals still cycle/],
-  [true, /^nodeLost: connection refused/, /if its node is down, its signals still cycle/],
+  [false, /which is retired/, /still cycle if the node was down when it was retired/],
+  [true, /^nodeLost: connection refused/, /Its signals should still cycle/],
 ] as const)(
   'the alarms about a lost node depend on whether its retired board was replaced: %s',
   async (isReplaced, lost, fallback) => {

@@ -115,7 +115,9 @@ test('peers raise an alarm during fallback, and a pending order applies when the
     simulation.place('n2').alarms.find(({ alarm }) => alarm === 'fallbackActive');
   simulation.stop('n1');
   await runFor(10_000);
-  expect(findAlarm()?.reason).toContain('orders and preemption cannot reach a1');
+  expect(findAlarm()?.reason).toContain(
+    'remote commands cannot reach a1. Its signals should still cycle',
+  );
   simulation.place('n2').propose({ ...give, order: 'flash' });
   expect((await runFor(60_000)).flashed).toBe(false);
   simulation.restart('n1');

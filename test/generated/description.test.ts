@@ -163,7 +163,7 @@ given('a node', `
   lamps.ready → stays; hasDriver = true
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -186,7 +186,7 @@ given('a node whose file has other wiring', `
       outOfService; comparedAt = 0; hasRestartCause = false
   membership.settled → tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     says description.checked {allowsGreen: false}
 `);
 
@@ -208,7 +208,7 @@ given('a node; lamps.lost, code descriptionMismatch', `
     restart of tracking.restart.pending in 300 ms
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -228,7 +228,7 @@ given('a node; membership.settled', `
     descriptions.compared = 412 characters, digest 84b384140cc33652
   replica.committed → tracking.greens.blocked & tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -239,7 +239,7 @@ given('a node; membership.settled', `
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     says description.checked {allowsGreen: false}
     descriptions.agreed.doubt = reassigned; descriptions.compared = 412 characters, digest
       6b60bb13fe9b24c7; descriptions.objection = reassigned
@@ -255,7 +255,7 @@ given('a node; membership.settled', `
       84b384140cc33652; changeover = {id: second, intersection: x, redMs: 5000, waiting: [b]}
   replica.restored, state a b c a b second (2) → tracking.greens.blocked & tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -269,7 +269,7 @@ given('a node; membership.settled', `
   lamps.ready → stays; hasDriver = true
   node.fileChanged → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -304,7 +304,7 @@ given('a node; node.fileChanged', `
   in unsettled
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
 `);
 
 given('a node; startup.changed', `
@@ -316,7 +316,7 @@ given('a node whose file has other wiring; lamps.lost, code descriptionMismatch'
   in unsettled
   membership.settled → tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     says description.checked {allowsGreen: false}
     hasRestartCause = false
     restart of tracking.restart.pending in 300 ms
@@ -328,12 +328,12 @@ given('a node whose file has other wiring; membership.settled', `
     restart of tracking.restart.pending in 300 ms
   replica.restored → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     descriptions.compared = 412 characters, digest 84b384140cc33652; descriptions.objection =
       differs
   replica.committed → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 6 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 6 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -343,24 +343,24 @@ given('a node whose file has other wiring; membership.settled', `
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.agreed.doubt = reassigned; descriptions.compared = 412 characters, digest
       6b60bb13fe9b24c7; descriptions.objection = reassigned
   replica.restored, state a b c a b first → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     descriptions.agreed.isChangingOver = true; descriptions.compared = 412 characters, digest
       84b384140cc33652; descriptions.objection = differs; changeover = {id: first, intersection: x,
       redMs: 5000, waiting: [b]}
   replica.restored, state a b c a b second → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     descriptions.agreed.isChangingOver = true; descriptions.compared = 412 characters, digest
       84b384140cc33652; descriptions.objection = differs; changeover = {id: second, intersection: x,
       redMs: 5000, waiting: [b]}
   replica.restored, state a b c a b second (2) → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 6 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 6 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -373,7 +373,7 @@ given('a node whose file has other wiring; membership.settled', `
   lamps.ready → stays; hasDriver = true
   node.fileChanged → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -395,7 +395,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled', `
     descriptions.compared = 412 characters, digest 84b384140cc33652
   replica.committed → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -406,7 +406,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled', `
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     says description.checked {allowsGreen: false}
     descriptions.agreed.doubt = reassigned; descriptions.compared = 412 characters, digest
       6b60bb13fe9b24c7; descriptions.objection = reassigned
@@ -422,7 +422,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled', `
       84b384140cc33652; changeover = {id: second, intersection: x, redMs: 5000, waiting: [b]}
   replica.restored, state a b c a b second (2) → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -436,7 +436,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled', `
   lamps.ready → stays; hasDriver = true
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -486,7 +486,7 @@ given('a node; membership.settled; replica.committed', `
   replica.committed → stays
   replica.restored, state a b c a → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.agreed.index = 0; descriptions.agreed.term = 0; descriptions.agreed.doubt =
       reassigned; descriptions.compared.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS:
       12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS:
@@ -518,7 +518,7 @@ given('a node; membership.settled; replica.committed', `
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a b second (2) → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.index = 0; descriptions.agreed.term = 0; descriptions.agreed.isChangingOver
       = true; changeover = {id: second, intersection: x, redMs: 5000, waiting: [b]}
   lamps.shown → stays; display = red
@@ -556,7 +556,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first', `
     descriptions.agreed.isChangingOver = null; changeover = null
   replica.committed → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.intersection.groups = [{id: p,
       kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: q, kind:
       vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: r, kind: vehicle,
@@ -577,7 +577,7 @@ given('a node; membership.settled; replica.restored, state a b c a b second', `
   in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
   replica.restored, state a b c a b second (2) → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -604,7 +604,7 @@ given('a node; membership.settled; replica.restored, state a b c a b second (2)'
     restart of tracking.restart.pending in 300 ms
   replica.committed → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.index = 1;
       descriptions.agreed.term = 1; changeover = null
   replica.restored, state a b c a b second → stays
@@ -654,7 +654,7 @@ given('a node; membership.settled; lamps.ready', `
     clearance of tracking.changeover.red.clearing in 5000 ms
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -665,7 +665,7 @@ given('a node; membership.settled; node.fileChanged', `
   in tracking.greens.allowed & tracking.restart.pending & tracking.changeover.idle
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     restart of tracking.restart.pending in 300 ms
 `);
 
@@ -680,7 +680,7 @@ given('an empty board; membership.settled; lamps.shown', `
   in tracking.greens.allowed & tracking.restart.idle & tracking.changeover.idle
   replica.committed → tracking.greens.blocked & tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
@@ -692,14 +692,14 @@ given('an empty board; membership.settled; lamps.shown', `
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.agreed.doubt = reassigned; descriptions.compared = 412 characters, digest
       6b60bb13fe9b24c7; descriptions.objection = reassigned; descriptions.isWrongFile = true
   replica.restored, state a b c a b second (2) → tracking.greens.blocked & tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
@@ -716,12 +716,12 @@ given('a node whose file has other wiring; lamps.lost, code descriptionMismatch;
   in tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
   replica.restored → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     descriptions.compared = 412 characters, digest 84b384140cc33652; descriptions.objection =
       differs
   replica.committed → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 6 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 6 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -731,19 +731,19 @@ given('a node whose file has other wiring; lamps.lost, code descriptionMismatch;
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a b first → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     descriptions.agreed.isChangingOver = true; descriptions.compared = 412 characters, digest
       84b384140cc33652; descriptions.objection = differs; changeover = {id: first, intersection: x,
       redMs: 5000, waiting: [b]}
   replica.restored, state a b c a b second → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     descriptions.agreed.isChangingOver = true; descriptions.compared = 412 characters, digest
       84b384140cc33652; descriptions.objection = differs; changeover = {id: second, intersection: x,
       redMs: 5000, waiting: [b]}
   replica.restored, state a b c a b second (2) → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 6 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 6 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -757,7 +757,7 @@ given('a node whose file has other wiring; membership.settled; replica.committed
   in tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
   replica.restored → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: node: b → not set, and 3 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: node: b → not set, and 3 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
@@ -778,7 +778,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
     descriptions.agreed.doubt = null; descriptions.compared.node = b; descriptions.objection = null
   replica.committed → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -802,7 +802,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
       intersection: x, redMs: 5000, waiting: [b]}
   replica.restored, state a b c a b second (2) → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -819,7 +819,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
   lamps.ready → stays; hasDriver = true
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -827,7 +827,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
     restart of tracking.restart.pending in 300 ms
   startup.supplied → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.isContradicted = true
   startup.changed → stays; loss = damagedStore
   merge.retired → stays; descriptions.isRetiredElsewhere = true
@@ -837,7 +837,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
   in tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
   replica.committed → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.intersection.groups = [{id: p,
       kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: q, kind:
       vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: r, kind: vehicle,
@@ -888,7 +888,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; lamps.r
     clearance of tracking.changeover.red.clearing in 5000 ms
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -907,7 +907,7 @@ given('a node; membership.settled; replica.committed; replica.restored, state a 
   in tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
   replica.committed → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.index = 1; descriptions.agreed.term = 1; descriptions.agreed.doubt = null;
       descriptions.compared.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -920,7 +920,7 @@ given('a node; membership.settled; replica.restored, state a b c a; node.fileCha
   in tracking.greens.blocked & tracking.restart.pending & tracking.changeover.idle
   replica.restored → tracking.greens.allowed
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     says description.checked {allowsGreen: true}
     descriptions.agreed.doubt = null; descriptions.compared.node = b; descriptions.objection = null
 `);
@@ -940,7 +940,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
     no clearance of tracking.changeover.red.clearing
   replica.committed → tracking.restart.pending & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.intersection.groups = [{id: p,
       kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: q, kind:
       vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: r, kind: vehicle,
@@ -953,7 +953,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
     restart of tracking.restart.pending in 300 ms; no clearance of tracking.changeover.red.clearing
   replica.restored, state a b c a → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.doubt = reassigned;
       descriptions.compared.node = a; descriptions.objection = reassigned; changeover = null
     no clearance of tracking.changeover.red.clearing
@@ -963,7 +963,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
     clearance of tracking.changeover.red.clearing in 5000 ms
   replica.restored, state a b c a b second (2) → tracking.restart.pending & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -979,7 +979,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
   lamps.ready → stays
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -1015,7 +1015,7 @@ given('a node; membership.settled; replica.restored, state a b c a b second; lam
   replica.restored, state a b c a b second → stays
   replica.restored, state a b c a b second (2) → tracking.restart.pending & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -1041,7 +1041,7 @@ given('an empty board; lamps.lost, code descriptionMismatch; membership.settled;
   in tracking.greens.allowed & tracking.restart.pending & tracking.changeover.idle
   replica.committed → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
@@ -1053,14 +1053,14 @@ given('an empty board; lamps.lost, code descriptionMismatch; membership.settled;
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.agreed.doubt = reassigned; descriptions.compared = 412 characters, digest
       6b60bb13fe9b24c7; descriptions.objection = reassigned; descriptions.isWrongFile = true
   replica.restored, state a b c a b second (2) → tracking.greens.blocked
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     says lamps.show {notAfterMs: 60000, timelines: {}, flash: {lamps: red, untilMs: 60000}}
     says description.checked {allowsGreen: false}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
@@ -1085,7 +1085,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
     no clearance of tracking.changeover.red.clearing
   replica.committed → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.intersection.groups = [{id: p,
       kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: q, kind:
       vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: r, kind: vehicle,
@@ -1098,7 +1098,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
     restart of tracking.restart.pending in 300 ms; no clearance of tracking.changeover.red.clearing
   replica.restored, state a b c a → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.doubt = reassigned;
       descriptions.compared.node = a; descriptions.objection = reassigned; changeover = null
     no clearance of tracking.changeover.red.clearing
@@ -1108,7 +1108,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
     clearance of tracking.changeover.red.clearing in 5000 ms
   replica.restored, state a b c a b second (2) → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -1124,7 +1124,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
   lamps.ready → stays
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.file.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -1148,7 +1148,7 @@ given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica
   replica.restored, state a b c a b second → stays
   replica.restored, state a b c a b second (2) → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -1165,7 +1165,7 @@ given('a node; membership.settled; replica.committed; node.fileChanged; wait', `
     restart of tracking.restart.pending in 300 ms
   replica.restored → tracking.greens.allowed & tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     says description.checked {allowsGreen: true}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
@@ -1179,7 +1179,7 @@ given('a node; membership.settled; replica.committed; node.fileChanged; wait', `
   replica.committed → stays
   replica.restored, state a b c a → stays
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.agreed.index = 0; descriptions.agreed.term = 0; descriptions.agreed.doubt =
       reassigned; descriptions.compared.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS:
       12, amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS:
@@ -1188,7 +1188,7 @@ given('a node; membership.settled; replica.committed; node.fileChanged; wait', `
       comparedAt = 300
   replica.restored, state a b c a b first → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
@@ -1201,7 +1201,7 @@ given('a node; membership.settled; replica.committed; node.fileChanged; wait', `
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a b second → tracking.restart.pending
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 3, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 3,
@@ -1235,7 +1235,7 @@ given('a node; membership.settled; replica.restored, state a b c a; node.fileCha
   in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
   replica.restored → tracking.greens.allowed
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     says description.checked {allowsGreen: true}
     descriptions.agreed.doubt = null; descriptions.compared.node = b; descriptions.objection = null;
       comparedAt = 300
@@ -1253,13 +1253,13 @@ given('a node; membership.settled; replica.restored, state a b c a; node.fileCha
     restart of tracking.restart.pending in 300 ms
   replica.restored, state a b c a b first → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.agreed.doubt = null; descriptions.agreed.isChangingOver = true;
       descriptions.compared.node = b; descriptions.objection = null; changeover = {id: first,
       intersection: x, redMs: 5000, waiting: [b]}; comparedAt = 300
   replica.restored, state a b c a b second → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.agreed.doubt = null; descriptions.agreed.isChangingOver = true;
       descriptions.compared.node = b; descriptions.objection = null; changeover = {id: second,
       intersection: x, redMs: 5000, waiting: [b]}; comparedAt = 300
@@ -1295,7 +1295,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
     no retry of tracking.changeover.red.confirming
   replica.committed → tracking.restart.pending & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.intersection.groups = [{id: p,
       kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: q, kind:
       vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4, redClearanceS: 2}, {id: r, kind: vehicle,
@@ -1308,7 +1308,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
     restart of tracking.restart.pending in 300 ms; no retry of tracking.changeover.red.confirming
   replica.restored, state a b c a → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.doubt = reassigned;
       descriptions.compared.node = a; descriptions.objection = reassigned; changeover = null;
       comparedAt = 5000
@@ -1319,7 +1319,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; lamp
       tracking.changeover.red.confirming
   replica.restored, state a b c a b second (2) → tracking.restart.pending & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -1350,7 +1350,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; node
     restart of tracking.restart.pending in 300 ms; no clearance of tracking.changeover.red.clearing
   replica.restored → tracking.greens.allowed & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     says description.checked {allowsGreen: true}
     descriptions.agreed.isChangingOver = null; changeover = null
     no clearance of tracking.changeover.red.clearing
@@ -1368,7 +1368,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; node
     restart of tracking.restart.pending in 300 ms; no clearance of tracking.changeover.red.clearing
   replica.restored, state a b c a → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: x is served by a"}
+      green. Run \`greenwave change x FILE\` or restore the file: x is served by a"}
     descriptions.agreed.isChangingOver = null; descriptions.agreed.doubt = reassigned;
       descriptions.compared.node = a; descriptions.objection = reassigned; changeover = null
     no clearance of tracking.changeover.red.clearing
@@ -1393,7 +1393,7 @@ given('a node; membership.settled; replica.restored, state a b c a b first; node
   lamps.ready → stays
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
   startup.supplied → tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
       green; restore the file, and restart the node with an empty data directory"}
@@ -1409,7 +1409,7 @@ given('a node; membership.settled; replica.restored, state a b c a b second; lam
   in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.red.confirming
   replica.restored, state a b c a b second (2) → tracking.restart.pending & tracking.changeover.idle
     says description.compared {reason: "the file of b differs from the district, so it shows no
-      green; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 4 → 3, and 2 more"}
+      green. Run \`greenwave change x FILE\` or restore the file: p.amberS: 4 → 3, and 2 more"}
     descriptions.agreed.intersection.groups = [{id: p, kind: vehicle, minGreenS: 5, maxGreenS: 12,
       amberS: 4, redClearanceS: 2}, {id: q, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
       redClearanceS: 2}, {id: r, kind: vehicle, minGreenS: 5, maxGreenS: 12, amberS: 4,
@@ -1424,14 +1424,14 @@ given('a node; membership.settled; lamps.ready; node.fileChanged; replica.restor
   in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
   replica.restored, state a b c a b first → tracking.changeover.red.clearing
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.agreed.doubt = null; descriptions.agreed.isChangingOver = true;
       descriptions.compared.node = b; descriptions.objection = null; changeover = {id: first,
       intersection: x, redMs: 5000, waiting: [b]}; timedChange = first
     clearance of tracking.changeover.red.clearing in 5000 ms
   replica.restored, state a b c a b second → tracking.changeover.red.clearing
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
     descriptions.agreed.doubt = null; descriptions.agreed.isChangingOver = true;
       descriptions.compared.node = b; descriptions.objection = null; changeover = {id: second,
       intersection: x, redMs: 5000, waiting: [b]}; timedChange = second
@@ -1450,7 +1450,7 @@ given('an empty board; membership.settled; lamps.ready; node.fileChanged; startu
   in tracking.greens.blocked & tracking.restart.idle & tracking.changeover.idle
   node.fileChanged → stays
     says description.compared {reason: "the file of b differs from the district, so it does not use
-      the file; run \\"greenwave change x FILE\\" or restore the file: p.amberS: 3 → 4, and 2 more"}
+      the file. Run \`greenwave change x FILE\` or restore the file: p.amberS: 3 → 4, and 2 more"}
 `);
 
 given('a node; lamps.lost, code descriptionMismatch; membership.settled; replica.restored, state a b c a b first; lamps.ready; startup.changed', `

@@ -457,7 +457,7 @@ given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true
   in watching
   membership.sighted, group 1.1.a.0 → stays
     says merge.blocked {group: 1.1.a.0, reason: "this recovered cluster has no leader: check the
-      network and start its voters; if they are lost, run \\"greenwave recover\\" again"}
+      network and start its voters; if they are lost, repeat the recovery"}
     says clock.wake {id: merge:unblock, atMs: 20000}
 `);
 

@@ -62,13 +62,14 @@ const usual = {
         id: 'x', cycleS: 6,
         intersections: [
           {
-            id: 'x', cycleS: 6, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+            id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
             splits: [{ stage: 'x', splitS: 1 }],
           },
         ],
         hours: { from: 'a', to: 'x', days: ['x'] },
       },
     ],
+    intersections: ['x'],
   },
   'genesis.formed': {
     type: 'genesis.formed', group: 'g',
@@ -233,6 +234,7 @@ const events = {
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'election.elected, term 3': { ...usual['election.elected'], term: 3 },
   'election.lost, reason r': { ...usual['election.lost'], reason: 'r' },
+  'enrolment.replanned, intersections none': { ...usual['enrolment.replanned'], intersections: [] },
   'enrolment.replanned, plans none': { ...usual['enrolment.replanned'], plans: [] },
   'genesis.formed, no voters': { type: 'genesis.formed', group: 'g' },
   'genesis.formed, voters a b': {
@@ -1106,6 +1108,7 @@ given('a node; genesis.formed', `
 
 given('a node; genesis.formed, no voters', `
   in catchingUp
+  enrolment.replanned, intersections none → stays; planIds = [x]
   enrolment.replanned, plans none → stays; planIds = []
   storage.written, owner other → stays
   replica.propose, command district.dismiss z → stays
@@ -1252,7 +1255,7 @@ given('a node; genesis.formed; election.elected', `
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 1 that a has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
@@ -1503,7 +1506,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open, f
   replica.prepare, commit 1, entries 2 term.open, no ordersInForce, → stays
     says replica.refused {peer: a, reason: "the leader lacks entries up to index 1 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [a]}
     says wire.send {to: a, message: replica.nack {term: 2, index: 1, lost: 1, isMember: true}}
     term = 2; leader = null; staleLeaders = [a]
@@ -1546,6 +1549,7 @@ given('a node; genesis.formed; election.elected × 2', `
 
 given('a node; genesis.formed; election.elected; node.stopping', `
   in draining.waiting
+  enrolment.replanned, intersections none → stays; planIds = [x]
   enrolment.replanned, plans none → stays; planIds = []
   storage.written, ticket 1 → stays; durable = 1; writes = []
   storage.written → stays
@@ -1649,7 +1653,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 1 that a has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
@@ -1743,7 +1747,7 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping', `
   replica.nack, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 1 that a has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
   replica.nack, isMember false, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
@@ -2102,7 +2106,7 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
   replica.nack, index 2, lost 2, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 2 that a has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
   merge.part, store other → stays
 `);
 
@@ -2401,7 +2405,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
     says replica.appended {index: 3, term: 2, matched: 1, commit: 1}
     says replica.refused {peer: c, reason: "the leader lacks entries up to index 1 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [c]}
     says wire.send {to: c, message: replica.nack {term: 3, index: 1, lost: 1, isMember: true}}
     term = 3; leader = null; matched = 1; staleLeaders = [c]
@@ -2409,7 +2413,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
     says replica.appended {index: 3, term: 2, matched: 1, commit: 1}
     says replica.refused {peer: c, reason: "the leader lacks entries up to index 1 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [c]}
     says wire.send {to: c, message: replica.nack {term: 3, index: 1, lost: 1, isMember: true}}
     term = 3; leader = null; matched = 1; staleLeaders = [c]
@@ -2698,7 +2702,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
     says replica.appended {index: 4, term: 2, matched: 1, commit: 1}
     says replica.refused {peer: c, reason: "the leader lacks entries up to index 1 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [c]}
     says wire.send {to: c, message: replica.nack {term: 3, index: 1, lost: 1, isMember: true}}
     term = 3; leader = null; matched = 1; staleLeaders = [c]
@@ -2825,7 +2829,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
     says replica.appended {index: 5, term: 2, matched: 1, commit: 1}
     says replica.refused {peer: c, reason: "the leader lacks entries up to index 4 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [c]}
     says wire.send {to: c, message: replica.nack {term: 3, index: 4, lost: 4, isMember: true}}
     term = 3; leader = null; matched = 1; staleLeaders = [c]
@@ -2950,13 +2954,13 @@ given('a node; genesis.formed, voters b; election.elected; storage.written, tick
   detector.beat, index 1, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 0 that a has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
     says replica.forked
   detector.beat, commit 2, index 2, term 2 → stays
   detector.beat, commit 2, index 2, leader b, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 2 that a has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
     says replica.forked
   detector.beat, commit 1, index 1, leader b, term 1 → stays
     followers.a = {store: sa, match: 0, beatIndex: 1}
@@ -2964,7 +2968,7 @@ given('a node; genesis.formed, voters b; election.elected; storage.written, tick
   replica.nack, index 2, lost 2, term 1 → stays
     says replica.refused {peer: b, reason: "the leader lacks entries up to index 2 that a has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop a and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE a --data DIRECTORY\` on its host", code: entriesLost}
     says replica.forked
 `);
 
@@ -2997,7 +3001,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
   replica.prepare, entries none, from c, no ordersInForce, prevInde → stays
     says replica.refused {peer: c, reason: "the leader lacks entries up to index 4 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [c]}
     says wire.send {to: c, message: replica.nack {term: 3, index: 4, lost: 4, isMember: true}}
     term = 3; leader = null; staleLeaders = [c]
@@ -3011,7 +3015,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
   replica.prepare, entries none, from c, no ordersInForce, prevInde (2) → stays
     says replica.refused {peer: c, reason: "the leader lacks entries up to index 4 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [c]}
     says wire.send {to: c, message: replica.nack {term: 3, index: 4, lost: 4, isMember: true}}
     term = 3; leader = null; staleLeaders = [c]
@@ -3053,7 +3057,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
     says replica.appended {index: 6, term: 2, matched: 5, commit: 5}
     says replica.refused {peer: c, reason: "the leader lacks entries up to index 5 that b has
       committed: a store was restored from an old backup. Erase no store. If this lasts, stop b and
-      run \\"greenwave recover\\" on its store", code: entriesLost}
+      run \`greenwave recover FILE b --data DIRECTORY\` on its host", code: entriesLost}
     says replica.diverged {leaders: [c]}
     says wire.send {to: c, message: replica.nack {term: 3, index: 5, lost: 5, isMember: true}}
     term = 3; leader = null; matched = 5; staleLeaders = [c]

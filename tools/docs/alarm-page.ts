@@ -14,9 +14,9 @@ const SUBJECT_NAMES: Readonly<Record<AlarmDefinition['subject'], string>> = {
 
 export const alarmKinds = (): string =>
   [
-    '| Alarm | About | Severity | RSMP | Meaning | See |\n|---|---|---|---|---|---|',
+    '| Alarm | About | Severity | RSMP | Meaning | Causes | See |\n|---|---|---|---|---|---|---|',
     ...Object.entries(alarmTable).map(
-      ([kind, { subject, severity, rsmp, meaning, see }]) =>
-        `| \`${kind}\` | ${SUBJECT_NAMES[subject]} | ${severity} | ${rsmp} | ${meaning} | ${see} |`,
+      ([kind, { subject, severity, rsmp, meaning, causes, see }]) =>
+        `| \`${kind}\` | ${SUBJECT_NAMES[subject]} | ${severity} | ${rsmp} | ${meaning} | ${causes.map((code) => `\`${code}\``).join(', ')} | ${see} |`,
     ),
   ].join('\n');

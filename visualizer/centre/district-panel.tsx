@@ -1,6 +1,7 @@
 /**
  * The detail panel of one district: its leader, plan, problems, recent events and intersections.
  */
+
 import { useEffect, useRef } from 'preact/hooks';
 import type { DeliveryAlarm } from '../../integrations/nats/centre/city-state.ts';
 import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
@@ -10,6 +11,7 @@ import { isUrgent, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
 import { Icon } from '../elements/icon.tsx';
 import { formatAlarmDetails } from '../model/alarm-rows.ts';
+import { AlarmCauses } from '../views/cluster/alarm-causes.tsx';
 import type { CityModel, ShownDistrict } from './city-model.ts';
 import { formatAge, formatTimestamp } from './city-text.ts';
 import { CONDITION_LABELS } from './district-list.tsx';
@@ -143,6 +145,7 @@ const Alarms = ({ summary, nowMs }: { summary: Summary; nowMs: number }) => {
             <time>{formatTimestamp(row.first.sinceMs, nowMs)}</time>
             <span class={isUrgent(row.first.alarm) ? 'bad' : 'warn'}>{row.text}</span>{' '}
             <span class="faint">{formatAlarmDetails(row)}</span>
+            <AlarmCauses row={row} />
           </li>
         ))}
       </ul>

@@ -12,6 +12,12 @@ export const listAlarmRows = ({
     [...nodes.values()].filter(({ standing }) => standing === 'up'),
   );
 
-/** Returns the text beside a row: who has acknowledged it, or else its reasons. */
-export const formatAlarmDetails = ({ first: { by }, reasons }: AlarmRow): string =>
-  by === undefined ? reasons.join('; ') : `acknowledged by ${by}`;
+const toSentences = (lines: readonly string[]): string => lines.map((line) => `${line}.`).join(' ');
+
+/** Returns the text beside a row: who has acknowledged it, or else its brief explanation. */
+export const formatAlarmDetails = ({ first: { by }, brief }: AlarmRow): string =>
+  by === undefined ? toSentences(brief) : `acknowledged by ${by}`;
+
+/** Returns the causes and exceptions that the text beside a row omits. */
+export const listFurtherReasons = ({ first: { by }, brief, reasons }: AlarmRow): string[] =>
+  reasons.filter((reason) => by !== undefined || !brief.includes(reason));

@@ -2,19 +2,24 @@
  * The active alarms of the district, from the reports that the nodes push. The alarms of a node
  * that has stopped reporting stay active, because nothing is known about their end.
  */
+import { concernsIntersection } from '../../../protocol/alarm-rows.ts';
 import { definitionOf } from '../../../protocol/alarm-table.ts';
 import { applyAlarmChange, type DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
 import { AlarmWatch, type TimedAlarmChange } from '../../../runtime/operator/alarm-watch.ts';
 import { CONTACT_TIMEOUT_MS } from './node-reports.ts';
 
-/** Returns the node at whose intersection an alarm is reported. */
-export const affectedNodeOf = ({
-  alarm,
-  about,
-  node,
-}: Pick<DistrictAlarm, 'alarm' | 'about' | 'node'>): string =>
-  definitionOf(alarm)?.subject === 'peer' ? (about ?? node) : node;
+/** True if an alarm is reported at this intersection. */
+export const isReportedAt = (
+  { alarm, about, node }: Pick<DistrictAlarm, 'alarm' | 'about' | 'node'>,
+  intersection: Intersection,
+): boolean =>
+  concernsIntersection(
+    { alarm, ...(about !== undefined && { about }), nodes: [node] },
+    { id: intersection.id, nodes: nodesOf(intersection) },
+  );
 
 type Report = Pick<InboundMessageOf<'node.alarms'>, 'from' | 'alarms' | 'ended' | 'wallMs'>;
 
@@ -46,16 +51,19 @@ export class ActiveAlarms {
   }
 
   /**
-   * Returns the alarms that concern the given nodes. An alarm from a silent peer is outdated if the
-   * node that it names is reporting.
+   * Returns the alarms that concern an intersection. An alarm from a silent peer is outdated if the
+   * node that it is about is reporting.
    */
-  at(nodes: readonly string[]): DistrictAlarm[] {
-    return this.#alarms.filter((alarm) => {
-      const affected = affectedNodeOf(alarm);
+  at(intersection: Intersection): DistrictAlarm[] {
+    const isOutdated = ({ alarm, about = '', node }: DistrictAlarm) => {
+      const subject = definitionOf(alarm)?.subject;
+      if (this.#isReporting(node)) return false;
+      if (subject === 'peer') return this.#isReporting(about);
       return (
-        nodes.includes(affected) && (this.#isReporting(alarm.node) || !this.#isReporting(affected))
+        subject === 'peerIntersection' && nodesOf(intersection).some((id) => this.#isReporting(id))
       );
-    });
+    };
+    return this.#alarms.filter((alarm) => isReportedAt(alarm, intersection) && !isOutdated(alarm));
   }
 
   /** False for a node of an earlier release, which acknowledges all alarms of a subject at once. */

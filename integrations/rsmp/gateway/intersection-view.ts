@@ -144,7 +144,7 @@ export class IntersectionView {
 
   /** Returns the active alarms that concern this intersection. */
   alarms(): DistrictAlarm[] {
-    return this.#options.alarms.at(nodesOf(this.intersection));
+    return this.#options.alarms.at(this.intersection);
   }
 
   /** Returns the time on the site's clock, which is used for message timestamps. */

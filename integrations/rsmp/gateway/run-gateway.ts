@@ -7,12 +7,11 @@ import { realClock } from '../../../actors/bus/clock.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import { messages } from '../../../protocol/cluster/messages.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
 import type { TimedAlarmChange } from '../../../runtime/operator/alarm-watch.ts';
 import { type JoinOptions, withObserver } from '../../../runtime/operator/observer.ts';
-import { ActiveAlarms, affectedNodeOf } from './active-alarms.ts';
+import { ActiveAlarms, isReportedAt } from './active-alarms.ts';
 import { DistrictAccess } from './district-access.ts';
 import { SiteRunner } from './site-runner.ts';
 import { isReadOnly, type SiteSettings } from './site-settings.ts';
@@ -82,7 +81,7 @@ export const runRsmpGateway = async (
     );
     const reportChange = (change: TimedAlarmChange) =>
       runners
-        .find(({ view }) => nodesOf(view.intersection).includes(affectedNodeOf(change)))
+        .find(({ view }) => isReportedAt(change, view.intersection))
         ?.reportChanges(change.atMs);
     onMessage = (message) => {
       for (const { view } of runners) view.recordMessage(message);

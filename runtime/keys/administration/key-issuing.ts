@@ -3,10 +3,12 @@
  * registry, and an existing file with the same grant counts as done, so a command that was
  * interrupted can be repeated.
  */
+
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Holder, type KeyGrant, SHARED_KEY } from '../../../protocol/cluster/key-records.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
+import { formatCommand } from '../../../protocol/suggested-command.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { makeFolder } from '../../files/system-errors.ts';
 import { Keyring } from '../authentication/keyring.ts';
@@ -144,7 +146,7 @@ export const issueKeys = (
     if (namesake) {
       throw new OperatorError(
         `${request.name} already has a valid key: choose another name, or first run ` +
-          `greenwave key revoke ${labelOf(namesake)}`,
+          formatCommand({ name: 'key revoke', operands: [labelOf(namesake)] }),
       );
     }
     const pair = newKeyPair();

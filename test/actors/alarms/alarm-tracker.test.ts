@@ -6,6 +6,7 @@ import {
   ALARMS_MAX,
   type AlarmChange,
   applyAlarmChange,
+  createCause,
   type DistrictAlarm,
 } from '../../../protocol/alarms.ts';
 
@@ -47,13 +48,29 @@ test.each([
   ['no contact with node-2', 'no contact with node-3', 2],
   ['n2 at 10.0.0.2:6000 is heard', 'n2 at 10.0.0.3:6000 is heard', 2],
   ['n2 at 10.0.0.2:6000 is heard', 'n2 at 10.0.0.2:6001 is heard', 2],
-])('the reason "%s" becomes "%s", with %i raised lines in all', (first, reason, count) => {
+])(
+  'without a cause, the reason "%s" becomes "%s", with %i raised lines in all',
+  (first, reason, count) => {
+    const { alarms, emitted } = createTracker();
+    alarms.raise('leaderless', first);
+    alarms.raise('leaderless', reason);
+    expect(alarms.standing()).toEqual([{ alarm: 'leaderless', reason, sinceMs: 1000 }]);
+    expect(emitted.map(({ standing }) => standing)).toEqual(Array(count).fill('raised'));
+    expect(alarms.ended()).toEqual([]);
+  },
+);
+
+test.each([
+  ['other wording', createCause('a', ['n2']), 1],
+  ['first', createCause('a', ['n3']), 2],
+  ['first', createCause('b', ['n2']), 2],
+  ['first', undefined, 2],
+])('the reason "%s" with the cause %j makes %i raised lines in all', (reason, cause, count) => {
   const { alarms, emitted } = createTracker();
-  alarms.raise('leaderless', first);
-  alarms.raise('leaderless', reason);
-  expect(alarms.standing()).toEqual([{ alarm: 'leaderless', reason, sinceMs: 1000 }]);
-  expect(emitted.map(({ standing }) => standing)).toEqual(Array(count).fill('raised'));
-  expect(alarms.ended()).toEqual([]);
+  alarms.raise('leaderless', 'first', undefined, createCause('a', ['n2']));
+  alarms.raise('leaderless', reason, undefined, cause);
+  expect(alarms.standing()).toEqual([{ alarm: 'leaderless', reason, sinceMs: 1000, ...cause }]);
+  expect(emitted).toHaveLength(count);
 });
 
 test('a full list of alarms still follows their causes', () => {

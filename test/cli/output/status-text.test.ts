@@ -23,10 +23,12 @@ town.node('status').survey(0, { alarms: true });
 await town.advance(100);
 const status = computeStatus(received, town.district);
 
-const format = (shown: typeof status) =>
+const format = (shown: typeof status, layout = {}) =>
   stripVTControlCharacters(
     fitToTerminal(
-      formatStatusLines(shown, { district: town.district, isRejected: false }).join('\n'),
+      formatStatusLines(shown, { district: town.district, isRejected: false, ...layout }).join(
+        '\n',
+      ),
       'stdout',
     ),
   );
@@ -96,14 +98,17 @@ test.each([
 
 test('status ends with one alarm for the nodes that one side of a partition cannot reach', () => {
   const fields = { sinceMs: 0, nodes: ['n1', 'n2'] };
-  const text = format({
-    ...status,
-    alarms: ['4', '5'].flatMap((k) => [
-      { ...fields, alarm: 'nodeLost', about: `n${k}`, reason: 'no heartbeat' },
-      { ...fields, alarm: 'fallbackActive', about: `x${k}` },
-    ]),
-  });
-  expect(text.split('\n').slice(-9, -1)).toEqual([
+  const text = format(
+    {
+      ...status,
+      alarms: ['4', '5'].flatMap((k) => [
+        { ...fields, alarm: 'nodeLost', about: `n${k}`, reason: 'no heartbeat' },
+        { ...fields, alarm: 'fallbackActive', about: `x${k}` },
+      ]),
+    },
+    { isBrief: true },
+  );
+  expect(text.split('\n').slice(-9)).toEqual([
     expect.stringMatching(/^│ n4 +│ \? +│ unreachable /),
     expect.stringMatching(/^│ n5 +│ \? +│ unreachable /),
     expect.stringMatching(/^└/),
@@ -111,8 +116,37 @@ test('status ends with one alarm for the nodes that one side of a partition cann
     'Active alarms',
     expect.stringMatching(/^nodeLost n4 and n5, fallbackActive x4 and x5: since /),
     '  n1 and n2 cannot reach n4 and n5',
-    '  no heartbeat',
+    '  Remote commands cannot reach x4 and x5. Their signals may still cycle',
+    '  Check the network and the hosts of n4 and n5',
   ]);
+});
+
+test('a brief status has only the sections with something wrong or overridden', () => {
+  const sections =
+    /^(Local time|Start-up status|Control mode|Active overrides|Obstacles to commands|contract|Active alarms)/gm;
+  const timeBase = { source: 'leader', localMs: 1 } as const;
+  const usual = {
+    ...status,
+    nodes: status.nodes.map((node) => ({ ...node, timeBase })),
+    obstacles: status.obstacles.filter(({ kind }) => kind === 'order'),
+  };
+  expect(format(usual).match(sections)).toHaveLength(7);
+  expect(format(usual, { isBrief: true }).match(sections)).toEqual([
+    'Active overrides',
+    'Active alarms',
+  ]);
+  const nodes = status.nodes.map((node) => ({ ...node, modeReason: 'misprediction' }));
+  expect(format({ ...status, nodes }, { isBrief: true })).toContain('Control mode');
+});
+
+test.each([true, false])('an alarm and its obstacle give one remedy, if brief is %s', (isBrief) => {
+  const latch = { alarm: 'lampsLatched', about: 'x2', sinceMs: 0 };
+  const reports = new Map([['n2', { at: 0, alarms: [latch] }]]);
+  const site = { id: 'x2', nodes: ['n2'], hasFallbackCycle: false };
+  const obstacles = findObstacles({ nowMs: 0, reports, leader: null }, site);
+  const text = format({ ...status, obstacles, alarms: [{ ...latch, nodes: ['n2'] }] }, { isBrief });
+  expect(text.match(/greenwave clear x2/g)).toHaveLength(1);
+  expect(text.includes('Obstacles to commands')).toBe(!isBrief);
 });
 
 test('the summary names the leader, and as unreachable only nodes that status has not found', () => {

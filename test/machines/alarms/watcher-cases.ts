@@ -8,9 +8,11 @@ import type { watchers } from '../../../machines/alarms/watchers.ts';
 import { buildLossReport } from '../../../machines/consensus/lost-entries.ts';
 import { initialState } from '../../../machines/replicated-state/apply-command.ts';
 import type { ClockFault } from '../../../machines/time-base/majority-time.ts';
+import { SENSOR_FAULTS } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { VACANT } from '../../../protocol/cluster/roster.ts';
 import type { ConfiguredPlan } from '../../../protocol/district/plan.ts';
 import type { VoterStatus } from '../../../protocol/quorum-status.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
@@ -80,7 +82,6 @@ const silent: Input = { type: 'arrivals.lost', reason };
 const held: Input = { type: 'startup.held' };
 const outsider = { peer: 'n2', group: 'b', phase: 'member', host: 'h', port: 6 } as const;
 const revoked: Input = { type: 'wire.revokedKeyUsed', name: 'ann', host: 'h' };
-const vouched: Input = { type: 'detector.vouch', peer: 'n2' };
 
 export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[]>> = {
   clocks: [
@@ -99,6 +100,20 @@ export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[
         5_000,
       ],
       '12 +clockDiffers n2, 22 -clockDiffers n2, 22 +clockJumped n1, 27 -clockJumped n1',
+    ],
+    [
+      'reports a clock again if it errs in the other direction',
+      [
+        { type: 'membership.settled' },
+        clocks({ node: 'n2', fault: 'differs', byMs: 90_000 }),
+        5_000,
+        clocks(
+          { node: 'n2', fault: 'differs', byMs: -90_000 },
+          { node: 'n1', fault: 'jumped', byMs: 60_000 },
+        ),
+        5_000,
+      ],
+      '5 +clockDiffers n2, 10 +clockDiffers n2, 10 +clockJumped n1',
     ],
   ],
   schedule: [
@@ -209,21 +224,12 @@ export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[
   ],
   links: [
     [
-      'passes on the links of the leader',
+      'follows the checks of the links',
       [
         { type: 'progress.unreachable', peer: 'n2', reason },
         { type: 'progress.cleared', peer: 'n2' },
       ],
       '0 +nodeUnreachable n2, 0 -nodeUnreachable n2',
-    ],
-    [
-      'reports a peer that answers only other nodes',
-      [
-        ...[addressed, elected('n3'), committed],
-        ...repeat(6, vouched, 2_000),
-        { type: 'detector.beat', from: 'n2' },
-      ],
-      '10 +nodeUnreachable n2, 12 -nodeUnreachable n2',
     ],
   ],
   pauses: [
@@ -289,6 +295,28 @@ export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[
       '0 +nodeLost n2, 0 -nodeLost n2',
     ],
     [
+      'follows the orders, preemptions and retirements that the log has for a lost node',
+      [
+        roster(['n2']),
+        failed,
+        2_000,
+        ...[
+          { orders: [{ ...flash, intersection: 'x3' }] },
+          { orders: [{ ...flash, intersection: 'x2' }] },
+          { preemptions: [{ id: 'p', intersection: 'x2', group: 'NS', forS: 60 }] },
+          {
+            members: members.map((one) => (one.node === 'n2' ? { ...one, store: VACANT } : one)),
+            retired: [{ node: 'n2', store: 's' }],
+          },
+        ].flatMap((state): Input[] => [
+          roster(['n2'], state),
+          { type: 'replica.committed', command: { kind: 'order.give', ...flash } },
+          2_000,
+        ]),
+      ],
+      '0 +nodeLost n2, 2 +fallbackActive x2, 6 +fallbackActive x2, 8 +fallbackActive x2, 10 +nodeLost n2, 10 +fallbackActive x2',
+    ],
+    [
       'reports the retirement of this node',
       [roster([]), { type: 'merge.retired' }, 2_000],
       '2 +nodeRetired n1',
@@ -348,6 +376,11 @@ export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[
       '0 +lampsLost x1, 0 -lampsLost x1, 0 +lampsMismatched x1, 0 -lampsMismatched x1',
     ],
     [
+      'reports a driver that lacks a feature',
+      [{ type: 'lamps.lost', reason, code: 'missingFeatures' }],
+      '0 +lampsMismatched x1',
+    ],
+    [
       'ends lampsLost when the driver is ready',
       [{ type: 'lamps.lost', reason }, ready],
       '0 +lampsLost x1, 0 -lampsLost x1',
@@ -382,6 +415,11 @@ export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[
         { type: 'sensors.restored', sensor: 'loop' },
       ],
       '0 +sensorFailed loop, 1 -sensorFailed loop',
+    ],
+    [
+      'reports a sensor again if its fault changes',
+      SENSOR_FAULTS.map((fault) => ({ type: 'sensors.failed', sensor: 'loop', fault, reason })),
+      '0 +sensorFailed loop, 0 +sensorFailed loop, 0 +sensorFailed loop',
     ],
     [
       'ends the silence with the next estimate',

@@ -76,7 +76,7 @@ test.each<[string, DistrictAlarm[], string[]]>([
   [
     'a wrong clock',
     raise('clockDiffers', '13', '2'),
-    ['n1 and n3 found that the clock of n2 differs from the district’s time'],
+    ['n1 and n3 found that the clock of n2 differs from the majority time'],
   ],
 ])('the rows for %s name the reporters, and omit no alarm', (_, alarms, texts) => {
   const rows = summarise(alarms);
@@ -85,9 +85,13 @@ test.each<[string, DistrictAlarm[], string[]]>([
 });
 
 test('only a node from which the view has no news may be on its fallback cycle', () => {
-  expect(summarise(lose('1', '23'), '12').map(({ text, reasons }) => [text, ...reasons])).toEqual([
+  expect(summarise(lose('1', '23'), '12').map(({ text, brief }) => [text, ...brief])).toEqual([
     ['n1 cannot reach n2', 'n2 is running, so check the network'],
-    ['n1 cannot reach n3', 'no heartbeat', 'its signals still cycle'],
+    [
+      'n1 cannot reach n3',
+      'Remote commands cannot reach a3. Its signals may still cycle',
+      'Check the network and the host of n3',
+    ],
   ]);
   const [lone] = summarise(raise('fallbackActive', '1', '2'), '2');
   expect(lone?.reasons).toEqual(['its node is running, so check the network']);
@@ -108,10 +112,47 @@ test('the network is not blamed for a node that waits at start-up', () => {
 });
 
 test('a row about several nodes keeps the reason of each', () => {
-  const retired = raise('nodeLost', '1', '3', { reason: 'replace n3, which is retired' });
+  const retired = raise('nodeLost', '1', '3', {
+    cause: 'retired',
+    reason: 'replace n3, which is retired',
+  });
   const [row] = summarise([...raise('nodeLost', '1', '2'), ...retired]);
   expect(row?.reasons).toEqual(['n2: no heartbeat', 'replace n3, which is retired']);
 });
+
+test.each([
+  ['noOverride', 'Its signals should still cycle'],
+  ['order', 'Its signals may not follow the order that the log has for them'],
+  ['preemption', 'Its signals may not follow the preemption that the log has for them'],
+])('a lost node with the cause %s has one statement and one remedy', (cause, signals) => {
+  const [row] = summarise([
+    ...raise('nodeLost', '1', '2'),
+    ...raise('fallbackActive', '1', '2', { cause }),
+  ]);
+  expect(row?.brief).toEqual([
+    `Remote commands cannot reach a2. ${signals}`,
+    'Check the network and the host of n2',
+  ]);
+  expect(row?.reasons.join()).toMatch(/no heartbeat.*latched.*`greenwave flash a2 FILE`/);
+});
+
+test.each([
+  ['electionFails', true],
+  ['datagramsMissing', true],
+  [undefined, true],
+  ['majorityMissing', false],
+])(
+  'a row about a lost node keeps the reason of leaderless with the cause %s: %s',
+  (cause, isKept) => {
+    const fields = { reason: 'check the firewalls', ...(cause && { cause }) };
+    const [row] = summarise([
+      ...lose('12', '3'),
+      ...leaderless('12').map((one) => ({ ...one, ...fields })),
+    ]);
+    expect(row?.brief.includes('n1: check the firewalls')).toBe(isKept);
+    expect(row?.reasons.includes('n2: check the firewalls')).toBe(isKept);
+  },
+);
 
 test('an alarm about a peer belongs to the intersection of the peer', () => {
   const alarms = mergeAlarms([...lose('1', '2'), ...leaderless('1')]);

@@ -23,6 +23,7 @@ const listReports = (
       .map((timing) => ({
         key: timing,
         timing,
+        cause: causeAt?.(second) ?? timing,
         message: `${causeAt?.(second) ?? timing} ${second}`,
       }));
     const result = recordFaults(occurrences, faults, second * 1000);

@@ -157,15 +157,15 @@ test('the district gives way to a fire engine, and shows the failure of its lead
   await runToEnd(kill.replace(/ \d+/, ` ${pid}`));
   await up.waitFor(new RegExp(`^(?!${former})n\\d +\\d+ +a\\d +leader`, 'm'));
   const { screen, output } = await runToEnd(status);
-  expect(screen).toMatch(
-    new RegExp(`^Summary: leader (?!${former})n\\d; ${former} unreachable`, 'm'),
-  );
   // A busy host may cause further alarms and warnings, which take rows of their own.
-  const shown = /file\nSummary.*: nodeLost, fallbackActive\n/.test(screen) ? screen : output;
+  const hasOthers = /^Summary.*: (?!nodeLost, fallbackActive$)/m.test(screen);
+  const shown = hasOthers ? output : screen;
+  if (!hasOthers) expect(screen).not.toContain('Summary');
+  expect(shown).toMatch(new RegExp(`^Cluster .*leader (?!${former})n\\d`, 'm'));
   expect(shown).toMatch(/│ n\d +│ a\d +│ leader/);
   expect(shown).toMatch(new RegExp(`${former} +│ ${intersection} +│ unreachable`));
   expect(shown).toContain(`nodeLost ${former}, fallbackActive ${intersection}`);
-  expect(shown).toContain(`"greenwave flash ${intersection}"`);
+  expect(shown).toContain(`cannot reach ${intersection}. Its signals should still cycle`);
 
   const { page, errors } = await openPrintedUrl(up);
   await expectReplayedElection(page, { cause: 'crash', former, killedMs });

@@ -6,6 +6,7 @@ import { isUrgent } from '../../../protocol/alarm-rows.ts';
 import { formatAlarmDetails, listAlarmRows } from '../../model/alarm-rows.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
+import { AlarmCauses } from './alarm-causes.tsx';
 
 /** More alarms than this are shown in columns, so that all fit. Details then need a hover or a click. */
 const DETAILED_ROWS_MAX = 3;
@@ -31,6 +32,7 @@ export const AlarmList = ({ model, playback }: { model: ViewModel; playback: Pla
                 <strong>{row.text}</strong>
                 <span class="faint">{formatAlarmDetails(row)}</span>
               </button>
+              <AlarmCauses row={row} />
             </li>
           );
         })}

@@ -5,9 +5,10 @@ import { formatAuthor } from '../../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../../protocol/cluster/order-text.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { listAlarmRows } from '../../model/alarm-rows.ts';
+import { formatAlarmDetails, listAlarmRows } from '../../model/alarm-rows.ts';
 import { type DistrictView, listActiveOrders } from '../../model/district-view.ts';
 import { formatExpiry } from '../../view-model/format.ts';
+import { AlarmCauses } from '../cluster/alarm-causes.tsx';
 import { formatClock } from './labels.ts';
 
 /** Returns the alarms that concern an intersection, its nodes or its sensors. */
@@ -33,15 +34,15 @@ export const Notices = ({ district, intersection, alarms }: Props) => {
   const hasLog = [...district.nodes.values()].some(({ commit }) => commit > 0);
   return (
     <ul class="notices">
-      {alarms.map(({ first: { alarm, sinceMs, by }, text, reasons }) => (
-        <li key={alarm + text} class={isUrgent(alarm) ? 'urgent' : 'alarm'}>
+      {alarms.map((row) => (
+        <li key={row.first.alarm + row.text} class={isUrgent(row.first.alarm) ? 'urgent' : 'alarm'}>
           <strong>
-            {isUrgent(alarm) ? 'Urgent alarm' : 'Alarm'}: {text}
+            {isUrgent(row.first.alarm) ? 'Urgent alarm' : 'Alarm'}: {row.text}
           </strong>
           <span>
-            Since {[formatClock(sinceMs), ...reasons].join('; ')}
-            {by !== undefined && `; acknowledged by ${by}`}
+            Since {formatClock(row.first.sinceMs)}: {formatAlarmDetails(row)}
           </span>
+          <AlarmCauses row={row} />
         </li>
       ))}
       {orders.map((order) => (

@@ -57,6 +57,17 @@ test('a peer’s alarm about a node is reported at that node, until only the nod
   expect(codesOf(site)).toEqual([]);
 });
 
+test('the fallback cycle of a lost node is reported at its own intersection only', () => {
+  const site = new SampleSite();
+  site.report({ alarms: [alarmAt('fallbackActive', 'x4')] });
+  expect(codesOf(site)).toEqual([]);
+  site.report({ from: 'n2', alarms: [alarmAt('fallbackActive', 'x1')] });
+  expect(codesOf(site)).toEqual(['A0009']);
+  site.nowMs = 31_000;
+  site.report({});
+  expect(codesOf(site)).toEqual([]);
+});
+
 test('a node that finds no leader raises A0005, and the state of the district is unknown', () => {
   const site = new SampleSite();
   site.state = { voters: [], members: [] };
