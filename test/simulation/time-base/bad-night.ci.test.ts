@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { runBadNights } from './bad-night.ts';
 
 test('the greens end on time through midnight, daylight saving time and random faults', async () => {
-  const { problems, counts } = await runBadNights(1);
+  const { problems, counts, cases } = await runBadNights(6);
   expect(problems).toEqual([]);
-  expect(Math.min(...Object.values(counts))).toBeGreaterThan(0);
+  expect(Math.min(...Object.values({ ...counts, ...cases }))).toBeGreaterThan(0);
 });

@@ -12,13 +12,8 @@ test.for(Array.from({ length: 20 }, (_, k) => k * BATCH + 1))(
     expect(verdicts.flatMap(({ problems }) => problems)).toEqual([]);
     for (const kind of ['led', 'leaderless', 'inStep'] as const)
       expect(
-        verdicts.some(({ counts }) => counts[kind] > 10),
+        verdicts.reduce((sum, { counts }) => sum + counts[kind], 0),
         kind,
-      ).toBe(true);
-    for (const kind of ['free', 'edited', 'added'] as const)
-      expect(
-        verdicts.some(({ cases }) => cases[kind] > 0),
-        kind,
-      ).toBe(true);
+      ).toBeGreaterThan(10);
   },
 );

@@ -63,7 +63,7 @@ interface Host {
   schedule: Schedule;
   scheduleIndex: number;
   rescheduledMs: number;
-  /** The last time at which an alarm, or the leader's file, excused the intersection. */
+  /** The last time at which an alarm, the leader's file or a retirement excused the intersection. */
   excusedMs: number;
   mode?: string;
 }
@@ -270,6 +270,8 @@ const runNight = async (seed: number, timeZone: string, changeMs: number, verdic
       const [host] = followers;
       if (!host || followers.length < 3) return;
       const retirement = { nodes: [], intersections: [`x${host.id.slice(1)}`] };
+      // The retirement ends the current green.
+      host.excusedMs = simulation.now();
       submitAsOperator(simulation, leader.id, buildRetireCommand(state, retirement));
       simulation.at(simulation.now() + OPERATION_MS / 2, () => {
         simulation.kill(host.id);
