@@ -1,4 +1,5 @@
 /** Lists what the mean delay hides, and what could change a reader's mind about a result. */
+import { appendTo } from '../../protocol/collections.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { computeMean } from '../comparison/statistics.ts';
@@ -13,6 +14,7 @@ const APPROACHES_MAX = 10;
 export const listFindingCaveats = (pair: Pair): Content[] =>
   [
     describeControlledLights(pair),
+    describeImport(pair),
     describeFallback(pair),
     ...describeNotRetimed(pair),
     describeFailingApproaches(pair),
@@ -32,6 +34,25 @@ const describeControlledLights = ({ after: { runs } }: Pair): Content => {
   return (
     controlledLights.length < lightCount &&
     `Greenwave controlled ${controlledLights.length} of ${pluralise(lightCount, 'traffic light')}. SUMO ran the rest on the existing program.`
+  );
+};
+
+const describeImport = ({ after: { importWarnings = [] } }: Pair): Content =>
+  importWarnings.length > 0 &&
+  `The import of the signals gave ${pluralise(importWarnings.length, 'warning')}, listed below. Where it changed a stage or a program, “after” differs from “before” in more than its control.`;
+
+/**
+ * Repeats all warnings of the import, not a selection, so that a new kind of change cannot be
+ * missing. Equal warnings of several places are listed once.
+ */
+export const renderImportWarnings = ({ after: { importWarnings = [] } }: Pair): Content => {
+  const locations = new Map<string, string[]>();
+  for (const { location, message } of importWarnings) appendTo(locations, message, location);
+  const items = [...locations].map(
+    ([message, own]) => html`<li>${own.join(', ')}: ${message}</li>`,
+  );
+  return (
+    items.length > 0 && html`<div class="remark">Warnings of the import:<ul>${items}</ul></div>`
   );
 };
 

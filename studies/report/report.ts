@@ -8,7 +8,7 @@ import { pluralise } from '../../runtime/pluralise.ts';
 import { findInvalidReason } from '../comparison/invalid-run.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
 import { renderTimeSpaceElement, type TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
-import { listFindingCaveats } from './caveats.ts';
+import { listFindingCaveats, renderImportWarnings } from './caveats.ts';
 import {
   compare,
   formatChange,
@@ -94,6 +94,7 @@ const renderChapter = (chapter: Chapter, hasSeveral: boolean): Markup => {
   return html`<section id="${id}" class="${hasSeveral && 'new-page'}">
 <h2>${hasSeveral ? `${study.name}: ${after.name}` : 'Results'}</h2>
 ${invalidReason ? renderRefusal(chapter, invalidReason) : renderFinding(chapter, listFindingCaveats(chapter))}
+${renderImportWarnings(chapter)}
 ${!invalidReason && renderActuatedComparison(study.actuatedRuns ?? [], after)}
 ${[...(study.notes ?? []), ...(after.notes ?? [])].map((note) => html`<p class="remark">${note}</p>`)}
 <h3>Conditions</h3>

@@ -3,6 +3,7 @@
 import type { FallbackReason } from '../../integrations/sumo/drive/fallback-time.ts';
 import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
+import type { ImportWarning } from '../../runtime/import/import-result.ts';
 import type { CheckedRun } from '../comparison/invalid-run.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import type { Markup } from './html.ts';
@@ -29,6 +30,8 @@ export interface Variant {
   /** Conditions and remarks in addition to those of the study. */
   readonly conditions?: readonly Condition[];
   readonly notes?: readonly string[];
+  /** The warnings of the import that built the district for this control. */
+  readonly importWarnings?: readonly ImportWarning[];
 }
 
 export type Condition = readonly [name: string, value: string];

@@ -138,6 +138,8 @@ const toStudy = (
   const variants = configurations.map((configuration, k): Variant => {
     const runs = rows.slice(k * seeds.length, (k + 1) * seeds.length);
     const { plan } = runs[0] ?? {};
+    const { keptPrograms = [], importWarnings = [] } = runs[0] ?? {};
+    const isKept = (location: string) => keptPrograms.some(({ light }) => light === location);
     return {
       name: nameConfiguration(configuration),
       runs,
@@ -146,8 +148,10 @@ const toStudy = (
         ...describeControl(configuration, configuration.options, district),
         ...(plan ? [['Signal plan', describePlans(plan)] as const] : []),
       ],
+      // The notes say why a light keeps its program.
+      importWarnings: importWarnings.filter(({ location }) => !isKept(location)),
       notes: [
-        ...describeKeptPrograms(runs[0]?.keptPrograms ?? []),
+        ...describeKeptPrograms(keptPrograms),
         ...listCaveats(configuration, configuration.options, district),
         ...describeAssumptions(relaxable, configuration, configuration.options),
       ],

@@ -37,7 +37,7 @@ export interface Study {
   readonly viewOf?: (file: string) => RecordedRun['view'];
 }
 
-export type RecordedRow = StudyRow & Pick<RecordedResult, 'timeSpace'>;
+export type RecordedRow = StudyRow & Pick<RecordedResult, 'timeSpace' | 'importWarnings'>;
 
 export interface StudyRows {
   /** Ordered by scenario, configuration and seed. */
@@ -90,7 +90,7 @@ export const runStudy = async (study: Study): Promise<StudyRows> => {
       printError(`[${finished}/${runs.length}] ${label}: ${row.meanDelayS.toFixed(1)} s`);
       if (study.json)
         printInOrder(index, JSON.stringify(roundNumbers({ ...row, findings: undefined })));
-      return { ...row, timeSpace: result.timeSpace };
+      return { ...row, timeSpace: result.timeSpace, importWarnings: result.importWarnings };
     });
     const last = study.addsActuatedBaseline && runs.at(-1);
     const own = rows.slice(-seeds.length);

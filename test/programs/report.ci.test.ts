@@ -78,6 +78,23 @@ describe.skipIf(!canRun)('--report', () => {
     expect(readFileSync(report, 'utf8')).not.toContain('Compared with');
   });
 
+  test('of drive repeats the warnings of the import about a changed stage', async () => {
+    const { run, report } = prepare(
+      '<tlLogic id="A0" type="static" programID="unsafe">' +
+        ['GGGrrr', 'yyyrrr', 'rrrGGg', 'rrryyy']
+          .map((half) => `<phase duration="6" state="${half}${half}"/>`)
+          .join('') +
+        '</tlLogic>',
+    );
+    const { stderr } = await run(
+      'drive town.sumocfg --until 30 --warm-up 0 --seeds 1..1 --jobs 1 --report r.html',
+    );
+    const [, warning = ''] =
+      /^warning: (A0 program unsafe: gives green to conflicting)/m.exec(stderr) ?? [];
+    expect(warning).not.toBe('');
+    expect(readFileSync(report, 'utf8').split('<h3>Conditions')[0]).toContain(warning);
+  });
+
   test('of bench-traffic adds the existing program, and has a section for each control', async () => {
     const { run, report } = prepare();
     await run(

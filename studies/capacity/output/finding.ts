@@ -7,7 +7,7 @@ import { describeDisagreement } from '../../corridor/verification-text.ts';
 import { listLossSentences } from './losses.ts';
 import { describeProgression } from './street-table.ts';
 import type { UtdfSummary } from './summary.ts';
-import { describeOmittedTraffic } from './traffic-text.ts';
+import { describeImpossibleMark, describeOmittedTraffic } from './traffic-text.ts';
 
 const PURPOSES = {
   cycle: 'meet the limits on the cycle',
@@ -28,6 +28,7 @@ export const listOutcomeSentences = (
     ...listLossSentences(summary),
     ...describeLostCoordination(summary),
     describeOmittedTraffic(summary),
+    describeImpossibleMark(summary),
     describeUnreadColumns(summary),
     describeProgression(summary),
     !verification && describeBlockingRisk(summary),

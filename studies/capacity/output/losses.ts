@@ -2,8 +2,9 @@
 
 import { formatList } from '../../../protocol/list-text.ts';
 import type { BeforeAndAfter } from '../retime-utdf.ts';
-import { formatBandwidth } from './street-table.ts';
+import { formatBandwidth, markPedestrianDelay } from './street-table.ts';
 import { mapSides, type UtdfSummary } from './summary.ts';
+import { markImpossible } from './traffic-text.ts';
 
 /** A figure has clearly changed if it moves by both this share and its own least amount. */
 const CLEAR_CHANGE = { share: 0.1, seconds: 3, stops: 0.2, meanStops: 0.03 };
@@ -22,8 +23,8 @@ const describeRise = (subject: string, pair: BeforeAndAfter<number> | undefined,
   pair && hasRisen(pair, least) ? [describeChange(subject, pair, least)] : [];
 
 /** Lists the directions that break the rule on progression first, and then the largest loss of band. */
-const listDirectionLosses = ({ streets }: UtdfSummary): string[] =>
-  streets
+const listDirectionLosses = (summary: UtdfSummary): string[] =>
+  summary.streets
     .flatMap((street) =>
       street.directions.map((direction) => {
         const { name, losses } = direction;
@@ -43,7 +44,7 @@ const listDirectionLosses = ({ streets }: UtdfSummary): string[] =>
           ...describe('stops', 'stops rise', CLEAR_CHANGE.stops),
           ...describe('travelTimeS', 'the travel time rises', CLEAR_CHANGE.seconds),
         ];
-        const label = `${street.name}, ${name}`;
+        const label = markImpossible(summary, `${street.name}, ${name}`, street.signals);
         return { label, changes, broken: losses.length, lostS: band.before - band.after };
       }),
     )
@@ -51,18 +52,25 @@ const listDirectionLosses = ({ streets }: UtdfSummary): string[] =>
     .sort((a, b) => b.broken - a.broken || b.lostS - a.lostS)
     .map(({ label, changes }) => `${label}: ${changes.join('; ')}`);
 
-const listMeanLosses = ({ stops, pedestrianDelayS }: UtdfSummary): string[] => [
-  ...describeRise('Stops per vehicle and signal rise', stops, CLEAR_CHANGE.meanStops),
-  ...describeRise('Pedestrian delay rises', pedestrianDelayS, CLEAR_CHANGE.seconds),
+const listMeanLosses = (summary: UtdfSummary): string[] => [
+  ...describeRise('Stops per vehicle and signal rise', summary.stops, CLEAR_CHANGE.meanStops),
+  ...describeRise(
+    `${markPedestrianDelay(summary, 'Pedestrian delay')} rises`,
+    summary.pedestrianDelayS,
+    CLEAR_CHANGE.seconds,
+  ),
 ];
 
 /** The busiest movements come first. */
-const describeFailingMovements = ({ signals }: UtdfSummary): string[] => {
-  const names = signals
+const describeFailingMovements = (summary: UtdfSummary): string[] => {
+  const names = summary.signals
     .flatMap(({ id, laneGroups }) => laneGroups.map((group) => ({ id, ...group })))
     .filter(({ before, after }) => after.levelOfService === 'F' && before.levelOfService !== 'F')
     .sort((a, b) => b.flowVph - a.flowVph)
-    .map(({ id, name, before }) => `${name} at signal ${id} (was ${before.levelOfService})`);
+    .map(
+      ({ id, name, before }) =>
+        `${name} at ${markImpossible(summary, `signal ${id}`, [id])} (was ${before.levelOfService})`,
+    );
   return names.length > 0
     ? [`The level of service falls to F for ${formatList(names, NAMED_MAX)}`]
     : [];

@@ -23,6 +23,7 @@ import {
   describeCounts,
   describeFileVolumes,
   type FileVolumes,
+  markImpossible,
 } from './traffic-text.ts';
 import { groupWarnings, type WarningGroup } from './warnings.ts';
 
@@ -98,7 +99,8 @@ const renderFirstPage = (summary: UtdfSummary, parts: FirstPageParts): Markup =>
   const hasNewOrder = summary.signals.some(({ flags }) =>
     flags.some(({ code }) => code === 'new-order'),
   );
-  const main = streets[summary.streets.findIndex(({ isMain }) => isMain)];
+  const mainIndex = summary.streets.findIndex(({ isMain }) => isMain);
+  const main = streets[mainIndex];
   const leading = summary.streets
     .toSorted((a, b) => Number(b.isMain) - Number(a.isMain))
     .slice(0, FIRST_PAGE_STREETS_MAX);
@@ -111,7 +113,7 @@ const renderFirstPage = (summary: UtdfSummary, parts: FirstPageParts): Markup =>
 <h2>${side === 'after' ? 'Figures, before → after' : 'Figures'}</h2>
 <dl class="figures">${figures.map(([name, value]) => html`<div><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>
 ${leading.length > 0 && renderStreetTable({ ...summary, streets: leading })}
-<h2>Time-space diagram</h2>
+<h2>${markImpossible(summary, 'Time-space diagram', summary.streets[mainIndex]?.signals ?? [])}</h2>
 ${main ? renderDiagram(main, side, { id: 'main-street', isCompact: true }) : html`<p class="note">No street connects two of the chosen signals.</p>`}
 ${renderSignatures([author ?? 'Prepared by', 'Approved by', 'Date'])}`;
 };
@@ -121,14 +123,19 @@ const markOptions = (text = ''): Content =>
   text.split(/(--[a-z][a-z-]*)/).map((part, k) => (k % 2 ? html`<code>${part}</code>` : part));
 
 /** Returns the range of the fixed cycles as a name and a value, if a signal has one. */
-const tabulateCycles = ({ signals }: UtdfSummary): string[][] => {
-  const timed = signals.filter(({ control }) => control !== 'actuated');
+const tabulateCycles = (summary: UtdfSummary): string[][] => {
+  const timed = summary.signals.filter(({ control }) => control !== 'actuated');
   const describe = (side: 'before' | 'after') => {
     const cyclesS = timed.map(({ cycleS }) => cycleS[side]);
     return [...new Set([Math.min(...cyclesS), Math.max(...cyclesS)])].join('–');
   };
   const cycles = { before: describe('before'), after: describe('after') };
-  return timed.length > 0 ? [['Cycle (s)', formatPair(cycles)]] : [];
+  const name = markImpossible(
+    summary,
+    'Cycle (s)',
+    timed.map(({ id }) => id),
+  );
+  return timed.length > 0 ? [[name, formatPair(cycles)]] : [];
 };
 
 const renderStreetTable = (summary: UtdfSummary): Markup =>

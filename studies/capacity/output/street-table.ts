@@ -3,6 +3,7 @@ import { pluralise } from '../../../runtime/pluralise.ts';
 import type { BeforeAndAfter } from '../retime-utdf.ts';
 import type { DirectionResult } from './street-results.ts';
 import { mapSides, type SignalSummary, type UtdfSummary } from './summary.ts';
+import { markImpossible } from './traffic-text.ts';
 
 export const formatPair = ({ before, after }: BeforeAndAfter<string | number>): string =>
   before === after ? `${after}` : `${before} → ${after}`;
@@ -15,12 +16,22 @@ export const formatBandwidth = (bandwidthS: number | undefined): string =>
   bandwidthS === undefined ? '–' : `${Math.floor(10 * bandwidthS + 1e-6) / 10}`;
 
 /** Returns a name and a value for each figure of the whole study. */
-export const tabulateTotals = ({ delayS, stops, pedestrianDelayS }: UtdfSummary): string[][] =>
-  [
+export const tabulateTotals = (summary: UtdfSummary): string[][] => {
+  const { delayS, stops, pedestrianDelayS } = summary;
+  const walking = markPedestrianDelay(summary, 'Pedestrian delay per crossing (s)');
+  return [
     delayS && ['Delay per vehicle and signal (s)', formatNumbers(delayS, 1)],
     stops && ['Stops per vehicle and signal', formatNumbers(stops, 2)],
-    pedestrianDelayS && ['Pedestrian delay per crossing (s)', formatNumbers(pedestrianDelayS, 1)],
+    pedestrianDelayS && [walking, formatNumbers(pedestrianDelayS, 1)],
   ].filter((row) => row !== undefined);
+};
+
+export const markPedestrianDelay = (summary: UtdfSummary, name: string): string =>
+  markImpossible(
+    summary,
+    name,
+    summary.signals.flatMap((one) => (one.pedestrianDelayS ? one.id : [])),
+  );
 
 export const STREET_HEADINGS = [
   'Through traffic',
@@ -30,8 +41,8 @@ export const STREET_HEADINGS = [
   'Bandwidth (s)',
 ];
 
-export const tabulateStreets = ({ streets }: UtdfSummary): string[][] =>
-  streets.flatMap(({ name, directions }) =>
+export const tabulateStreets = (summary: UtdfSummary): string[][] =>
+  summary.streets.flatMap(({ name, signals, directions }) =>
     directions.map((direction) => {
       const format = (key: keyof DirectionResult, digits: number) =>
         formatNumbers(
@@ -39,7 +50,7 @@ export const tabulateStreets = ({ streets }: UtdfSummary): string[][] =>
           digits,
         );
       return [
-        `${name}, ${direction.name}`,
+        markImpossible(summary, `${name}, ${direction.name}`, signals),
         format('delayS', 0),
         format('stops', 1),
         format('travelTimeS', 0),

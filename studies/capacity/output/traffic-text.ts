@@ -17,16 +17,41 @@ export const describeBalance = ({ volumes }: UtdfSummary): string => {
     : `Of the ${readVph} veh/h that were read, ${analysedVph} are in the lane groups, and ${leftOutVph} are left out.`;
 };
 
+const listImpossibleSignals = ({ signals }: UtdfSummary) =>
+  signals.filter(({ kept }) => kept?.code === 'impossible-volume');
+
+const nameSignals = (signals: readonly { readonly id: string }[]): string =>
+  `${signals.length > 1 ? 'signals' : 'signal'} ${formatList(signals.map(({ id }) => id))}`;
+
+/**
+ * Marks the name of a figure that covers the signals `ids`, if one of them has an impossible volume.
+ * The mean delay leaves such a signal out, but a trip along its street cannot.
+ */
+export const markImpossible = (
+  summary: UtdfSummary,
+  name: string,
+  ids: readonly string[],
+): string =>
+  listImpossibleSignals(summary).some(({ id }) => ids.includes(id)) ? `${name} †` : name;
+
+/** Explains the mark of `markImpossible`. */
+export const describeImpossibleMark = (summary: UtdfSummary): string | undefined => {
+  const impossible = listImpossibleSignals(summary);
+  return impossible.length > 0
+    ? `Figures marked † include ${nameSignals(impossible)}, whose volumes are impossible.`
+    : undefined;
+};
+
 /** Says how much of the traffic that was read is outside the mean delay and stops, if any is. */
 export const describeOmittedTraffic = (summary: UtdfSummary): string | undefined => {
   const { readVph, leftOutVph } = summary.volumes;
-  const impossible = summary.signals.filter(({ kept }) => kept?.code === 'impossible-volume');
+  const impossible = listImpossibleSignals(summary);
   const impossibleVph = sumVolumes(
     impossible.flatMap(({ laneGroups }) => laneGroups.flatMap(({ movements }) => movements)),
   );
   const parts = [
     impossibleVph > 0 &&
-      `${impossibleVph} are at ${impossible.length > 1 ? 'signals' : 'signal'} ${formatList(impossible.map(({ id }) => id))}, where a volume exceeds what its lanes can carry`,
+      `${impossibleVph} are at ${nameSignals(impossible)}, where a volume exceeds what its lanes can carry`,
     leftOutVph > 0 && `${leftOutVph} are in no lane group`,
   ].filter(Boolean);
   return summary.delayS && parts.length > 0

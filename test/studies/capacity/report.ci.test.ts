@@ -20,6 +20,22 @@ test('the first page has the finding, the figures and a diagram, and each contro
   expect(rest.match(/<section class="sheet"/g)).toHaveLength(2);
 });
 
+test('the first page marks the figures that include a signal which its mean delay leaves out', () => {
+  const impossible = 'Volume,1,60,140,50,70,140,60,80,9000,40,60,600,60';
+  const [firstPage = ''] = render(keep(street(2, impossible))).split('</header>');
+  expect(firstPage).toContain('Figures marked † include signal 1, whose volumes are impossible.');
+  for (const name of [
+    'per crossing (s)',
+    'Cycle (s)',
+    'eastbound',
+    'westbound',
+    'Time-space diagram',
+  ])
+    expect(firstPage).toContain(`${name} †`);
+  expect(firstPage).not.toContain('and signal (s) †');
+  expect(render(keep(street(2)))).not.toContain('†');
+});
+
 test('a title and an author stay text', () => {
   const report = render(keep(street(1)), { title: '<b>T</b>', author: '"><i>A & B' });
   expect(report).toContain('<h1>&lt;b&gt;T&lt;/b&gt;</h1>');

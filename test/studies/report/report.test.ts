@@ -70,6 +70,20 @@ test.each([
   expect(text).not.toMatch(/NaN|undefined|Infinity|∞/);
 });
 
+test('every warning of the import follows the finding, however many there are', () => {
+  const study = createStudy(createRuns([40, 50]), createRuns([30, 41]));
+  const importWarnings = Array.from({ length: 30 }, (_, k) => ({
+    location: `A${k}`,
+    message: `omits link ${k % 15} from some stages`,
+  }));
+  const after = study.after.map((variant) => ({ ...variant, importWarnings }));
+  const page = renderReport({ title: '', command: [], studies: [{ ...study, after }] });
+  const [finding] = toText(page).split('Conditions');
+  expect(finding).toContain('“after” differs from “before” in more than its control');
+  for (let k = 0; k < 15; k += 1)
+    expect(finding).toContain(`A${k}, A${k + 15}: omits link ${k} from`);
+});
+
 test('approaches, classes and pedestrians that lose are listed despite an overall gain', () => {
   const text = renderText(
     createRuns([60, 62], { people: 5, meanPeopleDelayS: 20 }),
