@@ -6,6 +6,7 @@
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
+import { namesLane } from '../../../protocol/district/queries.ts';
 
 export interface DetectorLogic {
   readonly number: number;
@@ -54,4 +55,5 @@ export const findDetectorLogic = (
 export const findSensorLogic = (
   logics: readonly DetectorLogic[],
   sensor: string,
-): DetectorLogic | undefined => logics.find(({ of }) => sensor.split(/[ ~]/).includes(of));
+): DetectorLogic | undefined =>
+  logics.find(({ of }) => sensor.split(/[ ~]/).some((name) => namesLane(name, of)));

@@ -2,8 +2,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, onTestFinished, test } from 'vitest';
+import { assert, describe, expect, onTestFinished, test } from 'vitest';
 import { readWiring } from '../../../integrations/inputs/wiring/read-wiring.ts';
+import {
+  deriveDetectorLogics,
+  findSensorLogic,
+} from '../../../integrations/rsmp/gateway/detectors.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import { importNode, mainStreet, withRows } from './utdf-fixture.ts';
 
@@ -32,6 +36,14 @@ describe('the lanes of a Synchro file', () => {
   test('have detector channels of their own', () => {
     const { stopLines } = numbersOf(importNode(mainStreet).district).intersections.get('1') ?? {};
     expect(new Set(stopLines?.values()).size).toBe(10);
+  });
+
+  test('give RSMP a detector for a sensor that is named after their approach', () => {
+    const { district, intersection } = importNode(mainStreet);
+    const numbers = numbersOf(district).intersections.get('1');
+    assert(intersection && numbers);
+    const logics = deriveDetectorLogics(intersection, numbers);
+    expect(findSensorLogic(logics, 'stopLine 1.W-10')?.of).toBe('1.W-10_0');
   });
 
   test('are all covered by a loop that a wiring table puts on their approach', () => {
