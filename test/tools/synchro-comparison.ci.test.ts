@@ -1,8 +1,10 @@
 /** The lamps of imported Synchro controllers match their UTDF file, under every kind of plan. */
-import { expect, test } from 'vitest';
+import { assert, expect, test } from 'vitest';
 import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
+import { listTimingPlans } from '../../integrations/synchro/import/timing-plans.ts';
+import { readTables } from '../../integrations/synchro/utdf/tables.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
-import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
+import { judgeController, judgeSecondPlan } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
 import { LEAD_LAG, mainStreet, withRows } from '../integrations/synchro/utdf-fixture.ts';
 
@@ -25,6 +27,20 @@ const leadLag = withRows(
 
 test.each(MODES)('a lead-lag controller keeps its greens, cycle and offset: %s', (mode) => {
   expect(findDeviations(leadLag, leadLag, mode)).toEqual([]);
+});
+
+test('a pretimed controller runs its second plan when that is due, which `fixed` control does not', async () => {
+  const [first = '', second = ''] = [mainStreet, leadLag].map((text) =>
+    text.replace('Control Type,1,3', 'Control Type,1,0\nReferenced To,1,0'),
+  );
+  const plans = [first, second].flatMap((text, k) => listTimingPlans(readTables(text), `plan${k}`));
+  const { district } = importUtdf(first, { name: 'main', plans });
+  const fixed = district.intersections.map((one) => ({ ...one, control: 'fixed' as const }));
+  const [filed] = readFiledControllers(second);
+  assert(filed);
+  expect((await judgeSecondPlan(district, filed)).excessive).toEqual([]);
+  const unplanned = await judgeSecondPlan({ ...district, intersections: fixed }, filed);
+  expect(unplanned.excessive).not.toEqual([]);
 });
 
 test('the comparison notices the greens of another phase order', () => {

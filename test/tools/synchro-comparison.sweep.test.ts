@@ -3,8 +3,12 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
+import { listTimingPlans } from '../../integrations/synchro/import/timing-plans.ts';
+import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
+import { readTables } from '../../integrations/synchro/utdf/tables.ts';
+import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
-import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
+import { judgeController, judgeSecondPlan } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
 import { externalData } from '../external-data.ts';
 
@@ -28,4 +32,24 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
       expect(deviating.map(({ id }) => id)).toEqual(mode === 'fixed' ? [] : exceptions);
     },
   );
+
+  test('the controllers run a second, retimed plan when it is due', {
+    timeout: 1_200_000,
+  }, async () => {
+    const text = readFileSync(tempe, 'utf8');
+    const retimed = retimeUtdf(parseSynchroInput(text), {
+      cycles: { minS: 100, maxS: 100 },
+      breakCoordination: true,
+      name: 'tempe',
+      progression: 'least-delay',
+    }).text;
+    const plans = [text, retimed].flatMap((one, k) => listTimingPlans(readTables(one), `plan${k}`));
+    const { district } = importUtdf(text, { name: 'tempe', plans });
+    const controllers = readFiledControllers(retimed);
+    expect(controllers.filter(({ cycleS }) => cycleS === 100).length).toBeGreaterThan(170);
+    const deviating: string[] = [];
+    for (const filed of controllers)
+      if ((await judgeSecondPlan(district, filed)).excessive.length > 0) deviating.push(filed.id);
+    expect(deviating).toEqual(exceptions);
+  });
 });

@@ -1,29 +1,29 @@
 /**
  * `npm run compare:synchro -- UTDF.csv`: imports a UTDF file, runs every controller in each mode,
- * and compares its greens, cycle and offset with the file. Exits with 1 if an exception has no
- * known reason.
+ * and compares its greens, cycle and offset with the file. With a second file, it imports both,
+ * schedules the second plan and compares with that. Exits with 1 if an exception has no known reason.
  */
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
 import { importSynchro } from '../../integrations/synchro/import/import-synchro.ts';
 import { MODES, TOLERANCE_S } from './timing-comparison.ts';
-import { judgeController } from './timing-exceptions.ts';
+import { judgeController, judgeSecondPlan, type Verdict } from './timing-exceptions.ts';
 import { readFiledControllers } from './utdf-reader.ts';
 
 const command = new Command('compare:synchro')
   .description('Compares the lamps of imported controllers with their UTDF file.')
   .argument('<utdf>', 'comma-separated UTDF file with one timing plan')
+  .argument('[second]', 'the same network with another timing, to be started by a timetable')
   .option('--only <ids...>', 'controllers to compare (default: all)')
   .parse();
 const { only } = command.opts<{ only?: string[] }>();
-const [utdf = ''] = command.args;
-const { district } = await importSynchro(utdf);
-const controllers = readFiledControllers(readFileSync(utdf, 'utf8')).filter(
+const [utdf = '', second] = command.args;
+const { district } = await importSynchro(utdf, { planFiles: second ? [second] : [] });
+const controllers = readFiledControllers(readFileSync(second ?? utdf, 'utf8')).filter(
   ({ id }) => only?.includes(id) ?? true,
 );
 
-for (const mode of MODES) {
-  const verdicts = controllers.map((filed) => judgeController(district, filed, mode));
+const print = (mode: string, verdicts: readonly Verdict[]): void => {
   const matching = verdicts.filter(({ excessive }) => excessive.length === 0);
   const errorsS = matching.flatMap(({ deviations }) => deviations.map(({ errorS }) => errorS));
   console.log(
@@ -35,4 +35,16 @@ for (const mode of MODES) {
     console.log(`  ${id}: ${reason ?? `unexplained: ${details.join(', ')}`}`);
     if (reason === undefined) process.exitCode = 1;
   }
+};
+
+if (second === undefined) {
+  for (const mode of MODES)
+    print(
+      mode,
+      controllers.map((filed) => judgeController(district, filed, mode)),
+    );
+} else {
+  const verdicts: Verdict[] = [];
+  for (const filed of controllers) verdicts.push(await judgeSecondPlan(district, filed));
+  print('second plan, scheduled', verdicts);
 }

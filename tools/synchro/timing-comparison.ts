@@ -20,6 +20,7 @@ export const TOLERANCE_S = 1;
 /** A controller that starts with `stageAfterFlash` can need several cycles to synchronise. */
 const WARM_UP_CYCLES = 5;
 const COMPARED_CYCLES = 2;
+export const RUN_CYCLES = WARM_UP_CYCLES + COMPARED_CYCLES + 1;
 const QUEUE_VEHICLES = 10;
 
 export interface Deviation {
@@ -29,6 +30,14 @@ export interface Deviation {
   readonly errorS: number;
 }
 
+export interface LampRun {
+  readonly changes: readonly LampChange[];
+  readonly violations: readonly string[];
+}
+
+/** The result for a controller that the import has skipped. */
+export const NOT_IMPORTED = [{ subject: 'import', errorS: Number.POSITIVE_INFINITY }];
+
 /** Runs one controller, and returns the deviation of every green, the cycle and the offset. */
 export const compareTiming = (
   district: DistrictFile,
@@ -36,8 +45,15 @@ export const compareTiming = (
   mode: Mode,
 ): Deviation[] => {
   const intersection = district.intersections.find(({ id }) => id === filed.id);
-  if (!intersection) return [{ subject: 'import', errorS: Number.POSITIVE_INFINITY }];
-  const { changes, violations } = run(district, { filed, intersection }, mode);
+  if (!intersection) return NOT_IMPORTED;
+  return compareLamps(run(district, { filed, intersection }, mode), filed, intersection);
+};
+
+export const compareLamps = (
+  { changes, violations }: LampRun,
+  filed: FiledController,
+  intersection: Intersection,
+): Deviation[] => {
   const signals = listSignals(filed, intersection).map((signal) => ({
     ...signal,
     shown: findShownGreens(changes, signal, filed.cycleS),
@@ -64,7 +80,7 @@ const run = (
 ) => {
   const control = mode === 'fixed' ? 'fixed' : 'coordinated';
   const bench = startBench(district, filed.id, control);
-  const endS = (WARM_UP_CYCLES + COMPARED_CYCLES + 1) * filed.cycleS;
+  const endS = RUN_CYCLES * filed.cycleS;
   for (let atS = 1; mode === 'coordinated, constant queues' && atS < endS; atS += 1) {
     bench.clock.run(atS * 1000);
     bench.send({ type: 'sensors.read', ...reportQueues(intersection, bench.driver.lamps()) });

@@ -1,10 +1,13 @@
 /** Compares a controller in one mode, and explains the kinds of deviation that are understood. */
 import type { DistrictFile } from '../../protocol/district/district.ts';
+import { runScheduled } from './scheduled-run.ts';
 import {
+  compareLamps,
   compareTiming,
   type Deviation,
   listPhasesWithoutVehicles,
   type Mode,
+  NOT_IMPORTED,
   TOLERANCE_S,
 } from './timing-comparison.ts';
 import type { FiledController } from './utdf-reader.ts';
@@ -22,10 +25,31 @@ export const judgeController = (
   district: DistrictFile,
   filed: FiledController,
   mode: Mode,
+): Verdict =>
+  toVerdict(
+    filed,
+    compareTiming(district, filed, mode),
+    mode === 'fixed' ? undefined : explain(filed),
+  );
+
+/** Compares the lamps with `filed` after a timetable has started the district's second plan. */
+export const judgeSecondPlan = async (
+  district: DistrictFile,
+  filed: FiledController,
+): Promise<Verdict> => {
+  const intersection = district.intersections.find(({ id }) => id === filed.id);
+  if (!intersection) return toVerdict(filed, NOT_IMPORTED, undefined);
+  const run = await runScheduled(district, intersection, filed.cycleS);
+  return toVerdict(filed, compareLamps(run, filed, intersection), explain(filed));
+};
+
+const toVerdict = (
+  filed: FiledController,
+  deviations: readonly Deviation[],
+  knownReason: string | undefined,
 ): Verdict => {
-  const deviations = compareTiming(district, filed, mode);
   const excessive = deviations.filter(({ errorS }) => !(errorS <= TOLERANCE_S));
-  const reason = excessive.length > 0 && mode !== 'fixed' ? explain(filed) : undefined;
+  const reason = excessive.length > 0 ? knownReason : undefined;
   return { id: filed.id, deviations, excessive, reason };
 };
 
