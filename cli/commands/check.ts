@@ -6,6 +6,7 @@
  */
 
 import pc from 'picocolors';
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
@@ -86,6 +87,11 @@ const expandName = (name: string): string[] =>
 const selectModels = (names: readonly string[]): readonly Model[] => {
   const available = models.map(({ name }) => name);
   const unknown = names.filter((name) => !available.includes(name));
+  const file = unknown.find((name) => /\.json$/i.test(name));
+  if (file !== undefined) {
+    const simulate = suggestCommand({ name: 'simulate', options: { '--district': file } });
+    throw new OperatorError(`check takes models, not a district file; to test it, run ${simulate}`);
+  }
   if (unknown.length > 0) {
     throw new OperatorError(
       `unknown model ${unknown.join(', ')}; available models: ${available.join(', ')}`,
