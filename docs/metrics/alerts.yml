@@ -26,9 +26,9 @@ groups:
           summary: "The district file of node {{ $labels.node }} differs from the district's description of {{ $labels.intersection }}"
           action: "Restore the file, or approve it: greenwave change {{ $labels.intersection }} FILE"
       - alert: GreenwavePlanUnusable
-        expr: greenwave_alarm{alarm="planUnusable"} == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="planUnusable"}) == 1
         for: 10m
-        labels: { severity: warning }
+        labels: { severity: critical }
         annotations:
           summary: "Node {{ $labels.node }} cannot use a scheduled plan"
           action: "Read the plan, the place and the remedy in greenwave status"

@@ -6,6 +6,7 @@
 import type { CauseOf } from '../../protocol/alarm-table.ts';
 import { ALARMS_MAX } from '../../protocol/alarms.ts';
 import { findUnsupported, listLacking } from '../../protocol/cluster/features.ts';
+import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { createAdoptCommand } from '../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { findUnknownPlans } from '../../protocol/district/plan-timetable.ts';
@@ -25,6 +26,14 @@ const REVIEW_DELAY_MS = 2_000;
 /** Leaves room for the node's other alarms. */
 const PLAN_ALARMS_MAX = ALARMS_MAX / 4;
 const PLAN_NAMES_MAX = 5;
+/** The commands that may change the members, their intersections, the timetable or the leader. */
+const REVIEWED_KINDS: ReadonlySet<Command['kind']> = new Set([
+  'district.admit',
+  'district.dismiss',
+  'timetable.set',
+  'merge.record',
+  'term.open',
+]);
 
 interface Obstacle {
   readonly plan: string;
@@ -94,7 +103,7 @@ export const scheduleWatcher: Watcher<'schedule', Schedule> = {
     'enrolment.replanned': (_event, _node, state) => requestReview(state),
     'replica.restored': (_event, _node, state) => requestReview(state),
     'replica.committed': ({ command }, _, state) =>
-      /^(district|timetable|merge|term)\./.test(command.kind) ? requestReview(state) : undefined,
+      REVIEWED_KINDS.has(command.kind) ? requestReview(state) : undefined,
     timeout: (_, node, state) => {
       const obstacles = listReportedObstacles(node, state.leader);
       const places = [...new Set(obstacles.map(({ about }) => about))].slice(0, PLAN_ALARMS_MAX);
