@@ -80,7 +80,9 @@ test('the reason of leaderless follows its cause, and only a new cause is journa
   const reason = expect.stringContaining(
     `no contact with ${others.join(' and ')}: check the network`,
   );
-  expect(find()).toEqual({ ...before, reason });
+  expect(before?.cause).toBe('datagramsMissing');
+  const causeDigest = expect.any(String);
+  expect(find()).toEqual({ ...before, reason, cause: 'majorityMissing', causeDigest });
   for (const lost of list('nodeLost')) expect(lost.reason).toContain('check the network');
 });
 
