@@ -2,7 +2,12 @@
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import type { Context as Calls } from '../../machines/orders/calls.ts';
 import { computeLeftMs } from '../../machines/orders/countdowns.ts';
-import { type CountedCall, isPreemption, kindOf } from '../../machines/orders/counted-calls.ts';
+import {
+  type CountedCall,
+  findPeriod,
+  isPreemption,
+  kindOf,
+} from '../../machines/orders/counted-calls.ts';
 import { rightOf } from '../../machines/replicated-state/right-of-way.ts';
 import type { Context as Phases } from '../../machines/signal-control/phases-context.ts';
 import type { CallStatus } from '../../protocol/cluster/calls.ts';
@@ -25,11 +30,11 @@ export const readCalls = (stateOf: GetSnapshot, at: number): CallStatus[] => {
   const context = stateOf('calls')?.context as Calls | undefined;
   return (context?.calls ?? []).flatMap((call) => {
     const { command, countdown, status } = call;
-    const { id, intersection, group, forS } = command;
+    const { id, intersection, group } = command;
     const isOwn = intersection === context?.intersection;
     const leftMs = countdown ? computeLeftMs(countdown, at) : undefined;
     if (leftMs === 0 || !(isOwn || context?.leader === context?.id)) return [];
-    const startsInMs = Math.ceil((leftMs ?? 0) - forS * 1000);
+    const startsInMs = Math.ceil((findPeriod(call)?.fromMs ?? at) - at);
     const isActive = status === 'started' && startsInMs <= 0 && isServed(stateOf, call);
     return {
       kind: kindOf(command),

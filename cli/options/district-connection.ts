@@ -74,8 +74,10 @@ export const runInDistrict = <R>(
         await warnOfObstacles(session, about);
       throw error;
     };
-    const { send, ...dispatch } = await Promise.resolve(session).then(prepare).catch(explain);
-    return { ...dispatch, ...(send && { send: () => send().catch(explain) }) };
+    const dispatch = await Promise.resolve(session).then(prepare).catch(explain);
+    const { send } = dispatch;
+    // A copy would evaluate the dispatch's getters now.
+    return Object.assign(dispatch, send && { send: () => send().catch(explain) });
   };
   return runOperatorCommand({ connect, prepare: prepareAndExplain }, options, texts);
 };

@@ -8,6 +8,9 @@
  * arrival. A delayed call (`afterS`) arrives when its delay ends, so it never interrupts its own
  * rank.
  *
+ * A *renewal* repeats a call before its end. It sets the end anew, and the call starts at the earlier
+ * of its two start times. A call that has begun therefore keeps its place, and is never interrupted.
+ *
  * In a node, `orders/calls.ts` determines the age of a call over the network, and clears it when it
  * has expired. A machine that runs without it times a call from its commit, and clears it itself.
  */
@@ -39,20 +42,62 @@ export interface CallTiming {
   readonly awaitsCallStart?: boolean;
 }
 
-/** Returns the command that an event puts in effect, and the time from which its durations run. */
+export interface EffectiveCommand {
+  readonly command: Command;
+  /** The time from which the command's durations run. */
+  readonly sinceMs: number;
+  /** The start of a preemption, if `orders/calls.ts` has determined it. */
+  readonly fromMs?: number | undefined;
+}
+
+/** Returns the command that an event puts in effect, if any. */
 export const findEffectiveCommand = (
   event: FactOf<'replica.committed' | 'calls.started'>,
   { awaitsCallStart }: CallTiming,
-): { readonly command: Command; readonly sinceMs: number } | undefined => {
+): EffectiveCommand | undefined => {
   const { command, at } = event;
-  if (event.type === 'calls.started') return { command, sinceMs: at - event.ageMs };
+  if (event.type === 'calls.started')
+    return { command, sinceMs: at - event.ageMs, fromMs: event.fromMs };
   return awaitsCallStart && isNetworkCall(command) ? undefined : { command, sinceMs: at };
 };
 
-/** Returns the active period of a preemption whose time runs from `receivedMs`. */
-export const preemptionPeriod = ({ afterS = 0, forS }: Preemption, receivedMs: number) => {
-  const fromMs = receivedMs + afterS * 1000;
-  return { fromMs, untilMs: fromMs + forS * 1000 };
+export interface Period {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
+/** True if two commands with the same id ask for the same green, so that one can renew the other. */
+export const isSameTarget = (
+  a: Pick<Preemption, 'intersection' | 'group'>,
+  b: Pick<Preemption, 'intersection' | 'group'>,
+): boolean => a.intersection === b.intersection && a.group === b.group;
+
+/**
+ * Returns the active period of a call.
+ *
+ * @param former The period of the previous call with the same id and target, if there was one.
+ */
+export const computeCallPeriod = (
+  { afterS = 0, forS }: Pick<Preemption, 'afterS' | 'forS'>,
+  { sinceMs, fromMs }: Omit<EffectiveCommand, 'command'>,
+  former?: Pick<TimedCall, 'fromMs' | 'untilMs'>,
+): Period => {
+  const ownMs = sinceMs + afterS * 1000;
+  const isRenewal = former !== undefined && sinceMs < (former.untilMs ?? Infinity);
+  return {
+    fromMs: fromMs ?? (isRenewal ? Math.min(former.fromMs, ownMs) : ownMs),
+    untilMs: ownMs + forS * 1000,
+  };
+};
+
+/** Replaces the first item that matches, or else appends. A renewal thus keeps its place in a tie. */
+export const replaceOrAppend = <T>(
+  items: readonly T[],
+  item: T,
+  matches: (one: T) => boolean,
+): T[] => {
+  const index = items.findIndex(matches);
+  return index < 0 ? [...items, item] : items.with(index, item);
 };
 
 /** Returns the rank of a preemption from a cabinet input (`isLocal`) or from the network. */

@@ -4,11 +4,10 @@
  */
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { ANSWER_TIMEOUT_MS } from './call-starts.ts';
 import { computeRemovalAt, GRACE_STEP_MS } from './countdowns.ts';
-import { type CountedCall, computeLifetimeMs, isPreemption } from './counted-calls.ts';
+import { type CountedCall, computeLifetimeMs, findPeriod, isPreemption } from './counted-calls.ts';
 
-/** How long a node waits for the age of a call, and the longest round trip that it accepts. */
-export const ANSWER_TIMEOUT_MS = 2_000;
 /** How long a new leader that has seen a call waits for a peer that has seen it earlier. */
 const SURVEY_MS = 500;
 const ASK_INTERVAL_MS = 250;
@@ -47,17 +46,15 @@ export const listCounters = ({ members, voters, preemptions = [] }: State): stri
   return [...new Set([...first, ...counting])].map(({ node }) => node);
 };
 
-/** Publishes a call with its age. */
-export const buildStartEvent = ({ command, countdown }: CountedCall, at: number): Emitted[] =>
-  countdown
-    ? [
-        {
-          type: 'calls.started',
-          command,
-          ageMs: at + computeLifetimeMs(command) - countdown.endsAt,
-        },
-      ]
-    : [];
+/** Publishes a call with its age and, for a preemption, its start. */
+export const buildStartEvent = (call: CountedCall, at: number): Emitted[] => {
+  const { command, countdown } = call;
+  const period = findPeriod(call);
+  if (!countdown || !period) return [];
+  const ageMs = at + computeLifetimeMs(command) - countdown.endsAt;
+  const start = isPreemption(call) && { fromMs: period.fromMs };
+  return [{ type: 'calls.started', command, ageMs, ...start }];
+};
 
 interface Duties {
   /** The nodes to ask for the age of unconfirmed calls. */

@@ -20,6 +20,10 @@
  *   a power cut of the district or a merge, it drops the call and reports that.
  * - Under a leader of an earlier release, a call runs from its receipt.
  *
+ * *Renewal.* A renewed preemption keeps its start (`active-calls.ts`), which decides among equal ranks.
+ * The replicated state holds only the last renewal, so each node remembers the start beside the
+ * countdown, and a node that has missed it gets it with the age.
+ *
  * Rejected alternative: a deadline in cluster time. A node that has just started does not know
  * cluster time, and it jumps when no node that knew it remains.
  */
@@ -27,8 +31,8 @@ import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { isNetworkCall } from '../../protocol/cluster/log-commands.ts';
 import { type LogPosition, skipReplay } from '../replicated-state/log-replay.ts';
+import { ANSWER_TIMEOUT_MS } from './call-starts.ts';
 import {
-  ANSWER_TIMEOUT_MS,
   advanceAsFollower,
   advanceAsLeader,
   buildStartEvent,
@@ -37,6 +41,7 @@ import {
   listCounters,
 } from './call-steps.ts';
 import {
+  ageCall,
   applyEntry,
   applyReport,
   applySnapshot,
@@ -130,13 +135,7 @@ export const callsMachine = setup({
     /** The monotonic clock stands still while the host is suspended. */
     subtractSuspension: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'clock.jumped');
-      const calls = context.calls.map(({ countdown, ...call }) => ({
-        ...call,
-        countdown: countdown && {
-          ...countdown,
-          endsAt: countdown.endsAt - Math.max(0, event.byMs),
-        },
-      }));
+      const calls = context.calls.map((call) => ageCall(call, Math.max(0, event.byMs)));
       enqueue.assign({ calls });
       const served = calls.filter((call) => call.status === 'started' && isPreemption(call));
       for (const start of served.flatMap((call) => buildStartEvent(call, event.at)))

@@ -6,7 +6,16 @@ import { PRIORITY_CALLS_MAX } from '../../protocol/cluster/calls.ts';
 import type { FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { isNetworkCall, type NetworkCall } from '../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
+import {
+  computeCallPeriod,
+  isSameTarget,
+  type Period,
+} from '../intersection-model/active-calls.ts';
+import { convertStart, type KnownStart } from './call-starts.ts';
 import { type Countdown, computeLeftMs } from './countdowns.ts';
+
+/** Far below any delay that matters, and far above rounding errors. */
+const ARRIVAL_GAP_MS = 0.001;
 
 export interface CountedCall {
   /** The call, without audit data. */
@@ -17,6 +26,10 @@ export interface CountedCall {
   readonly waitsSince: number;
   /** Null while the node does not know its age. */
   readonly countdown: Countdown | null;
+  /** The period that a preemption had before this entry, if the node has seen it. */
+  readonly former?: Period;
+  /** The start of a preemption, if a peer has reported it. */
+  readonly fromMs?: number;
   /** The node serves a call once it is `confirmed`, and has then published it as `started`. */
   readonly status: 'unconfirmed' | 'confirmed' | 'started';
 }
@@ -31,6 +44,44 @@ export const computeLifetimeMs = (command: NetworkCall): number =>
   ((command.kind === 'preempt.call' ? (command.afterS ?? 0) : 0) + command.forS) * 1000;
 
 export const isPreemption = ({ command }: CountedCall): boolean => command.kind === 'preempt.call';
+
+/** Returns when a call starts and ends, or undefined while its age is unknown. */
+export const findPeriod = ({
+  command,
+  countdown,
+  former,
+  fromMs,
+}: CountedCall): Period | undefined => {
+  if (!countdown) return undefined;
+  const sinceMs = countdown.endsAt - computeLifetimeMs(command);
+  return computeCallPeriod(command, { sinceMs, fromMs }, former);
+};
+
+/** Moves the times of a call into the past, after a suspension in which the clock stood still. */
+export const ageCall = (
+  { countdown, former, fromMs, ...call }: CountedCall,
+  byMs: number,
+): CountedCall => ({
+  ...call,
+  countdown: countdown && { ...countdown, endsAt: countdown.endsAt - byMs },
+  ...(former && { former: { fromMs: former.fromMs - byMs, untilMs: former.untilMs - byMs } }),
+  ...(fromMs !== undefined && { fromMs: fromMs - byMs }),
+});
+
+/** Preemptions that were appended in the same instant count as arriving in the order of the log. */
+const separateArrival = (
+  calls: readonly CountedCall[],
+  call: NetworkCall,
+  appendedAtMs: number,
+): number =>
+  Math.max(
+    appendedAtMs,
+    ...calls.flatMap(({ command, countdown }) =>
+      countdown && command.kind === 'preempt.call' && command.intersection === call.intersection
+        ? countdown.endsAt - computeLifetimeMs(command) + ARRIVAL_GAP_MS
+        : [],
+    ),
+  );
 
 /**
  * Adds the call that an entry places or renews, and removes those that have ended.
@@ -47,17 +98,28 @@ export const applyEntry = (
   if (command.kind !== 'preempt.call' && command.kind !== 'priority.call')
     return calls.filter(isInForce);
   const { by: _by, requestId: _requestId, ...call } = command;
-  const others = calls.filter(
-    (one) => one.command.kind !== call.kind || one.command.id !== call.id,
+  const isSame = (one: CountedCall) => one.command.kind === call.kind && one.command.id === call.id;
+  if (!isNetworkCall(call)) return calls.filter((one) => !isSame(one));
+  const previous = calls.find(
+    (one) => isSame(one) && isPreemption(one) && isSameTarget(one.command, call),
   );
-  if (!isNetworkCall(call)) return others;
+  const former = previous && (findPeriod(previous) ?? previous.former);
   const countdown =
-    appendedAtMs === undefined ? null : { endsAt: appendedAtMs + computeLifetimeMs(call) };
-  const status = countdown && term === ledTerm ? 'confirmed' : 'unconfirmed';
-  const all: CountedCall[] = [
-    ...others,
-    { command: call, index, waitsSince: at, countdown, status },
-  ];
+    appendedAtMs === undefined
+      ? null
+      : { endsAt: separateArrival(calls, call, appendedAtMs) + computeLifetimeMs(call) };
+  // A leader that renews a call of unknown age must still ask its peers when that call began.
+  const isKnown = countdown && term === ledTerm && previous?.countdown !== null;
+  const status = isKnown ? 'confirmed' : 'unconfirmed';
+  const counted: CountedCall = {
+    command: call,
+    index,
+    waitsSince: at,
+    countdown,
+    status,
+    ...(former && { former }),
+  };
+  const all = [...calls.filter((one) => !isSame(one)), counted];
   const excess = all.filter((one) => !isPreemption(one)).slice(0, -PRIORITY_CALLS_MAX);
   return all.filter((one) => isInForce(one) && !excess.includes(one));
 };
@@ -87,11 +149,32 @@ export const describeCalls = (
   calls: readonly CountedCall[],
   { at, isLeader }: { at: number; isLeader: boolean },
 ): Tell['calls'] =>
-  calls.map(({ command, index, countdown, status }) => {
+  calls.map((call) => {
+    const { command, index, countdown, status } = call;
     const isStated = countdown !== null && !(isLeader && status === 'unconfirmed');
     const left = isStated && { leftMs: computeLeftMs(countdown, at) };
-    return { kind: kindOf(command), id: command.id, index, ...left };
+    const period = isStated && isPreemption(call) && findPeriod(call);
+    const start = period && { startsInMs: period.fromMs - at };
+    return { kind: kindOf(command), id: command.id, index, ...left, ...start };
   });
+
+const findReported = ({ calls }: Tell, { command }: CountedCall) =>
+  calls.find(({ kind, id }) => kind === kindOf(command) && id === command.id);
+
+/** Lists the starts that the signals of an intersection already follow. */
+const listKnownStarts = (
+  calls: readonly CountedCall[],
+  tell: Tell,
+  intersection: string,
+): KnownStart[] =>
+  calls
+    .filter(({ command }) => command.intersection === intersection)
+    .map((call) => {
+      const { status, former, waitsSince } = call;
+      const begun = former && former.fromMs <= waitsSince ? former : undefined;
+      const { fromMs } = (status === 'unconfirmed' ? begun : findPeriod(call)) ?? {};
+      return { fromMs, startsInMs: findReported(tell, call)?.startsInMs };
+    });
 
 /**
  * Adopts the times that a peer has reported. Every countdown starts at or after the append, so the
@@ -113,7 +196,17 @@ export const applyReport = (
     );
     if (reported?.leftMs !== undefined) {
       const endsAt = Math.min(tell.at + reported.leftMs, countdown?.endsAt ?? Infinity);
-      return [{ ...call, countdown: { endsAt }, status: isFromLeader ? 'confirmed' : status }];
+      const timed: CountedCall = {
+        ...call,
+        countdown: { endsAt },
+        status: isFromLeader ? 'confirmed' : status,
+      };
+      if (reported.startsInMs === undefined) return [timed];
+      const known = listKnownStarts(calls, tell, command.intersection);
+      const fromMs = convertStart(reported.startsInMs, known, tell.at);
+      // A follower may have missed the call that an entry renews.
+      const ownMs = isFromLeader ? undefined : findPeriod(timed)?.fromMs;
+      return [{ ...timed, fromMs: Math.min(fromMs, ownMs ?? fromMs) }];
     }
     if (!isFromLeader) return [call];
     // No entry ends a priority call, so the leader's silence about it is the only sign.

@@ -15,7 +15,7 @@ import {
 } from '../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
-type GiveOrderCommand = Extract<Command, { kind: 'order.give' }>;
+export type GiveOrderCommand = Extract<Command, { kind: 'order.give' }>;
 type EndOrderCommand = Extract<Command, { kind: 'order.end' }>;
 
 const LAMP_ORDERS: readonly OrderKind[] = ['flash', 'dark', 'stage'];
@@ -42,6 +42,16 @@ export const replaces = (next: Order, former: Order): boolean => {
   if (next.intersection !== former.intersection) return false;
   if (isLampOrder(next)) return isLampOrder(former);
   return next.order === former.order && next.of === former.of;
+};
+
+/** Returns the overrides in `state` that a command would replace or suspend. */
+export const listReplacedOrders = ({ orders = [] }: State, command: GiveOrderCommand): Order[] => {
+  const targets = new Set(targetsOf(command));
+  return orders.filter(
+    (former) =>
+      targets.has(former.intersection) &&
+      replaces({ ...command, intersection: former.intersection }, former),
+  );
 };
 
 /** Returns a predicate for the overrides that a command ends. */

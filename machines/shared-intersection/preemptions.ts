@@ -8,16 +8,18 @@
  * preemption's green is delayed until they expire.
  */
 import type { FactOf } from '../../protocol/cluster/event.ts';
-import type { State } from '../../protocol/cluster/log-commands.ts';
+import type { Preemption, State } from '../../protocol/cluster/log-commands.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { hasPair, opposingPairsOf } from '../../protocol/district/signal-rules.ts';
 import { lookUp } from '../collections/immutable-map.ts';
 import {
   type CallTiming,
+  computeCallPeriod,
   firstActiveCall,
   isCallActive,
-  preemptionPeriod,
+  isSameTarget,
+  type Period,
   preemptionRankOf,
   type TimedCall,
 } from '../intersection-model/active-calls.ts';
@@ -30,8 +32,7 @@ import { findProtectedStage } from './grant.ts';
 
 /**
  * Maps each preemption id to the times from which its delay and its duration run, on the node's own
- * clock. They differ for a cabinet input, which is renewed while it is active. Null stands for a
- * call that has not started.
+ * clock. They differ for a call that has been renewed. Null stands for a call that has not started.
  */
 export type ReceivedTimes = Readonly<
   Record<string, { readonly firstMs: number; readonly lastMs: number } | null>
@@ -56,23 +57,33 @@ export const updateReceivedTimes = (
   const command = event.type === 'replica.restored' ? undefined : event.command;
   const calledId = command?.kind === 'preempt.call' ? command.id : null;
   const sinceMs = event.type === 'calls.started' ? event.at - event.ageMs : event.at;
+  const timing = { sinceMs, fromMs: event.type === 'calls.started' ? event.fromMs : undefined };
   return Object.fromEntries(
-    preemptions.map(({ id, isLocal }) => {
+    preemptions.map((call) => {
+      const { id, isLocal, afterS = 0 } = call;
       const known = lookUp(before, id);
       if (known !== undefined && id !== calledId) return [id, known];
+      // A cabinet's input has no end, even if its renewal is late.
+      if (isLocal) return [id, { firstMs: known?.firstMs ?? sinceMs, lastMs: sinceMs }];
+      const previous = context.state.preemptions?.find((one) => one.id === id);
+      const former =
+        known && previous && isSameTarget(previous, call) ? toPeriod(previous, known) : undefined;
       // A renewal must not interrupt the green while the node confirms its age.
-      const isWaiting = awaitsCallStart && !isLocal && event.type !== 'calls.started';
-      if (isWaiting && !isRunning(context, id, event.at)) return [id, null];
-      return [id, { firstMs: known && isLocal ? known.firstMs : sinceMs, lastMs: sinceMs }];
+      const isWaiting = awaitsCallStart && event.type !== 'calls.started';
+      if (isWaiting && !(former && event.at < former.untilMs)) return [id, null];
+      const { fromMs } = computeCallPeriod(call, timing, former);
+      return [id, { firstMs: fromMs - afterS * 1000, lastMs: sinceMs }];
     }),
   );
 };
 
-const isRunning = ({ state, preemptionsReceivedAt }: PreemptionContext, id: string, at: number) => {
-  const call = state.preemptions?.find((one) => one.id === id);
-  const times = lookUp(preemptionsReceivedAt, id);
-  return call && times && at < preemptionPeriod(call, times.lastMs).untilMs;
-};
+const toPeriod = (
+  call: Preemption,
+  { firstMs, lastMs }: NonNullable<ReceivedTimes[string]>,
+): Period => ({
+  fromMs: computeCallPeriod(call, { sinceMs: firstMs }).fromMs,
+  untilMs: computeCallPeriod(call, { sinceMs: lastMs }).untilMs,
+});
 
 interface CallQuery {
   readonly intersection: Intersection;
@@ -93,8 +104,7 @@ export const listPreemptionCalls = (
         id: call.id,
         group: call.group,
         rank: preemptionRankOf(intersection, call),
-        fromMs: preemptionPeriod(call, firstMs).fromMs,
-        untilMs: preemptionPeriod(call, lastMs).untilMs,
+        ...toPeriod(call, { firstMs, lastMs }),
       };
     });
 

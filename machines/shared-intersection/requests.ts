@@ -18,6 +18,8 @@ import {
   type CallTiming,
   findEffectiveCommand,
   findExpiredCalls,
+  isSameTarget,
+  replaceOrAppend,
 } from '../intersection-model/active-calls.ts';
 import { rightOf } from '../replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
@@ -123,11 +125,9 @@ export const updateTransitVehicles = (
   if (command.kind === 'priority.checkOut') return transits.filter(({ id }) => id !== command.id);
   if (command.kind === 'priority.request') {
     const { id, intersection, group, forS } = command;
-    const others = transits.filter(
-      (one) =>
-        one.untilMs > event.at && !(one.intersection === intersection && one.group === group),
-    );
-    return [...others, { id, intersection, group, untilMs: sinceMs + forS * 1000 }].slice(
+    const vehicle = { id, intersection, group, untilMs: sinceMs + forS * 1000 };
+    const current = transits.filter((one) => one.untilMs > event.at);
+    return replaceOrAppend(current, vehicle, (one) => isSameTarget(one, vehicle)).slice(
       -TRANSITS_MAX,
     );
   }

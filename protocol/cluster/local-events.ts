@@ -151,9 +151,13 @@ export const facts = {
   'orders.changed': Type.Object({ orders: Type.Array(orderSchema) }),
   /**
    * The node knows the age of a committed preemption or priority call, so it may serve the
-   * remainder.
+   * remainder. A preemption starts at `fromMs` on the node's clock, which a renewal does not postpone.
    */
-  'calls.started': Type.Object({ command, ageMs: milliseconds }),
+  'calls.started': Type.Object({
+    command,
+    ageMs: milliseconds,
+    fromMs: Type.Optional(milliseconds),
+  }),
   /** The leader clears a preemption, because no node that it reaches knows its age. */
   'calls.dropped': Type.Object({ id: nameSchema, intersection: text, group: text }),
   /** The lamp driver reported the current lamp states. */

@@ -259,7 +259,7 @@ export const commandTable = {
   }),
   /**
    * Starts a preemption: a signal group receives green regardless of the plan. A call with an
-   * existing id replaces the earlier call.
+   * existing id renews the earlier call: it sets the end anew, and never postpones the start.
    *
    * The call's delay and duration run from when the leader appends it. Nodes count them down on their
    * monotonic clocks, and a node that has missed the entry asks for the remainder (`calls.ask`).
@@ -470,7 +470,7 @@ export const stateSchema = Type.Object(
       Type.Array(preemptionSchema, {
         maxItems: PREEMPTIONS_MAX,
         description:
-          'Active preemptions, in the order in which they were requested. The oldest preemption is served first.',
+          'Active preemptions, in the order in which they were last requested. The order of service depends on their ranks and start times.',
       }),
     ),
     timetable: Type.Optional(timetableSchema),

@@ -727,7 +727,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       sentMs: 'Copied from the request.',
       commit: 'Commit index of the sender.',
       calls:
-        'The calls over the network. Each has been in force without a renewal from `index` to `commit`, and expires in `leftMs` milliseconds, if the sender knows.',
+        'The calls over the network. Each has been in force without a renewal from `index` to `commit`, and expires in `leftMs` milliseconds, if the sender knows. A preemption starts in `startsInMs` milliseconds, which is negative once it has begun, and which a renewal does not postpone.',
     },
   },
   'demand.tell': {

@@ -725,6 +725,7 @@ export const messages = {
           id: nameSchema,
           index: count,
           leftMs: Type.Optional(count),
+          startsInMs: Type.Optional(milliseconds),
         }),
         { maxItems: CALLS_MAX },
       ),

@@ -73,6 +73,13 @@ const orderFields = {
         'Duration in milliseconds, which requires `untilMs`. If absent, the nodes derive the duration from `untilMs` and the majority time.',
     }),
   ),
+  basedOn: Type.Optional(
+    Type.String({
+      maxLength: 64,
+      description:
+        'Digest of the overrides that the author expected this one to displace. The leader refuses the command if it would displace others.',
+    }),
+  ),
   ...auditFields,
 };
 

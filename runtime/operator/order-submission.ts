@@ -15,6 +15,7 @@ import { findWait, type NodeWait } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
+import { commitOrder } from './conditional-order.ts';
 import type { DistrictSession } from './district-session.ts';
 import {
   buildOrderCommand,
@@ -27,7 +28,7 @@ import {
   resolveOrder,
 } from './order-commands.ts';
 import { type OrderExpiry, readClockOffsetMs } from './order-expiry.ts';
-import { findDisplacedOrders, listUndoCommands, mustSuspend } from './order-undo.ts';
+import { findDisplacedOrders, listUndoCommands } from './order-undo.ts';
 
 /**
  * Timeout for an override to take effect at the lamps. Minimum green, amber and red clearance times
@@ -88,11 +89,11 @@ export const submitOrder = async (
   const ended = new Set(findEndedOrders(before, command).map(({ intersection }) => intersection));
   const targets = targetsOf(command).filter((id) => ended.size === 0 || ended.has(id));
   const effects = new Map(targets.map((id) => [id, new Effect(session, { id, command, spec })]));
-  const label = command.kind === 'order.give' && command.suspends ? 'suspended' : 'replaced';
   const results = new Map<string, OrderResult>();
   return {
     send: async () => {
-      const { index, ms: commitMs } = await client.commit(command);
+      const { index, ms: commitMs, suspends } = await commitOrder(session, command);
+      const label = suspends ? 'suspended' : 'replaced';
       const displaced = findDisplacedOrders(before, command).flatMap(withSuspended);
       for (const id of targets) {
         const local = displaced.flatMap(({ suspended: _, ...one }) =>
@@ -106,7 +107,10 @@ export const submitOrder = async (
     limitMs: LAMPS_TIMEOUT_MS + REPORT_TIMEOUT_MS,
     observe: (id, elapsedMs) => effects.get(id)?.observe(elapsedMs) ?? { status: 'failed' },
     result: () => [...results].map(([id, result]) => ({ ...result, ...effects.get(id)?.summary })),
-    undo: listUndoCommands(before, command, Date.now() + readClockOffsetMs(session)),
+    // Another operator's order may be committed between the preparation and this one.
+    get undo() {
+      return listUndoCommands(before, command, Date.now() + readClockOffsetMs(session));
+    },
   };
 };
 
@@ -126,8 +130,7 @@ const prepareCommand = async (session: DistrictSession, request: OrderRequest) =
   }
   const spec = await resolveOrder(session, first, request.spec);
   const built = buildOrderCommand(state, { intersection: first, alsoAt, spec, expiry });
-  const suspends = mustSuspend(state, built, client.author()) && { suspends: true };
-  const command: OrderCommand = { ...built, ...suspends, requestId: randomUUID() };
+  const command: OrderCommand = { ...built, requestId: randomUUID() };
   if (command.kind === 'order.give' || findUnsupported(state, command).length === 0) {
     return { command, spec };
   }

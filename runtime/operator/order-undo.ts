@@ -1,42 +1,21 @@
-/** Says what an order displaces, whether that returns by itself, and how to restore it. */
+/** Says what an order displaces, and how to restore it. */
 
-import { isLampOrder, replaces, withSuspended } from '../../machines/replicated-state/orders.ts';
-import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
+import {
+  isLampOrder,
+  listReplacedOrders,
+  withSuspended,
+} from '../../machines/replicated-state/orders.ts';
+import { readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
 import { findEndedOrders, isForcing, type OrderCommand } from './order-commands.ts';
 import { quoteArgument } from './quote-argument.ts';
 
 /** Returns the overrides in `state` that a command would end, replace or suspend. */
-export const findDisplacedOrders = (state: State, command: OrderCommand): Order[] => {
-  if (command.kind === 'order.end') return findEndedOrders(state, command);
-  const targets = new Set(targetsOf(command));
-  return (state.orders ?? []).filter(
-    (former) =>
-      targets.has(former.intersection) &&
-      replaces({ ...command, intersection: former.intersection }, former),
-  );
-};
-
-/** People may share a login or a key, so an order is one's own only if neither differs. */
-const isBy = ({ by }: Order, author: Audit): boolean => {
-  const { user, key, via, signer } = readAudit(by);
-  const ownKey = via === undefined ? key : signer;
-  return user === author.user && (ownKey === undefined || ownKey === (author.key ?? ownKey));
-};
-
-/**
- * True if a timed order must suspend what it displaces: a flash or dark order of another author, on
- * which a crew may rely. If nothing is in force, such an order may still be committed first.
- */
-export const mustSuspend = (state: State, command: OrderCommand, author: Audit): boolean => {
-  if (command.kind !== 'order.give' || command.untilMs === undefined || !isLampOrder(command))
-    return false;
-  const displaced = findDisplacedOrders(state, command).flatMap(withSuspended);
-  return (
-    displaced.length === 0 || displaced.some((one) => orderedLamps([one]) && !isBy(one, author))
-  );
-};
+export const findDisplacedOrders = (state: State, command: OrderCommand): Order[] =>
+  command.kind === 'order.end'
+    ? findEndedOrders(state, command)
+    : listReplacedOrders(state, command);
 
 /** The repetition keeps the author, on whom it depends whether a timed order suspends it. */
 const formatRepetition = (order: Order, wallMs: number): string[] => {

@@ -179,7 +179,7 @@ given('a node; election.elected, leader b; replica.committed, appendedAtMs 0', `
   in counting.leading
   clock.due → stays
     says calls.started {command: {kind: preempt.call, id: fire, intersection: x, group: p, forS:
-      10}, ageMs: 0}
+      10}, ageMs: 0, fromMs: 0}
     says clock.wake {id: calls:look, atMs: 10000}
     calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
       3, waitsSince: 0, countdown: {endsAt: 10000}, status: started}]
@@ -189,13 +189,13 @@ given('a node; election.elected, leader c; replica.committed', `
   in counting.following
   clock.due → stays
     says calls.started {command: {kind: preempt.call, id: fire, intersection: x, group: p, forS:
-      10}, ageMs: 0}
+      10}, ageMs: 0, fromMs: 0}
     says clock.wake {id: calls:look, atMs: 10000}
     calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
       3, waitsSince: 0, countdown: {endsAt: 10000}, status: started}]
   wait → stays
     says calls.started {command: {kind: preempt.call, id: fire, intersection: x, group: p, forS:
-      10}, ageMs: 0}
+      10}, ageMs: 0, fromMs: 0}
     says clock.wake {id: calls:look, atMs: 10000}
     calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
       3, waitsSince: 0, countdown: {endsAt: 10000}, status: started}]
@@ -226,7 +226,7 @@ given('a node; election.elected; replica.committed; wait; calls.tell', `
   in counting.following
   wait → stays
     says calls.started {command: {kind: preempt.call, id: fire, intersection: x, group: p, forS:
-      10}, ageMs: 6000}
+      10}, ageMs: 6000, fromMs: -6000}
     says clock.wake {id: calls:look, atMs: 5000}
     calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
       3, waitsSince: 0, countdown: {endsAt: 4000}, status: started}]; askedAt = null

@@ -2,10 +2,13 @@
  * Derives preemption events (emergency vehicles) and transit priority events: the calls, and when
  * the signal serves them.
  */
-import { findEffectiveCommand } from '../../../machines/intersection-model/active-calls.ts';
+import {
+  computeCallPeriod,
+  type EffectiveCommand,
+  findEffectiveCommand,
+} from '../../../machines/intersection-model/active-calls.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   PREEMPT_CALL,
   PREEMPT_DWELL,
@@ -72,8 +75,8 @@ export const createPreemptionEvents = ({
     return [{ at, code: CODES[call.kind].end, parameter: numberOf(call.group) }];
   };
 
-  const handleCommand = (written: Command, sinceMs: number, at: number): CabinetEvent[] => {
-    const command = decodeCommand(written);
+  const handleCommand = (effective: EffectiveCommand, at: number): CabinetEvent[] => {
+    const command = decodeCommand(effective.command);
     if (command.kind === 'preempt.end') return endCall(command.id, at);
     if (
       command.kind !== 'preempt.call' &&
@@ -82,14 +85,15 @@ export const createPreemptionEvents = ({
     )
       return [];
     if (command.intersection !== intersection.id || !isKnown(command.group)) return [];
-    const { id, group, forS } = command;
+    const { id, group } = command;
     if (command.kind === 'priority.checkOut') return endCall(id, at);
-    const startMs = sinceMs + ('afterS' in command ? (command.afterS ?? 0) * 1000 : 0);
-    const [fromMs, untilMs] = [Math.max(at, startMs), startMs + forS * 1000];
+    const known = calls.get(id);
+    const { fromMs: startMs, untilMs } = computeCallPeriod(command, effective, known);
+    const fromMs = Math.max(at, startMs);
     if (untilMs <= at) return endCall(id, at);
     const kind = command.kind === 'preempt.call' ? 'preemption' : 'transit';
     const times = { untilMs, logAtMs: fromMs + CALL_ACTIVE_MS_MIN };
-    calls.set(id, { group, kind, fromMs: calls.get(id)?.fromMs ?? fromMs, ...times });
+    calls.set(id, { group, kind, fromMs: Math.min(known?.fromMs ?? fromMs, fromMs), ...times });
     return [];
   };
 
@@ -137,7 +141,7 @@ export const createPreemptionEvents = ({
         case 'replica.committed':
         case 'calls.started': {
           const effective = findEffectiveCommand({ ...fact, at }, timing);
-          return effective ? handleCommand(effective.command, effective.sinceMs, at) : [];
+          return effective ? handleCommand(effective, at) : [];
         }
         case 'phases.changed':
           return handleStageChange(fact, at);

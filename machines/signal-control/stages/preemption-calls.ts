@@ -18,11 +18,13 @@ import type { Preemption } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
   type CallTiming,
+  computeCallPeriod,
+  type EffectiveCommand,
   findEffectiveCommand,
   firstActiveCall,
   LOWEST_RANK,
-  preemptionPeriod,
   preemptionRankOf,
+  replaceOrAppend,
   type TimedCall,
 } from '../../intersection-model/active-calls.ts';
 import { type LogPosition, skipReplay } from '../../replicated-state/log-replay.ts';
@@ -86,22 +88,20 @@ export const applyCallEvent = (
       const current = event.type === 'calls.started' ? event : skipReplay(event, timing.storedEnd);
       if (current?.type === 'replica.restored') {
         const { preemptions = [] } = current.state;
-        return applySnapshot(calls, preemptions, { intersection, at: event.at }, timing);
+        return applySnapshot(calls, preemptions, { intersection, sinceMs: event.at }, timing);
       }
       const effective = current && findEffectiveCommand(current, timing);
       if (!effective) return calls;
       return applyCommand(calls, decodeCommand(effective.command), {
+        ...effective,
         intersection,
-        at: effective.sinceMs,
       });
     }
   }
 };
 
-interface CallScope {
+interface CallScope extends Omit<EffectiveCommand, 'command'> {
   readonly intersection: Intersection;
-  /** The time from which a call's durations run. */
-  readonly at: number;
 }
 
 const without = (calls: readonly Call[], matches: (call: Call) => boolean): readonly Call[] =>
@@ -146,15 +146,17 @@ const applyCommand = (
   switch (command.kind) {
     case 'preempt.call': {
       if (!isAtIntersection(command, scope.intersection)) return calls;
-      const others = without(calls, isDistrictCall(command.id));
-      return sortAndLimit([...others, createDistrictCall(command, scope)]);
+      const isSame = isDistrictCall(command.id);
+      const former = calls.find((call) => isSame(call) && call.group === command.group);
+      const call = createDistrictCall(command, scope, former);
+      return sortAndLimit(replaceOrAppend(calls, call, isSame));
     }
     case 'preempt.end':
       return without(calls, isDistrictCall(command.id));
     case 'priority.request':
     case 'priority.checkOut':
       if (!isAtIntersection(command, scope.intersection)) return calls;
-      return applyPriorityCall(calls, command, scope.at);
+      return applyPriorityCall(calls, command, scope.sinceMs);
     default:
       return calls;
   }
@@ -162,7 +164,8 @@ const applyCommand = (
 
 /**
  * Adds, updates or removes a transit call. Calls without an arrival time are merged by signal
- * group. An update does not earn a vehicle a second adjustment of the same green.
+ * group. An update does not earn a vehicle a second adjustment of the same green. A call keeps its
+ * place, unless the vehicle now arrives so late that the call no longer applies.
  */
 const applyPriorityCall = (
   calls: readonly Call[],
@@ -176,20 +179,19 @@ const applyPriorityCall = (
       : call.id === id);
   const others = without(calls, isSame);
   if (kind === 'priority.checkOut') return others;
+  const earlier = calls.find((other) => isSame(other) && other.group === group);
   const call: Call = {
     id,
     kind: 'transit',
     group,
     rank: LOWEST_RANK,
-    fromMs: at,
-    untilMs: at + forS * 1000,
+    ...computeCallPeriod({ forS }, { sinceMs: at }, earlier),
     adjustedGreenStartMs: null,
   };
   if (etaS === undefined) return sortAndLimit([...others, call]);
-  const earlier = calls.find((other) => isSame(other) && other.group === group);
   const { adjustedGreenStartMs = null, isServed = false } = earlier ?? {};
   const arrivalMs = at + etaS * 1000;
-  const fromMs = Math.max(at, arrivalMs - TRANSIT_LEAD_MS);
+  const fromMs = arrivalMs - TRANSIT_LEAD_MS > at ? arrivalMs - TRANSIT_LEAD_MS : call.fromMs;
   return sortAndLimit([...others, { ...call, fromMs, arrivalMs, adjustedGreenStartMs, isServed }]);
 };
 
@@ -246,14 +248,14 @@ const isDistrictCall =
   (call: Call): boolean =>
     call.kind === 'district' && call.id === id;
 
-const createDistrictCall = (preemption: Preemption, { intersection, at }: CallScope): Call => {
+const createDistrictCall = (preemption: Preemption, scope: CallScope, former?: Call): Call => {
   const { id, group } = preemption;
   return {
     id,
     kind: 'district',
     group,
-    rank: preemptionRankOf(intersection, preemption),
-    ...preemptionPeriod(preemption, at),
+    rank: preemptionRankOf(scope.intersection, preemption),
+    ...computeCallPeriod(preemption, scope, former),
     adjustedGreenStartMs: null,
   };
 };
