@@ -8,6 +8,7 @@ import { isatty } from 'node:tty';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
 import { formatCommand } from '../protocol/suggested-command.ts';
+import { redirectDistrictWarnings } from '../runtime/files/district-warnings.ts';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
 import {
   MissingFileError,
@@ -118,6 +119,7 @@ const reportError = (error: unknown, called: Command): number => {
 
 /** Runs the subcommand specified by `args`, and sets the exit code of this process. */
 export const runProgram = async (args: readonly string[]): Promise<void> => {
+  redirectDistrictWarnings((message) => printError(`warning: ${message}`));
   if (isatty(1) || isatty(2))
     setTextLayout((await import('../runtime/io/fitted-text.ts')).fitToTerminal);
   const argsWithoutHelp = args.filter((arg) => arg !== 'help' || args[0] !== arg);

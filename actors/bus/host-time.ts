@@ -67,12 +67,13 @@ export class HostTime {
   }
 
   /** Answers `clock.sampleRequested`. */
-  sample({ utcAheadMs }: FactOf<'clock.sampleRequested'>): Fact {
+  sample({ utcAheadMs, suspendedMs = 0 }: FactOf<'clock.sampleRequested'>): Fact {
     const { clock, wall } = this.#options;
     const host = this.#toLocalClock(wall());
     const agreed = this.#majorityClock.read();
     const district = agreed.isUnconfirmed ? undefined : this.#toLocalClock(agreed.wallMs);
-    const zoneChange = utcAheadMs !== undefined && this.#findZoneChange(clock.now() + utcAheadMs);
+    const zoneChange =
+      utcAheadMs !== undefined && this.#findZoneChange(clock.now() + utcAheadMs, suspendedMs);
     return {
       type: 'clock.sampled',
       ...(host && { host }),
@@ -89,8 +90,9 @@ export class HostTime {
     return { aheadMs: steps * RESOLUTION_MS + zoneMs, zoneMs };
   }
 
-  #findZoneChange(utcMs: number) {
-    const [fromMs, toMs] = [this.#findZoneMs(utcMs - ZONE_CHANGE_MS), this.#findZoneMs(utcMs)];
+  #findZoneChange(utcMs: number, suspendedMs: number) {
+    const sinceMs = utcMs - ZONE_CHANGE_MS - Math.max(0, suspendedMs);
+    const [fromMs, toMs] = [this.#findZoneMs(sinceMs), this.#findZoneMs(utcMs)];
     return fromMs === toMs ? undefined : { fromMs, toMs };
   }
 

@@ -42,7 +42,7 @@ export class MajorityClock {
     else if (event.type === 'clock.jumped') {
       // The monotonic clock stood still during a suspension, which invalidates every offset.
       for (const peer of this.#peersMs.keys()) this.#peersMs.set(peer, undefined);
-      this.#time = { ...this.#time, offsetMs: undefined };
+      this.#time = { ...this.#time, offsetMs: undefined, isOwn: false };
     }
   }
 

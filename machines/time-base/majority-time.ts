@@ -4,8 +4,9 @@
  * every release sends. `docs/design/time.md` compares it with the other notions of time.
  *
  * A node that is alone trusts its own clock only if it is the leader, which makes it the only voter.
- * Without a majority, the last result is continued on the monotonic clock. Clocks that all agree on a
- * wrong time cannot be detected here, so durations never depend on this time (`machines/orders`).
+ * It then follows that clock until a majority agrees on one. If the majority is lost, its last result
+ * is continued on the monotonic clock. Clocks that all agree on a wrong time cannot be detected here,
+ * so durations never depend on this time (`machines/orders`).
  *
  * Every clock is given as its offset from this node's monotonic clock.
  */
@@ -29,6 +30,8 @@ export interface ClockReadings {
 export interface MajorityTime {
   /** Undefined until a majority has agreed. */
   readonly offsetMs?: number | undefined;
+  /** True if the time comes from this node's clock alone. */
+  readonly isOwn?: boolean;
   readonly jump?: { readonly byMs: number; readonly at: number } | undefined;
   /** The hosts whose clocks differed at the previous comparison. */
   readonly suspects?: ReadonlySet<string>;
@@ -43,8 +46,7 @@ export interface ClockFault {
 
 const agree = (aMs: number, bMs: number): boolean => Math.abs(aMs - bMs) <= CLOCK_TOLERANCE_MS;
 
-const findMajority = ({ ownMs, peersMs, isLeader }: ClockReadings): number | undefined => {
-  if (peersMs.size === 0) return isLeader ? ownMs : undefined;
+const findMajority = ({ ownMs, peersMs }: ClockReadings): number | undefined => {
   const offsetsMs = [ownMs, ...peersMs.values()].filter((ms) => ms !== undefined);
   const isMajority = (candidateMs: number) => {
     const count = offsetsMs.filter((ms) => agree(ms, candidateMs)).length;
@@ -58,11 +60,15 @@ const findMajority = ({ ownMs, peersMs, isLeader }: ClockReadings): number | und
 
 /** Returns the majority time after a vote. Successive jumps add up, and may cancel each other. */
 export const voteOnMajorityTime = (time: MajorityTime, readings: ClockReadings): MajorityTime => {
-  const offsetMs = findMajority(readings);
+  const majorityMs = findMajority(readings);
+  const isAlone = readings.isLeader && readings.peersMs.size === 0;
+  const isOwn = majorityMs === undefined && (isAlone || time.isOwn === true);
+  const offsetMs = isOwn ? readings.ownMs : majorityMs;
   if (offsetMs === undefined) return time;
-  if (time.offsetMs === undefined || agree(offsetMs, time.offsetMs)) return { ...time, offsetMs };
+  if (time.offsetMs === undefined || agree(offsetMs, time.offsetMs))
+    return { ...time, offsetMs, isOwn };
   const byMs = (time.jump?.byMs ?? 0) + offsetMs - time.offsetMs;
-  return { ...time, offsetMs, jump: agree(byMs, 0) ? undefined : { byMs, at: readings.at } };
+  return { ...time, offsetMs, isOwn, jump: agree(byMs, 0) ? undefined : { byMs, at: readings.at } };
 };
 
 /** Returns the majority time in Unix milliseconds or, if there is none, the host's time `wallMs`. */

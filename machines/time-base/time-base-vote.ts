@@ -4,7 +4,7 @@
  * on. The vote in `majority-time.ts` has neither limit, and is too coarse for offsets.
  */
 import { CLOCK_TOLERANCE_MS, type LocalClock } from '../../protocol/cluster/time-base.ts';
-import { correct, utcAheadOf, withZone } from './local-time.ts';
+import { computeUtcErrorMs, correct, utcAheadOf, withZone } from './local-time.ts';
 
 /** Returns the two values in the middle, which are the same if their number is odd. */
 const findMedians = (values: readonly number[]): [low: number, high: number] => {
@@ -40,28 +40,48 @@ export interface TimeBase {
   readonly local: LocalClock | null;
   /** True if `local` continues a time on which a majority of the clocks has agreed. */
   readonly isConfirmed: boolean;
+  /** The host whose clock an unconfirmed time follows: a peer's id, or `OWN_CLOCK`. */
+  readonly takenFrom: string | null;
 }
+
+/** Stands for this node's host in `takenFrom`. No node has this id. */
+export const OWN_CLOCK = '';
 
 export interface Ballot {
   /** The leader's host clock, or null if it is unset. */
   readonly host: LocalClock | null;
   /** The clock of each live peer, or null if it is unset or has not been reported. */
-  readonly peers: readonly (LocalClock | null)[];
+  readonly peers: Readonly<Record<string, LocalClock | null>>;
   readonly memberCount: number;
 }
 
-/** Returns the leader's time base after comparing it with the hosts' clocks. */
+/**
+ * Returns the leader's time base after comparing it with the hosts' clocks. Without a majority, a
+ * confirmed time stays, and an unconfirmed one follows the clock from which it was taken. If the time
+ * was inherited, that is the clock which still shows it.
+ */
 export const voteOnTimeBase = (
-  { local, isConfirmed }: TimeBase,
+  { local, isConfirmed, takenFrom }: TimeBase,
   { host, peers, memberCount }: Ballot,
 ): TimeBase => {
-  const live = [host, ...peers];
-  const clocks = live.filter((one) => one !== null);
+  const live = [[OWN_CLOCK, host] as const, ...Object.entries(peers)];
+  const readings = live.flatMap(([node, clock]) => (clock ? { node, clock } : []));
   // Any clock that is set is better than none.
-  const current = local ?? clocks[0];
-  if (!current) return { local, isConfirmed };
+  const current = local ?? readings[0]?.clock;
+  if (!current) return { local, isConfirmed, takenFrom };
   // A leader that is being cut off must not take its own clock for a majority.
   const quorum = Math.max((live.length >> 1) + 1, Math.min(2, memberCount));
-  const corrected = correctToMedian(current, clocks, quorum);
-  return corrected ? { local: corrected, isConfirmed: true } : { local: current, isConfirmed };
+  const corrected = correctToMedian(
+    current,
+    readings.map(({ clock }) => clock),
+    quorum,
+  );
+  if (corrected) return { local: corrected, isConfirmed: true, takenFrom: null };
+  if (isConfirmed) return { local: current, isConfirmed, takenFrom };
+  const source =
+    readings.find(({ node }) => node === takenFrom) ??
+    readings.find(({ clock }) => computeUtcErrorMs(clock, current) <= CLOCK_TOLERANCE_MS);
+  return source
+    ? { local: correct(current, source.clock), isConfirmed, takenFrom: source.node }
+    : { local: current, isConfirmed, takenFrom };
 };

@@ -10,6 +10,8 @@
  *   (`time-base-vote.ts`).
  * - A node that loses its leader carries the time on, on its monotonic clock.
  * - A node that has never had the time follows its host's clock, unless that is unset.
+ * - A time that no majority has confirmed follows the clock from which it was taken, while that clock
+ *   is in reach. A board that boots with an old time thus catches up when GPS sets its clock.
  * - A time that a majority has once *confirmed* prevails over one that none has. So a node that is
  *   elected just after its start inherits the time from its followers.
  *
@@ -47,7 +49,7 @@ import {
   isWithin,
   utcAheadOf,
 } from './local-time.ts';
-import { type TimeBase, voteOnTimeBase } from './time-base-vote.ts';
+import { OWN_CLOCK, type TimeBase, voteOnTimeBase } from './time-base-vote.ts';
 
 /** How long a starting node waits for a leader's time before it uses its host's clock. */
 const LEADER_WAIT_MS = 10_000;
@@ -126,7 +128,8 @@ export const timebaseMachine = setup({
     },
     isLeaderClock: not('isOwnClock'),
     hasLeader: ({ context }) => context.hasLeader,
-    hasTime: ({ context }) => context.local !== null,
+    hasTimeToCarry: ({ context: { local, takenFrom } }) =>
+      local !== null && takenFrom !== OWN_CLOCK,
     isLeaderSilent: ({ context: { syncedAtMs, timing }, event }) =>
       event.at - syncedAtMs > MISSED_SYNCS_MAX * timing.timeSyncMs,
     hasOnlyPeerConfirmedTime: ({ context, event }) => {
@@ -164,9 +167,9 @@ export const timebaseMachine = setup({
       enqueue.assign({ host, local: local && applyZoneChange(local, zoneChange) });
       enqueue.emit({ type: 'clock.wake', id: SAMPLE_TIMER, atMs: at + timing.timeSyncMs });
     }),
-    followHost: assign(({ context: { local, host } }) => ({
-      local: host ? correct(local, host) : local,
-    })),
+    followHost: assign(({ context: { local, host } }) =>
+      host ? { local: correct(local, host), takenFrom: OWN_CLOCK } : {},
+    ),
     followLeader: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.synced');
       const { offsetMs, local, isConfirmed = false, at } = event;
@@ -177,6 +180,7 @@ export const timebaseMachine = setup({
         ...((isConfirmed || !context.isConfirmed) && {
           local: fromClusterTime(local, offsetMs),
           isConfirmed,
+          takenFrom: null,
         }),
       };
     }),
@@ -189,11 +193,14 @@ export const timebaseMachine = setup({
      * A new leader selects a plan before any peer has reported its clock. The timestamps of their
      * messages are coarser, but already reveal a time that is far off.
      */
-    checkInheritedTime: assign(({ context: { local }, event }) => {
+    checkInheritedTime: assign(({ context: { local, isConfirmed, peers }, event }) => {
       assertEvent(event, 'clock.sampled');
       const { district: majority } = event;
       const isRight = local && majority && computeUtcErrorMs(local, majority) <= CLOCK_TOLERANCE_MS;
-      return majority && !isRight ? { local: majority } : {};
+      if (!majority || isRight) return {};
+      // The majority time of a leader without peers is only its own clock.
+      const hasPeers = Object.keys(peers).length > 0;
+      return { local: majority, isConfirmed: isConfirmed && hasPeers, takenFrom: null };
     }),
     recordPeerClock: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.ask');
@@ -202,19 +209,27 @@ export const timebaseMachine = setup({
     inheritFromPeer: assign(({ context, event }) => {
       assertEvent(event, 'timekeeper.ask');
       const local = fromClusterTime(event.local, context.clusterOffsetMs ?? 0);
-      return local ? { local, isConfirmed: true } : {};
+      return local ? { local, isConfirmed: true, takenFrom: null } : {};
     }),
     correctByMajority: assign(({ context: { host, peers, state, ...base } }) =>
       voteOnTimeBase(base, {
         host,
-        peers: Object.values(peers),
+        peers,
         memberCount: state.members.length,
       }),
     ),
     /** The monotonic clock stood still while the host was suspended, and the time of day did not. */
-    addSuspension: assign(({ context: { local }, event }) => {
+    addSuspension: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'clock.jumped');
-      return { local: local && { ...local, aheadMs: local.aheadMs + event.byMs } };
+      if (!context.local) return;
+      const local = { ...context.local, aheadMs: context.local.aheadMs + event.byMs };
+      enqueue.assign({ local });
+      // Daylight saving time may have begun or ended meanwhile.
+      enqueue.emit({
+        type: 'clock.sampleRequested',
+        utcAheadMs: utcAheadOf(local),
+        suspendedMs: event.byMs,
+      });
     }),
     recordLeader: assign({ hasLeader: true }),
     recordLeaderLoss: assign({ hasLeader: false }),
@@ -235,6 +250,7 @@ export const timebaseMachine = setup({
     source: null,
     local: null,
     isConfirmed: false,
+    takenFrom: null,
     clusterOffsetMs: null,
     syncedAtMs: 0,
     hasLeader: false,
@@ -363,8 +379,12 @@ export const timebaseMachine = setup({
     leaderless: {
       description: "Chooses between the last leader's time and the host's clock.",
       always: [
-        { description: 'The last leader had a local time.', guard: 'hasTime', target: 'carrying' },
-        { description: 'The last leader had none.', target: 'onHostClock' },
+        {
+          description: 'The last leader had a local time.',
+          guard: 'hasTimeToCarry',
+          target: 'carrying',
+        },
+        { description: "It had none, or only this host's.", target: 'onHostClock' },
       ],
     },
     carrying: {

@@ -123,8 +123,14 @@ export const facts = {
     /** True if the time is the host's own, because no majority of the clocks has confirmed one. */
     isUnconfirmed: Type.Optional(Type.Boolean()),
   }),
-  /** A machine needs a reading of the host's clock. `utcAheadMs` is its UTC minus the node's clock. */
-  'clock.sampleRequested': Type.Object({ utcAheadMs: Type.Optional(milliseconds) }),
+  /**
+   * A machine needs a reading of the host's clock. `utcAheadMs` is its UTC minus the node's clock, and
+   * `suspendedMs` is the length of a suspension that has just ended.
+   */
+  'clock.sampleRequested': Type.Object({
+    utcAheadMs: Type.Optional(milliseconds),
+    suspendedMs: Type.Optional(milliseconds),
+  }),
   /**
    * The host clock and the majority time (`district`), each unless it is unset. `zoneChange`
    * is a recent change of the UTC offset under this host's rules. Response to `clock.sampleRequested`.

@@ -2,6 +2,10 @@
  * Validates time zone names. `Intl` has the rules of every IANA time zone, including daylight
  * saving time, so a district file needs only the name.
  */
+import type { Problem } from '../assert.ts';
+
+/** The year whose offsets a warning states. This layer reads no clock. */
+const SAMPLE_YEAR = 2027;
 
 /** Returns an error message if `name` is not a valid time zone, otherwise undefined. */
 export const checkTimeZone = (name: string): string | undefined => {
@@ -14,6 +18,31 @@ export const checkTimeZone = (name: string): string | undefined => {
     ? `did you mean ${suggestion}?`
     : 'use a name such as Europe/Berlin, or omit it to use the time zone of the hosts';
   return `${JSON.stringify(name)} is not an IANA time zone; ${remedy}`;
+};
+
+/** The areas of the IANA names that stand for a place. `Etc/GMT+5`, for one, is five hours behind UTC. */
+const AREA_CITY =
+  /^(Africa|America|Antarctica|Arctic|Asia|Atlantic|Australia|Europe|Indian|Pacific)\//i;
+
+/** Returns the name of the zone whose rules `Intl` uses for a valid name. */
+export const resolveTimeZone = (timeZone: string): string =>
+  new Intl.DateTimeFormat('en', { timeZone }).resolvedOptions().timeZone;
+
+/** Warns of a valid time zone that may not mean what its user thinks, such as `BST` for Bangladesh. */
+export const findTimeZoneWarnings = ({ timeZone }: { readonly timeZone?: string }): Problem[] => {
+  if (timeZone === undefined || AREA_CITY.test(timeZone) || /^(Etc\/)?UTC$/i.test(timeZone))
+    return [];
+  const formatter = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+  const [january, july] = [0, 6].map((month) => {
+    const parts = formatter.formatToParts(Date.UTC(SAMPLE_YEAR, month));
+    return parts.find(({ type }) => type === 'timeZoneName')?.value.replace('GMT', 'UTC');
+  });
+  const offsets =
+    january === july ? `${january} all year` : `${january} in January, ${july} in July`;
+  const message =
+    `${JSON.stringify(timeZone)} is no Area/City name, and is taken to mean ${resolveTimeZone(timeZone)} ` +
+    `(${offsets}); write the zone of your city, such as Europe/Berlin`;
+  return [{ path: ['timeZone'], message }];
 };
 
 /**

@@ -6,6 +6,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { checkDistrict, SPLIT_COMMAND } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { warnOfTimeZone } from './district-warnings.ts';
 import { resolvePackagePath } from './installation.ts';
 import { JSON_BYTES_MAX, type ParsedFile, parseBytes } from './json-text.ts';
 import { MissingFileError, OperatorError } from './operator-error.ts';
@@ -63,7 +64,7 @@ export const problemsError = (file: string, list: readonly string[], consequence
 
 /**
  * Reads and validates a district file. The file is JSON, and may contain comments and trailing
- * commas.
+ * commas. A time zone that is no Area/City name gets a process warning.
  *
  * @param file The path of the district file.
  * @returns The validated district, with defaults applied.
@@ -83,6 +84,7 @@ export const readDistrictFile = (
 ): Pick<ParsedFile, 'list'> & { district: District } => {
   const { value, list } = parseFile(file, 'district');
   const result = checkDistrict(value);
-  if ('district' in result) return { district: result.district, list };
-  throw problemsError(file, list(result.problems), 'nothing was done');
+  if (!('district' in result)) throw problemsError(file, list(result.problems), 'nothing was done');
+  warnOfTimeZone(result.district, list);
+  return { district: result.district, list };
 };

@@ -6,6 +6,7 @@
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrictFile } from './district-file.ts';
+import { warnOfTimeZone } from './district-warnings.ts';
 import { type ParsedFile, RepeatedKeyError } from './json-text.ts';
 
 interface StartUpDistrict extends Pick<ParsedFile, 'list'> {
@@ -29,6 +30,7 @@ export const readStartUpDistrict = async (
     const { value, list } = error.lastValues;
     const result = checkDistrict(value);
     if (!('district' in result) || !(await isStored(result.district))) throw error;
+    warnOfTimeZone(result.district, list);
     const fileProblem = `the stored description stays in use, but ${error.message}`;
     return { district: result.district, list, fileProblem };
   }

@@ -2,9 +2,10 @@
  * Compares the time zone rules that are built into Node.js with those of the host. Plans and event
  * logs follow the former, which an update of the host's `tzdata` does not change.
  */
-import { readFile } from 'node:fs/promises';
+import { readdir, readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { type Clock, createLocalTimeConverter } from '../../actors/bus/clock.ts';
+import { resolveTimeZone } from '../../protocol/district/time-zone.ts';
 import { parseZoneinfo, type ZoneRules } from './zoneinfo.ts';
 
 const MINUTE_MS = 60_000;
@@ -24,13 +25,31 @@ export interface TimeZoneWatchOptions {
   readonly readRules?: typeof readHostRules;
 }
 
-/** Finds the zone's file as the C library does. Windows and small containers have none. */
+/** Finds a zone's file as `Intl` finds its name: in any letter case, or else under its main name. */
+const findZoneFile = async (folder: string, timeZone: string): Promise<string> => {
+  let path = folder;
+  for (const part of timeZone.toLowerCase().split('/')) {
+    const names = await readdir(path).catch(() => []);
+    const name = names.find((one) => one.toLowerCase() === part);
+    if (name === undefined) return resolve(folder, resolveTimeZone(timeZone));
+    path = resolve(path, name);
+  }
+  return path;
+};
+
+/** Reads the file of a zone, by default the host's. Windows and small containers have none. */
 export const readHostRules = async (timeZone?: string): Promise<ZoneRules | undefined> => {
   const { TZ, TZDIR } = process.env;
-  const name = timeZone ?? TZ?.replace(/^:/, '') ?? '/etc/localtime';
-  return readFile(resolve(TZDIR || '/usr/share/zoneinfo', name))
-    .then(parseZoneinfo)
-    .catch(() => undefined);
+  const folder = TZDIR || '/usr/share/zoneinfo';
+  try {
+    const path =
+      timeZone === undefined
+        ? resolve(folder, TZ?.replace(/^:/, '') ?? '/etc/localtime')
+        : await findZoneFile(folder, timeZone);
+    return parseZoneinfo(await readFile(path));
+  } catch {
+    return undefined;
+  }
 };
 
 const formatOffset = (ms: number): string =>

@@ -27,7 +27,7 @@ export interface LocalDeadline {
 
 /**
  * Returns the next occurrence after `nowMs` of the given local time in `timeZone`, in milliseconds
- * since the Unix epoch.
+ * since the Unix epoch. Throws if a change to daylight saving time skips that occurrence.
  */
 export const findNextOccurrence = (
   { date, minute }: LocalDeadline,
@@ -37,21 +37,37 @@ export const findNextOccurrence = (
   const localTime = createLocalTimeConverter(timeZone);
   const label = `${date === undefined ? '' : `${date} `}${formatTimeOfDay(minute)}`;
   const firstMs = Math.ceil((nowMs + 1) / MINUTE_MS) * MINUTE_MS;
-  const matches = (ms: number) => {
+  /** Returns the minutes from the local time at `ms` to the next occurrence of the requested one. */
+  const countMinutesLeft = (ms: number) => {
     const local = localTime(ms);
-    return local.minute === minute && (date === undefined || local.date === date);
+    const days =
+      date === undefined
+        ? Number(local.minute > minute)
+        : (Date.parse(date) - Date.parse(local.date)) / DAY_MS;
+    return days * 1440 + minute - local.minute;
   };
-  // Search a window of one day plus the largest daylight saving shift for the requested local time.
-  // Every local time occurs in such a window, unless it is skipped when the clocks go forward.
   const startMs = date === undefined ? firstMs : Math.max(firstMs, Date.parse(date) - DAY_MS);
   if (startMs - nowMs > DAYS_MAX * DAY_MS) {
     throw new OperatorError(`${label} is more than a year in the future`);
   }
-  const windowMs = date === undefined ? 1.25 * DAY_MS : 3 * DAY_MS;
-  for (let ms = startMs; ms < startMs + windowMs; ms += MINUTE_MS) if (matches(ms)) return ms;
-  throw new OperatorError(
-    `${label} ${date === undefined ? 'is skipped by a clock change' : 'is in the past, or is skipped by a clock change'}`,
-  );
+  // No zone is more than a day from UTC, so a time that has not passed occurs within this window.
+  let leftMinutes = countMinutesLeft(startMs - MINUTE_MS);
+  for (let ms = startMs; ms < startMs + 3 * DAY_MS; ms += MINUTE_MS) {
+    const before = leftMinutes;
+    leftMinutes = countMinutesLeft(ms);
+    if (leftMinutes === 0) return ms;
+    // The clocks have gone forward past the time, which is now over, or almost a day away.
+    const isSkipped =
+      date === undefined
+        ? before > 0 && before < 720 && leftMinutes > before + 720
+        : before > 0 && leftMinutes < 0;
+    if (!isSkipped) continue;
+    const next = formatTimeOfDay(localTime(ms).minute);
+    throw new OperatorError(
+      `${label} is skipped by a clock change, in which the clocks go forward to ${next}: choose another time, or use --for`,
+    );
+  }
+  throw new OperatorError(`${label} is in the past`);
 };
 
 /** The duration of an override, and its expected end on the district's clock. */

@@ -112,8 +112,8 @@ const given = (moves: string, table: string) =>
 
 given('a node', `
   starts in waiting
-    source = null; local = null; isConfirmed = false; clusterOffsetMs = null; syncedAtMs = 0;
-      hasLeader = false; host = null; peers = {}; published = null
+    source = null; local = null; isConfirmed = false; takenFrom = null; clusterOffsetMs = null;
+      syncedAtMs = 0; hasLeader = false; host = null; peers = {}; published = null
     leaderWait of waiting in 10000 ms
   contract.changed → stays; timing.retryMs = 500
   membership.left → stays
@@ -184,9 +184,9 @@ given('a node; wait', `
     says clock.wake {id: timebase:sample, atMs: 12000}
     says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
       false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
-    local = {aheadMs: 28800000, zoneMs: 3600000}; host = {aheadMs: 28800000, zoneMs: 3600000};
-      published = {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed: false,
-      offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    local = {aheadMs: 28800000, zoneMs: 3600000}; takenFrom = ""; host = {aheadMs: 28800000, zoneMs:
+      3600000}; published = {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
   clock.sampled, no host → stays
     says clock.wake {id: timebase:sample, atMs: 12000}
     says timebase.changed {source: host}
@@ -211,6 +211,7 @@ given('a node; election.elected; timekeeper.synced', `
       isConfirmed: true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
     source = carried; hasLeader = false; published.source = carried
   clock.jumped → carrying
+    says clock.sampleRequested {utcAheadMs: 25205500, suspendedMs: 5000}
     says timebase.changed {source: carried, local: {aheadMs: 28805500, zoneMs: 3600000},
       isConfirmed: true, offsetMs: 28805500, midnightMs: 57594500, planOffsetMs: 28805500}
     source = carried; local.aheadMs = 28805500; published.source = carried; published.local.aheadMs
@@ -299,6 +300,7 @@ given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sa
       isConfirmed: true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
     source = carried; published.source = carried
   clock.jumped → carrying
+    says clock.sampleRequested {utcAheadMs: 25205000, suspendedMs: 5000}
     says timebase.changed {source: carried, local: {aheadMs: 28805000, zoneMs: 3600000},
       isConfirmed: true, offsetMs: 28805000, midnightMs: 57595000, planOffsetMs: 28805000}
     source = carried; local.aheadMs = 28805000; published.source = carried; published.local.aheadMs
@@ -338,9 +340,10 @@ given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; membersh
     says clock.wake {id: timebase:sample, atMs: 2000}
     says timebase.changed {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
       false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
-    source = leader; local = {aheadMs: 28800000, zoneMs: 3600000}; host = {aheadMs: 28800000,
-      zoneMs: 3600000}; published = {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000},
-      isConfirmed: false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    source = leader; local = {aheadMs: 28800000, zoneMs: 3600000}; takenFrom = ""; host = {aheadMs:
+      28800000, zoneMs: 3600000}; published = {source: leader, local: {aheadMs: 28800000, zoneMs:
+      3600000}, isConfirmed: false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs:
+      28800000}
   membership.joined → stays
 `);
 
@@ -368,6 +371,13 @@ given('a node; wait; clock.sampled', `
   in onHostClock
   clock.sampled → stays; says clock.wake {id: timebase:sample, atMs: 12000}
   clock.sampled, no host → stays; says clock.wake {id: timebase:sample, atMs: 12000}; host = null
+  clock.sampled, district 32400000 3600000, host 32400000 3600000 → stays
+    says clock.wake {id: timebase:sample, atMs: 12000}
+    says timebase.changed {source: host, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed:
+      false, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    local.aheadMs = 32400000; host.aheadMs = 32400000; published.local.aheadMs = 32400000;
+      published.offsetMs = 32400000; published.midnightMs = 54000000; published.planOffsetMs =
+      32400000
   replica.committed, command district.admit a → stays
     says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
       false}
@@ -383,6 +393,7 @@ given('a node; wait; clock.sampled', `
 given('a node; election.elected; timekeeper.synced; election.lost', `
   in carrying
   clock.jumped → stays
+    says clock.sampleRequested {utcAheadMs: 25205500, suspendedMs: 5000}
     says timebase.changed {source: carried, local: {aheadMs: 28805500, zoneMs: 3600000},
       isConfirmed: true, offsetMs: 28805500, midnightMs: 57594500, planOffsetMs: 28805500}
     local.aheadMs = 28805500; published.local.aheadMs = 28805500; published.offsetMs = 28805500;
@@ -458,12 +469,20 @@ given('a node; election.elected; timekeeper.synced, no isConfirmed, isOwn true, 
 
 given('a node; election.elected; wait; clock.sampled, district 32400000 3600000, host 32400000 3600000', `
   in onHostClock
+  timekeeper.synced → following
+    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
+    says clock.sampleRequested {utcAheadMs: 25200500}
+    source = leader; local.aheadMs = 28800500; isConfirmed = true; takenFrom = null; clusterOffsetMs
+      = 500; syncedAtMs = 10000; published.source = leader; published.local.aheadMs = 28800500;
+      published.isConfirmed = true; published.offsetMs = 28800500; published.midnightMs = 57599500;
+      published.planOffsetMs = 28800500
   timekeeper.synced, no isConfirmed, no local → following
     says timebase.changed {source: leader, offsetMs: 500, planOffsetMs: 500}
     says clock.sampleRequested
-    source = leader; local = null; clusterOffsetMs = 500; syncedAtMs = 10000; published.source =
-      leader; published.local = null; published.isConfirmed = null; published.offsetMs = 500;
-      published.midnightMs = null; published.planOffsetMs = 500
+    source = leader; local = null; takenFrom = null; clusterOffsetMs = 500; syncedAtMs = 10000;
+      published.source = leader; published.local = null; published.isConfirmed = null;
+      published.offsetMs = 500; published.midnightMs = null; published.planOffsetMs = 500
 `);
 
 given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled; election.lost', `
@@ -479,6 +498,13 @@ given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sa
 
 given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, no isConfirmed, isOwn true, no local', `
   in inheriting
+  clock.sampled → leading
+    says clock.wake {id: timebase:sample, atMs: 2000}
+    says timebase.changed {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    source = leader; local.aheadMs = 28800000; host.aheadMs = 28800000; published.local.aheadMs =
+      28800000; published.offsetMs = 28800000; published.midnightMs = 57600000;
+      published.planOffsetMs = 28800000
   clock.sampled, no host → leading
     says clock.wake {id: timebase:sample, atMs: 2000}
     source = leader; host = null
@@ -495,11 +521,20 @@ given('a node; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sa
 
 given('a node; wait; clock.sampled, district 32400000 3600000, host 32400000 3600000; timekeeper.synced, no isConfirmed, isOwn true, no local', `
   in inheriting
+  clock.sampled → leading
+    says clock.wake {id: timebase:sample, atMs: 12000}
+    says timebase.changed {source: leader, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
+    source = leader; local.aheadMs = 28800000; isConfirmed = true; takenFrom = null; host.aheadMs =
+      28800000; published.source = leader; published.local.aheadMs = 28800000; published.isConfirmed
+      = true; published.offsetMs = 28800000; published.midnightMs = 57600000; published.planOffsetMs
+      = 28800000
   clock.sampled, district 32400000 3600000, host 32400000 3600000 → leading
     says clock.wake {id: timebase:sample, atMs: 12000}
     says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed:
       true, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
-    source = leader; isConfirmed = true; published.source = leader; published.isConfirmed = true
+    source = leader; isConfirmed = true; takenFrom = null; published.source = leader;
+      published.isConfirmed = true
 `);
 
 given('a node; election.elected; timekeeper.synced; stall 20000', `
@@ -539,30 +574,24 @@ given('a node; election.elected; timekeeper.synced; stall 20000; clock.sampled',
 
 given('a node; membership.joined; timekeeper.synced, no isConfirmed, isOwn true, no local; clock.sampled; timekeeper.ask', `
   in leading
-  election.lost → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28800000, zoneMs: 3600000},
-      isConfirmed: false, offsetMs: 28800000, midnightMs: 57600000, planOffsetMs: 28800000}
-    source = carried; published.source = carried
-  clock.jumped → carrying
-    says timebase.changed {source: carried, local: {aheadMs: 28805000, zoneMs: 3600000},
-      isConfirmed: false, offsetMs: 28805000, midnightMs: 57595000, planOffsetMs: 28805000}
-    source = carried; local.aheadMs = 28805000; published.source = carried; published.local.aheadMs
-      = 28805000; published.offsetMs = 28805000; published.midnightMs = 57595000;
-      published.planOffsetMs = 28805000
+  clock.jumped → onHostClock
+    says clock.sampleRequested {utcAheadMs: 25205000, suspendedMs: 5000}
+    says clock.sampleRequested {utcAheadMs: 25205000}
+    source = host; local.aheadMs = 28805000
   timekeeper.synced, no isConfirmed, isOwn true, no local → inheriting
     says clock.sampleRequested {utcAheadMs: 25200000}
     source = null; peers.a = null
-  clock.sampled, zoneChange 3600000 7200000 → stays
+  clock.sampled, district 32400000 3600000, host 32400000 3600000 → stays
     says clock.wake {id: timebase:sample, atMs: 2000}
-    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 7200000}, isConfirmed:
-      false, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
-    local.aheadMs = 32400000; local.zoneMs = 7200000; published.local.aheadMs = 32400000;
-      published.local.zoneMs = 7200000; published.offsetMs = 32400000; published.midnightMs =
-      54000000; published.planOffsetMs = 32400000
+    says timebase.changed {source: leader, local: {aheadMs: 32400000, zoneMs: 3600000}, isConfirmed:
+      true, offsetMs: 32400000, midnightMs: 54000000, planOffsetMs: 32400000}
+    local.aheadMs = 32400000; isConfirmed = true; takenFrom = null; host.aheadMs = 32400000;
+      published.local.aheadMs = 32400000; published.isConfirmed = true; published.offsetMs =
+      32400000; published.midnightMs = 54000000; published.planOffsetMs = 32400000
   timekeeper.ask, local 28800000 3600000 → stays
     says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
       true, offsetMs: 28800500, midnightMs: 57599500, planOffsetMs: 28800500}
-    local.aheadMs = 28800500; isConfirmed = true; published.local.aheadMs = 28800500;
-      published.isConfirmed = true; published.offsetMs = 28800500; published.midnightMs = 57599500;
-      published.planOffsetMs = 28800500
+    local.aheadMs = 28800500; isConfirmed = true; takenFrom = null; published.local.aheadMs =
+      28800500; published.isConfirmed = true; published.offsetMs = 28800500; published.midnightMs =
+      57599500; published.planOffsetMs = 28800500
 `);

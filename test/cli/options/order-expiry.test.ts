@@ -60,9 +60,9 @@ describe('nextTime', () => {
       '2026-10-25T00:30:00Z',
     ],
     [
-      'returns the next day if a clock change skips the time',
+      'returns the next day once a clock change has skipped the time',
       '02:30',
-      '2027-03-28T00:45:00Z',
+      '2027-03-28T01:00:00Z',
       '2027-03-29T00:30:00Z',
     ],
   ])('%s', (_, text, now, then) => {
@@ -71,12 +71,24 @@ describe('nextTime', () => {
   });
 
   test.each([
-    ['2026-12-23T10:00', '2026-12-23 10:00 is in the past, or is skipped by a clock change'],
-    ['2027-03-28T02:30', '2027-03-28 02:30 is in the past, or is skipped by a clock change'],
+    ['2026-12-23T10:00', '2026-12-23 10:00 is in the past'],
+    ['2027-03-28T02:30', '2027-03-28 02:30 is skipped by a clock change'],
     ['2029-01-01T00:00', '2029-01-01 00:00 is more than a year in the future'],
   ])('rejects %s', (text, reason) => {
     const now = Date.parse('2026-12-24T12:00:00Z');
     expect(() => findNextOccurrence(parseEndTime(text), now, BERLIN)).toThrow(reason);
+  });
+
+  test.each([
+    ['02:30', '2027-03-27T21:00:00Z', BERLIN, '03:00'],
+    ['02:00', '2027-03-28T00:59:30Z', BERLIN, '03:00'],
+    ['02:59', '2027-03-27T02:00:00Z', BERLIN, '03:00'],
+    ['00:00', '2027-03-13T20:00:00Z', 'America/Havana', '01:00'],
+    ['02:15', '2026-10-03T12:00:00Z', 'Australia/Lord_Howe', '02:30'],
+  ])('rejects %s at %s in %s, because the clocks skip it', (text, now, zone, next) => {
+    expect(() => findNextOccurrence(parseEndTime(text), Date.parse(now), zone)).toThrow(
+      `${text} is skipped by a clock change, in which the clocks go forward to ${next}`,
+    );
   });
 });
 

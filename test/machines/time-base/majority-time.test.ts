@@ -43,6 +43,21 @@ test.each([
   expect(readMajorityTime(time, { wallMs: 7_000, at: 5_000 })).toEqual({ wallMs, isUnconfirmed });
 });
 
+test('the time of a lone leader follows its clock until a majority has agreed', () => {
+  const series = [
+    read([100], { isLeader: true }),
+    read([500, 0]),
+    read([500, 500]),
+    read([900, 500]),
+  ];
+  let time: MajorityTime = {};
+  const offsetsMs = series.map((readings) => {
+    time = voteOnMajorityTime(time, readings);
+    return time.offsetMs;
+  });
+  expect(offsetsMs).toEqual([100_000, 500_000, 500_000, 500_000]);
+});
+
 /** Votes and compares for each reading in turn, and returns the faults of each comparison. */
 const listFaults = (...series: ClockReadings[]): string[][] => {
   let time: MajorityTime = {};

@@ -45,6 +45,14 @@ test.skipIf(!existsSync('/usr/share/zoneinfo/Europe/Berlin'))(
   },
 );
 
+test.skipIf(!existsSync('/usr/share/zoneinfo/Europe/Berlin')).each([
+  ['europe/BERLIN', 3600],
+  ['america/argentina/buenos_aires', -10_800],
+  ['BST', 21_600],
+])('the rules of %s are found, as Intl finds them', async (name, offsetS) => {
+  expect((await readHostRules(name))?.(Date.parse('2027-01-01') / 1000)).toBe(offsetS);
+});
+
 test('a host may lack the rules of a zone', async () => {
   expect(await readHostRules('Nowhere/Town')).toBeUndefined();
 });

@@ -297,3 +297,35 @@ test('a shared intersection counts from midnight', async () => {
   // Its intergreens are longer, by the error bounds of its clocks.
   expect(Math.abs(shared)).toBeLessThan(1);
 });
+
+test('the only voter follows its clock when that is set after its start', async () => {
+  const pair = {
+    ...createTown({ count: 2, timeZone: 'Europe/Berlin', hours: { from: '07:00', to: '07:08' } }),
+    timing: slowTiming(),
+  };
+  const { simulation, leader, follower, statusOf } = await startStreet(pair);
+  const voter = leader();
+  simulation.kill(follower(), { silent: true });
+  simulation.kill(voter);
+  simulation.setWall(voter, -5 * HOUR_MS);
+  simulation.restart(voter);
+  await simulation.runFor(40_000);
+  const readErrorH = () =>
+    ((statusOf(voter)?.localMs ?? 0) - START_MS - simulation.now()) / HOUR_MS - 1;
+  expect(readErrorH()).toBeCloseTo(-5, 3);
+  simulation.setWall(voter, 0);
+  await simulation.runFor(15_000);
+  expect(readErrorH()).toBeCloseTo(0, 3);
+});
+
+test('a cut-off node that is suspended across the start of summer time changes its zone', async () => {
+  const startMs = Date.parse('2027-03-28T00:58:30Z');
+  const { simulation, follower, cutAll, statusOf } = await startStreet(slowTown, startMs);
+  const node = follower();
+  cutAll();
+  await simulation.runFor(30_000);
+  for (const id of simulation.ids) if (id !== node) simulation.kill(id);
+  simulation.suspend(node, 14 * MINUTE_MS);
+  await simulation.runFor(14 * MINUTE_MS + 10_000);
+  expect(statusOf(node)).toMatchObject({ source: 'carried', zoneMs: 2 * HOUR_MS });
+});

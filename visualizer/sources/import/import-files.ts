@@ -10,6 +10,7 @@ import { readTables, SynchroError } from '../../../integrations/synchro/utdf/tab
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { findTimeZoneWarnings } from '../../../protocol/district/time-zone.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { decodeText, EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
 import { JSON_BYTES_MAX, type ParsedFile, parseBytes } from '../../../runtime/files/json-text.ts';
@@ -171,7 +172,10 @@ const validate = (
     content: content as object,
     intersectionCount: result.district.intersections.length,
     importWarnings,
-    timingWarnings: toFindings(listTimingWarnings(result.district)),
+    timingWarnings: toFindings([
+      ...findTimeZoneWarnings(result.district),
+      ...listTimingWarnings(result.district),
+    ]),
   };
 };
 
