@@ -18,6 +18,8 @@ export interface Obstacle {
   readonly intersection?: string;
   /** What was observed, and then the likely causes. */
   readonly cause: string;
+  /** What the lamps may still show, unless the cause says so. */
+  readonly lamps?: string;
   readonly remedy: string;
   /** True if the obstacle will not pass by itself while a command waits. */
   readonly needsPerson: boolean;
@@ -27,7 +29,8 @@ export interface Obstacle {
   readonly commands?: readonly SuggestedCommand[];
 }
 
-export const formatObstacle = ({ cause, remedy }: Obstacle): string => `${cause}. ${remedy}`;
+export const formatObstacle = ({ cause, lamps, remedy }: Obstacle): string =>
+  [cause, lamps, remedy].filter(Boolean).join('. ');
 
 /** Adds the user's district file and options to the commands that an obstacle suggests. */
 export const completeObstacle = (obstacle: Obstacle, invocation: Invocation): Obstacle => ({

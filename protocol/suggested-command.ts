@@ -8,8 +8,8 @@ export interface SuggestedCommand {
   /** The command of `greenwave`, such as `order` or `key revoke`. */
   readonly name: string;
   readonly operands?: readonly string[];
-  /** The options by their long flags, such as `{ '--for': '2h', '--all': true }`. */
-  readonly options?: Readonly<Record<string, string | true | undefined>>;
+  /** The options by their long flags, such as `{ '--for': '2h', '--all': true }`. A list repeats its flag. */
+  readonly options?: Readonly<Record<string, string | readonly string[] | true | undefined>>;
   /** True if the command works only on the host of an intersection. */
   readonly isAtCabinet?: true;
 }
@@ -37,7 +37,7 @@ export const formatCommand = (command: SuggestedCommand, invocation: Invocation 
   const { file, options: repeated } = command.isAtCabinet ? toCabinet(invocation) : invocation;
   const operands = [...(command.operands ?? []), ...(file === undefined ? [] : [file])];
   const options = Object.entries({ ...command.options, ...repeated }).flatMap(([flag, value]) =>
-    value === undefined ? [] : value === true ? flag : [flag, value],
+    value === undefined ? [] : value === true ? flag : [value].flat().flatMap((one) => [flag, one]),
   );
   // The parser would take such an operand for an option.
   const words = operands.some((operand) => operand.startsWith('-'))

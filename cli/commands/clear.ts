@@ -90,15 +90,19 @@ Cleared: the intersection shows steady red, then resumes normal control.`,
     const send = async () => {
       cleared = await clearLatch(district, id, options);
     };
-    const prepare = () => ({ send, result: () => cleared, undo: [`flash ${id}`] });
+    const prepare = () => ({
+      send,
+      result: () => cleared,
+      undo: [{ name: 'flash', operands: [id] }],
+    });
     const { finish } = await runOperatorCommand({ connect: withoutLink, prepare }, options, {
       file,
     });
     const node = await findLocalNode(district, id);
     const { status: startup = '', awaitsAddress } = node ?? {};
-    // An order keeps the signals flashing or dark, with or without a latch.
+    // An order or a preemption decides what the signals show once the latch is cleared.
     const obstacles = findCabinetObstacles({ id, node, driver: undefined })
-      .filter(({ kind }) => kind === 'order')
+      .filter(({ kind }) => kind === 'order' || kind === 'preemption' || kind === 'nodeLost')
       .map((one) => completeObstacle(one, readInvocation(file, {})));
     const result = {
       ...cleared,

@@ -87,7 +87,12 @@ the new configuration is in effect`,
     const prepare = (session: DistrictSession<Observer>) =>
       options.withdraw
         ? withdrawContract(session)
-        : { ...changeContract(session, proposed, onStep), undo: [`contract --withdraw ${file}`] };
+        : {
+            ...changeContract(session, proposed, onStep),
+            undo: [
+              { name: 'contract', operands: [file], options: { '--withdraw': true as const } },
+            ],
+          };
     const { result, finish } = await withActiveContract(proposed.district, (district) =>
       runOperatorCommand({ connect: connectDirectly(district, joinOptions), prepare }, options, {
         file: districtFile,

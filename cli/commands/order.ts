@@ -161,7 +161,17 @@ const listOrders = async (district: District, options: Options): Promise<void> =
     const tentative = activeOrders(client.tentativeState?.() ?? client.state());
     const known = new Set(orders.map(({ requestId }) => requestId));
     const uncommitted = tentative.filter(({ requestId }) => !known.has(requestId));
-    const calls = listCalls([...reports.byNode.values()], session.state());
+    // A gateway keeps the last report of a lost node.
+    const isLost = (node: string) =>
+      ids.some(
+        (id) =>
+          session.nodesAt(id).includes(node) &&
+          session.findObstacle(id, { nodes: [node] })?.kind === 'nodeLost',
+      );
+    const current = [...reports.byNode].flatMap(([node, report]) =>
+      report.calls?.length && !isLost(node) ? report : [],
+    );
+    const calls = listCalls(current, session.state());
     return { orders, uncommitted, calls, obstacles };
   });
   const filled = Object.entries(list).filter(([, items]) => items.length > 0);

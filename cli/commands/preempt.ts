@@ -74,7 +74,8 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
         'if that is not running.',
       'The lamps change safely: every green completes its minimum time, amber and red ' +
         'clearance. A stage that contains GROUP then stays green until the call is cleared or ' +
-        'expires. A second call for the same intersection and group replaces the first. The ' +
+        'expires. A second call for the same intersection and group renews the first: it sets ' +
+        'the end anew, and the call keeps its place. The ' +
         'command exits when the lamps are green, and the call stays active. A call that cannot be ' +
         'served stays in force only until it expires.',
       'With `--route`, each intersection is preempted early enough to turn green before ' +

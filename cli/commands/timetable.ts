@@ -84,12 +84,14 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
       file,
       prepare: (session) => {
         const former = session.state().timetable;
-        const rows = former && formatTimetableRows(former).map((row) => `--set "${row.join(' ')}"`);
+        const rows = former && formatTimetableRows(former).map((row) => row.join(' '));
         const { send, readCommit } = session.prepareEntries(command);
         return {
           send,
           result: readCommit,
-          undo: [`timetable ${rows?.join(' ') ?? '--from-file'}`],
+          undo: [
+            { name: 'timetable', options: rows ? { '--set': rows } : { '--from-file': true } },
+          ],
         };
       },
       committed: ({ index, commitMs }) =>

@@ -4,7 +4,7 @@
  */
 
 import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
-import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { formatCommand, type SuggestedCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
@@ -13,7 +13,6 @@ import {
   type OperatorCommand,
   runCommand,
 } from '../../runtime/operator/command-runner.ts';
-import { quoteArgument } from '../../runtime/operator/quote-argument.ts';
 import { readInvocation } from './invocation.ts';
 
 export interface OutputOptions {
@@ -45,20 +44,6 @@ export const createProgressPrinter = ({ json }: OutputOptions): ((line?: string)
   return (line) => void (line && print(line));
 };
 
-/** The options with which a suggested command reaches the same district. */
-const REPEATED_OPTIONS = ['interface', 'peers', 'keyFile', 'insecure', 'nats', 'socket'];
-
-const formatConnection = (options: object): string[] =>
-  Object.entries(options).flatMap(([name, value]) => {
-    if (!REPEATED_OPTIONS.includes(name) || !value || `${value}` === '') return [];
-    if (name === 'interface' && value === '127.0.0.1') return [];
-    const flag = `--${name.replace(/[A-Z]/, (letter) => `-${letter.toLowerCase()}`)}`;
-    // A server's URL may contain a password.
-    return value === true
-      ? flag
-      : [flag, name === 'nats' && /@/.test(value) ? 'URL' : quoteArgument(`${value}`)];
-  });
-
 export const runOperatorCommand = async <L extends Link, R>(
   command: OperatorCommand<L, R>,
   options: OutputOptions,
@@ -75,13 +60,10 @@ export const runOperatorCommand = async <L extends Link, R>(
       readInvocation(file, { ...options, socket: undefined }),
     );
   };
-  const fileArgument = file === undefined || file === shippedDistrict ? [] : [quoteArgument(file)];
-  const formatUndo = (undo: readonly string[]) =>
+  const formatUndo = (undo: readonly SuggestedCommand[]) =>
     [
       'To restore the previous state, run:',
-      ...undo.map((one) =>
-        ['  greenwave', one, ...fileArgument, ...formatConnection(options)].join(' '),
-      ),
+      ...undo.map((one) => `  ${formatCommand(one, readInvocation(file, options))}`),
     ].join('\n');
   const named = new Set<string>();
   const { result, isPending, obstacles, undo } = await runCommand(command, {

@@ -66,7 +66,7 @@ const formatWholeSeconds = (ms: number): string => formatTimeSpan(Math.ceil(ms /
 export const formatCall = ({ kind, group, isActive, startsInMs, leftMs }: CallStatus): string =>
   [
     `${kind === 'priority' ? 'transit priority' : kind} for ${group}`,
-    isActive ? 'active' : (isActive === false || leftMs !== undefined) && 'waiting',
+    isActive === undefined ? 'state unknown' : isActive ? 'active' : 'waiting',
     startsInMs && `begins in ${formatWholeSeconds(startsInMs)}`,
     leftMs !== undefined && `ends in ${formatWholeSeconds(leftMs)}`,
   ]

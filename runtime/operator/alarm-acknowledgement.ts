@@ -7,6 +7,7 @@ import { buildAcknowledgementRecord } from '../../protocol/compatibility/preempt
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictClient } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
+import { withObstacleSurvey } from './obstacle-survey.ts';
 
 /** The acknowledgement is a datagram and may be lost, so it is repeated. */
 const RETRY_MS = 500;
@@ -52,7 +53,7 @@ export const acknowledgeAlarms = (
     }));
   };
   let [isRecorded, hasLeader] = [false, true];
-  return {
+  const dispatch = {
     send: async () => {
       for (let k = 0; k < ATTEMPTS_MAX && (k === 0 || listConfirmed().length === 0); k += 1) {
         client.acknowledge(about, user);
@@ -68,4 +69,6 @@ export const acknowledgeAlarms = (
       leaderless: hasLeader ? [] : [...reports.byNode.keys()],
     }),
   };
+  const intersections = session.intersections().has(about) ? [about] : [];
+  return withObstacleSurvey(session, dispatch, { intersections });
 };

@@ -40,6 +40,6 @@ export const flashAtCabinet = (
       driver.status?.mode === 'latched'
         ? { intersection, isFlashing: true }
         : { intersection, isFlashing: false, refused: 'the greens have not ended' },
-    undo: [`clear ${intersection}`],
+    undo: [{ name: 'clear', operands: [intersection] }],
   }),
 });

@@ -16,6 +16,8 @@ import { findLocalNode, type LocalNode } from './end-wait.ts';
 import { findCabinetObstacles } from './obstacles.ts';
 
 const NODE_INTERVAL_MS = 1_000;
+/** Covers the time after which the node counts as silent. */
+const RELEASE_REPORT_MS = 4_500;
 
 type Input = Pick<LampsInput, 'input' | 'active' | 'forMs'>;
 
@@ -52,6 +54,7 @@ class CabinetCall {
   observe(): Observation {
     const { intersection, group, input, forMs = Infinity } = this.#line;
     const { lamps, status } = this.driver;
+    if (!this.#line.active) return this.#observeRelease();
     if (this.greenMs !== null) return { status: 'done' };
     this.driver.assertOpen();
     if (input === 'preempt' && status?.fallback === 'playing') {
@@ -69,6 +72,21 @@ class CabinetCall {
       return { status: elapsedMs < forMs ? 'waiting' : 'failed', obstacle };
     this.greenMs = elapsedMs;
     return { status: 'done' };
+  }
+
+  /** A release is done at once, but something else may still hold the green. */
+  #observeRelease(): Observation {
+    const { intersection: id, group } = this.#line;
+    void this.#probeNode();
+    const ownCall = `local:${group}`;
+    const isOutdated = this.#node === undefined || this.#node?.report?.preemption?.id === ownCall;
+    if (isOutdated && realClock.now() - this.#startMs < RELEASE_REPORT_MS)
+      return { status: 'waiting' };
+    const cabinet = { id, driver: this.driver.status, node: this.#node ?? undefined };
+    // A forced input outlasts the contact, and then appears under the same id.
+    const [obstacle] = findCabinetObstacles({ ...cabinet, ...(!isOutdated && { ownCall }) });
+    const held = findCabinetObstacles(cabinet).find(({ kind }) => kind === 'order');
+    return { status: 'done', obstacle: obstacle ?? held };
   }
 
   /** True unless the node is lost, or is about to end the green for something else. */
@@ -129,7 +147,7 @@ export const setCabinetInputs = (
       result: () => stops.map((stop, k) => ({ ...stop, greenMs: calls[k]?.greenMs ?? null })),
       undo:
         input.input === 'preempt' && input.active
-          ? [`preempt --route ${route} --local --clear`]
+          ? [{ name: 'preempt', options: { '--route': route, '--local': true, '--clear': true } }]
           : [],
     }),
   };

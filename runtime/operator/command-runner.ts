@@ -4,6 +4,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import { commandMachine, type Observation } from '../../machines/operator/command.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
+import type { SuggestedCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
 
 export const POLL_INTERVAL_MS = 50;
@@ -33,8 +34,8 @@ export interface Dispatch<R> {
   readonly result: () => R;
   /** Runs after the wait, while the link is open, and only until the command is interrupted. */
   readonly followUp?: () => Promise<void>;
-  /** The arguments of the `greenwave` commands that restore the previous state, if there are any. */
-  readonly undo?: readonly string[];
+  /** The commands that restore the previous state, if there are any. */
+  readonly undo?: readonly SuggestedCommand[];
 }
 
 export interface OperatorCommand<L extends Link, R> {
@@ -50,7 +51,7 @@ export interface RunOptions<R> {
   readonly onObstacle?: (obstacle: Obstacle) => void;
   /** Called once for each target, when the wait for it ends. */
   readonly onSettled?: (result: R, target: string) => void;
-  readonly formatUndo?: (undo: readonly string[]) => string;
+  readonly formatUndo?: (undo: readonly SuggestedCommand[]) => string;
 }
 
 /** How a command has ended that is in force. */
@@ -59,7 +60,7 @@ export interface Ending<R> {
   readonly isPending: boolean;
   /** The obstacles that were last observed. */
   readonly obstacles: readonly Obstacle[];
-  readonly undo: readonly string[];
+  readonly undo: readonly SuggestedCommand[];
 }
 
 /**

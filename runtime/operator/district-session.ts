@@ -162,6 +162,11 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     return ids.flatMap((id) => this.findObstacle(id, options) ?? []);
   }
 
+  /** True if a node of the intersection last reported that it serves this preemption. */
+  isServing(id: string, call: string): boolean {
+    return this.nodesAt(id).some((node) => this.#findPreemptionAt(node)?.id === call);
+  }
+
   /** True if a preemption or a stage order holds a signal group in green. */
   isHeldGreen(id: string, group: string): boolean {
     const { stages = [] } = this.intersections().get(id) ?? {};

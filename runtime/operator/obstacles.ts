@@ -88,7 +88,22 @@ export const findObstacles = (evidence: Evidence, site?: Site): Obstacle[] => {
     .flatMap((node) => findAtNode(evidence, site, node))
     .filter(({ cause }, k, all) => all.findIndex((other) => other.cause === cause) === k)
     .sort((a, b) => Number(isFault(b)) - Number(isFault(a)))
-    .map((obstacle) => ({ ...obstacle, intersection: site.id }));
+    .map((obstacle) => ({ ...obstacle, ...describeLamps(obstacle, site), intersection: site.id }));
+};
+
+const UNCONTROLLED_LAMPS =
+  'The lamps follow no command, and may flash, be dark or run the fallback cycle';
+
+const describeLamps = (obstacle: Obstacle, site: Site): Pick<Obstacle, 'lamps'> => {
+  const { kind } = obstacle;
+  if (kind === 'driverLost' || isStartUpWait(obstacle)) return { lamps: UNCONTROLLED_LAMPS };
+  if (kind === 'preemption') return { lamps: 'The lamps hold the green of that call' };
+  if (kind !== 'nodeLost') return {};
+  // The cause describes the fallback cycle.
+  const down = site.hasFallbackCycle ? '' : '. If it is down, they flash or are dark';
+  return {
+    lamps: `If the node runs, its lamps still follow the last orders and calls that it received, and may hold a green${down}`,
+  };
 };
 
 /** The fault of one node of a shared intersection precedes what the other nodes are busy with. */
@@ -127,6 +142,7 @@ export const findCabinetObstacles = ({ id, ownCall, driver, node }: Cabinet): Ob
   const found = findObstacles(evidence, { id, ownCall, nodes: [name], hasFallbackCycle: false });
   const lost = {
     cause: `${name} of ${id} does not respond at this cabinet`,
+    lamps: UNCONTROLLED_LAMPS,
     remedy: 'Start or restart it',
   };
   return found

@@ -11,12 +11,14 @@ import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
+import type { Obstacle } from '../../protocol/obstacle.ts';
 import { findWait, type NodeWait } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
 import { commitOrder } from './conditional-order.ts';
 import type { DistrictSession } from './district-session.ts';
+import { tolerate } from './obstacles.ts';
 import {
   buildOrderCommand,
   doLampsFollow,
@@ -188,10 +190,7 @@ class Effect {
     const unstoredAt = nodes.filter(
       (_, k) => mustBeStored && reports[k]?.areOrdersStored === false,
     );
-    // Only a stage order gives way to a preemption.
-    const obstacle = session.findObstacle(id, {
-      ignores: ['order', 'startUp', ...(spec.order === 'stage' ? [] : ['preemption' as const])],
-    });
+    const obstacle = this.#findObstacle();
     if (lampsMs !== null && unstoredAt.length === 0) {
       this.summary = { outcome: 'done', knownMs, lampsMs };
       return { status: 'done', obstacle };
@@ -221,6 +220,19 @@ class Effect {
       store: sinceStartMs - (lampsMs ?? 0) >= REPORT_TIMEOUT_MS,
     }[reason];
     return { status: isOver ? 'failed' : 'waiting', obstacle };
+  }
+
+  #findObstacle(): Obstacle | undefined {
+    const { id, spec } = this.#target;
+    const { order, of = '' } = spec;
+    if (order === 'flash' || order === 'dark')
+      return this.#session.findObstacle(id, { ignores: ['startUp', 'order', 'preemption'] });
+    if (order === 'stage' || order === 'normal')
+      return this.#session.findObstacle(id, { ignores: ['startUp', 'order'] });
+    // The other orders are done on receipt, even while another order controls the lamps.
+    const ownCall = order === 'input' && { ownCall: of.replace(/^preempt:/, 'local:') };
+    const obstacle = this.#session.findObstacle(id, { ignores: ['startUp'], ...ownCall });
+    return obstacle?.kind === 'order' ? tolerate(obstacle) : obstacle;
   }
 
   #findReason(isKnown: boolean): Exclude<PendingReason, 'waiting' | 'store'> {

@@ -8,8 +8,8 @@ import {
 import { readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
+import type { SuggestedCommand } from '../../protocol/suggested-command.ts';
 import { findEndedOrders, isForcing, type OrderCommand } from './order-commands.ts';
-import { quoteArgument } from './quote-argument.ts';
 
 /** Returns the overrides in `state` that a command would end, replace or suspend. */
 export const findDisplacedOrders = (state: State, command: OrderCommand): Order[] =>
@@ -18,37 +18,44 @@ export const findDisplacedOrders = (state: State, command: OrderCommand): Order[
     : listReplacedOrders(state, command);
 
 /** The repetition keeps the author, on whom it depends whether a timed order suspends it. */
-const formatRepetition = (order: Order, wallMs: number): string[] => {
+const buildRepetition = (order: Order, wallMs: number): SuggestedCommand[] => {
   const { intersection, order: kind, of, on, untilMs } = order;
   // Only RSMP sets a sensitivity.
   if (kind === 'sensitivity' || (untilMs !== undefined && untilMs <= wallMs)) return [];
   const values = kind === 'sensor' ? ['empty', 'occupied'] : ['off', 'on'];
-  const duration = untilMs !== undefined && `--for ${Math.ceil((untilMs - wallMs) / 1000)}s`;
-  const author = `--by ${quoteArgument(readAudit(order.by).user ?? 'unknown')}`;
-  const words = [intersection, kind, of, on !== undefined && values[Number(on)], duration, author];
-  return [`order ${words.filter(Boolean).join(' ')}`];
+  const operands = [intersection, kind, of, values[Number(on)]].filter((one) => one !== undefined);
+  const duration = untilMs !== undefined && { '--for': `${Math.ceil((untilMs - wallMs) / 1000)}s` };
+  const options = { ...duration, '--by': readAudit(order.by).user ?? 'unknown' };
+  return [{ name: 'order', operands, options }];
 };
 
 /** Returns the commands that restore `state` after `command`. Where none is safe, there is none. */
-export const listUndoCommands = (state: State, command: OrderCommand, wallMs: number): string[] => {
+export const listUndoCommands = (
+  state: State,
+  command: OrderCommand,
+  wallMs: number,
+): SuggestedCommand[] => {
   const displaced = findDisplacedOrders(state, command);
   const repeat = (orders: readonly Order[]) =>
     orders
       .flatMap((one) => withSuspended(one).toReversed())
-      .flatMap((one) => formatRepetition(one, wallMs));
+      .flatMap((one) => buildRepetition(one, wallMs));
   if (command.kind === 'order.end') return repeat(displaced);
   const targets = targetsOf(command);
   const controlOrders = (state.orders ?? []).filter(
     (one) => isLampOrder(one) || one.order === 'fixed',
   );
   if (targets.length > 1 && controlOrders.length === 0 && !isForcing(command))
-    return ['order --all normal'];
+    return [{ name: 'order', operands: ['normal'], options: { '--all': true } }];
   return targets.flatMap((id) => {
     const former = repeat(displaced.filter(({ intersection }) => intersection === id));
     if (former.length > 0) return former;
-    if (isForcing(command)) return `order ${id} ${command.order} ${command.of} normal`;
+    if (isForcing(command))
+      return { name: 'order', operands: [id, command.order, command.of ?? '', 'normal'] };
     // `normal` ends all of these, and the signals would show green until they are given again.
     const others = controlOrders.filter(({ intersection }) => intersection === id);
-    return orderedLamps(others) ? [] : [`order ${id} normal`, ...repeat(others)];
+    return orderedLamps(others)
+      ? []
+      : [{ name: 'order', operands: [id, 'normal'] }, ...repeat(others)];
   });
 };

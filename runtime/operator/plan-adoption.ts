@@ -12,6 +12,7 @@ import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { listUncoordinated } from '../../protocol/district/schedule-status.ts';
+import type { SuggestedCommand } from '../../protocol/suggested-command.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';
 import type { DistrictClient } from './district-client.ts';
@@ -153,9 +154,15 @@ export const adoptPlan = (
 };
 
 /** Returns the command that restores a plan. For a plan from another file, none is known. */
-export const listPlanUndo = ({ district }: DistrictSession, former: Plan | undefined): string[] => {
-  if (!former || isAutomaticPlan(former)) return ['plan --automatic'];
-  return district.plans.some(({ id }) => id === former.id) ? [`plan --plan ${former.id}`] : [];
+export const listPlanUndo = (
+  { district }: DistrictSession,
+  former: Plan | undefined,
+): SuggestedCommand[] => {
+  if (!former || isAutomaticPlan(former))
+    return [{ name: 'plan', options: { '--automatic': true } }];
+  return district.plans.some(({ id }) => id === former.id)
+    ? [{ name: 'plan', options: { '--plan': former.id } }]
+    : [];
 };
 
 /**

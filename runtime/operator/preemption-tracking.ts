@@ -118,7 +118,7 @@ export const trackCalls = (
     for (const { leg, record } of calls) if (leg.id === call) record.times.record(moment, from);
   });
   const { send, readCommit } = session.prepareEntries(...legs.map(createPreemptCommand));
-  // A call replaces an earlier one with its id, and clearing it would not bring that back.
+  // A call renews an earlier one with its id, and clearing it would end both.
   const { preemptions = [] } = client.state();
   const isRenewal = legs.some((leg) => preemptions.some(({ id }) => id === leg.id));
   const route = legs.map(({ intersection, group }) => `${intersection}:${group}`).join(',');
@@ -132,7 +132,7 @@ export const trackCalls = (
       const nodes = session.nodesAt(intersection);
       if (
         !record.isOver &&
-        elapsedMs >= afterS * 1000 &&
+        (elapsedMs >= afterS * 1000 || session.isServing(intersection, id)) &&
         session.isHeldGreen(intersection, group)
       ) {
         for (const node of nodes) {
@@ -166,6 +166,6 @@ export const trackCalls = (
           litMs: times.read('lit', node),
         })),
       })),
-    undo: isRenewal ? [] : [`preempt --route ${route} --clear`],
+    undo: isRenewal ? [] : [{ name: 'preempt', options: { '--route': route, '--clear': true } }],
   };
 };

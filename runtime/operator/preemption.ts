@@ -5,6 +5,7 @@ import { type Dispatch, runCommand } from './command-runner.ts';
 import { resolveLegs } from './command-targets.ts';
 import { connectDirectly, type DistrictSession } from './district-session.ts';
 import type { JoinOptions } from './observer.ts';
+import { withObstacleSurvey } from './obstacle-survey.ts';
 
 export interface ClearedCall extends Stop {
   readonly id: string;
@@ -27,15 +28,27 @@ export const clearCalls = async (
   const legs = active.length > 0 ? active : route;
   const entries = legs.map(({ id }) => ({ kind: 'preempt.clear', id }) as const);
   const { send, readCommit } = session.prepareEntries(...entries);
-  return {
+  const dispatch = {
     send,
     result: () =>
       legs.map(({ intersection, group, id }, k) => {
         const { index, commitMs } = readCommit(k);
         return { intersection, group, id, index, commitMs };
       }),
-    undo: legs.map(({ intersection, group }) => `preempt ${intersection} ${group}`),
+    undo: legs.map(({ intersection, group }) => ({
+      name: 'preempt',
+      operands: [intersection, group],
+    })),
   };
+  const callAt = (id: string) => route.find(({ intersection }) => intersection === id)?.id ?? '';
+  return withObstacleSurvey(session, dispatch, {
+    intersections: route.map(({ intersection }) => intersection),
+    // Once the call has ended, a stage order may hold the green as well as another call.
+    find: (id) =>
+      session.findObstacle(id, { ownCall: callAt(id), ignores: ['startUp'] }) ??
+      session.findObstacle(id, { ignores: ['startUp', 'preemption'] }),
+    isOutdated: (id) => session.isServing(id, callAt(id)),
+  });
 };
 
 /** Commits the preemption calls for a route without waiting for the lamps to change. */

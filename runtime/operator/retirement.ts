@@ -17,6 +17,7 @@ import { OperatorError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictSession } from './district-session.ts';
 import { listRunningOutdated, refuseIfAny } from './intersection-change.ts';
+import { withObstacleSurvey } from './obstacle-survey.ts';
 
 /** Time for a leadership transfer and the voter changes. */
 const VOTERS_TIMEOUT_MS = 15_000;
@@ -92,7 +93,7 @@ export const commitRetirement = async (
     const state = client.state();
     return state.voters.filter((voter) => isRetired(state, voter)).map(({ node }) => node);
   };
-  return {
+  const dispatch: Dispatch<RetirementResult> = {
     send,
     targets: ['voters'],
     limitMs: VOTERS_TIMEOUT_MS,
@@ -103,6 +104,12 @@ export const commitRetirement = async (
       return { outcome, index: readCommit().index, voting };
     },
   };
+  // Only a node that the retirement does not reach goes on as before.
+  const find = (id: string) => {
+    const obstacle = session.findObstacle(id);
+    return obstacle?.kind === 'nodeLost' ? obstacle : undefined;
+  };
+  return withObstacleSurvey(session, dispatch, { intersections: retirement.intersections, find });
 };
 
 /**

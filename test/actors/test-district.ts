@@ -62,6 +62,8 @@ export interface TestNode {
 }
 
 export interface TestNodeOptions {
+  /** Replaces this release's `createNode`. */
+  readonly create?: typeof createNode;
   readonly incarnation?: number;
   readonly store?: Store;
   readonly lamps?: OpenLamps;
@@ -93,7 +95,7 @@ export class TestDistrict {
     const { incarnation = 1, isObserver = false, hasContents = false, inspector, feed } = options;
     const lines: JournalLine[] = [];
     const failures: string[] = [];
-    const node = createNode({
+    const node = (options.create ?? createNode)({
       id,
       district: this.district,
       transport: options.transport ?? this.network.transport(id),

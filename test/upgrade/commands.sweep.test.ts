@@ -23,11 +23,14 @@ test.runIf(hasRelease(PREVIOUS_RELEASE)).for<[Release, Release]>([
     expect(await district.run(commands, words), words).toMatch(expected);
 
   await give('preempt x1 NS');
+  await give('preempt x1 NS');
   await give('preempt x1 NS --clear');
   await give('priority x1 EW');
   await give(`plan ${district.writePlan()}`);
   await give('timetable --from-file');
   await give('change x1');
+  await give('order x2 flash --for 1m --by ann');
+  await give('order x2 flash --for 2m --by ann', /^0 .*replaces/s);
   await give('order x1 dark --by crew');
   await give('history', /^0 .*crew/s);
   await give('status --for 2', /^0 .*crew/s);

@@ -92,7 +92,7 @@ describe('under a leader of an earlier release, a node', () => {
 
   test('asks nobody, and serves a call from its receipt', () => {
     expect(advanceAsFollower(view, 0).emits).toEqual([
-      { type: 'calls.started', command, ageMs: 0 },
+      { type: 'calls.started', command, ageMs: 0, fromMs: 0 },
       { type: 'clock.wake', id: 'calls:look', atMs: 30_000 },
     ]);
   });

@@ -66,9 +66,9 @@ describe('a preemption', () => {
     ]);
   });
 
-  test('restarts when it is renewed, without affecting other preemptions', () => {
+  test('keeps its place when it is renewed, and lasts for the new duration', () => {
     const { at } = applyCalls([0, call('a')], [30_000, call('b')], [50_000, call('a')]);
-    expect([at(59_999), at(89_999), at(90_001)]).toEqual(['b', 'b', 'a']);
+    expect([at(59_999), at(89_999), at(109_999), at(110_000)]).toEqual(['a', 'a', 'a', undefined]);
   });
 
   test('from a cabinet input takes precedence over earlier calls, and keeps its position when renewed', () => {

@@ -1,8 +1,8 @@
 /** The commands that restore the orders which a command has ended. */
 import { expect, test } from 'vitest';
 import { initialState } from '../../../machines/replicated-state/apply-command.ts';
+import { formatCommand } from '../../../protocol/suggested-command.ts';
 import { listUndoCommands } from '../../../runtime/operator/order-undo.ts';
-import { quoteArgument } from '../../../runtime/operator/quote-argument.ts';
 
 test("keep the authors, so that a restored timed order suspends the crew's again", () => {
   const dark = { intersection: 'x1', order: 'dark' as const, by: { user: 'crew' } };
@@ -14,12 +14,17 @@ test("keep the authors, so that a restored timed order suspends the crew's again
     suspended: [dark],
   };
   const state = { ...initialState([]), orders: [flash] };
-  expect(listUndoCommands(state, { kind: 'order.end', intersection: 'x1' }, 0)).toEqual([
-    'order x1 dark --by crew',
-    'order x1 flash --for 23s --by "ann lee"',
+  const undo = listUndoCommands(state, { kind: 'order.end', intersection: 'x1' }, 0);
+  expect(undo.map((one) => formatCommand(one))).toEqual([
+    'greenwave order x1 dark --by crew',
+    'greenwave order x1 flash --for 23s --by "ann lee"',
   ]);
 });
 
-test("keep another user's text as text in a shell", () => {
-  expect(quoteArgument('a"$(b)`c`')).toBe('"a\\"\\$(b)\\`c\\`"');
+test("keep a sensor's name as one argument", () => {
+  const order = { intersection: 'x1', order: 'sensor', of: 'people walk', on: true } as const;
+  const undo = listUndoCommands(initialState([]), { kind: 'order.give', ...order }, 0);
+  expect(undo.map((one) => formatCommand(one))).toEqual([
+    'greenwave order x1 sensor "people walk" normal',
+  ]);
 });

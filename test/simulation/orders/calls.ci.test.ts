@@ -220,7 +220,7 @@ test('a node that hears the leader but cannot ask it serves a call', async () =>
   await wait(20_000);
 });
 
-test('the nodes report a call as waiting, then as active, and then no more', async () => {
+test('the nodes report a call as waiting, as active, as unknown without its node, and then no more', async () => {
   const { simulation, target, stop, preempt, wait, formatStatus } = await start();
   const text = `preemption for ${stop.group}`;
   preempt(50, 5);
@@ -230,7 +230,7 @@ test('the nodes report a call as waiting, then as active, and then no more', asy
   expect(formatStatus()).toEqual([`${text}, active, ends in 44 s`]);
   simulation.kill(target);
   await wait(10_000);
-  expect(formatStatus()).toEqual([`${text}, waiting, ends in 34 s`]);
+  expect(formatStatus()).toEqual([`${text}, state unknown, ends in 34 s`]);
   await wait(34_000);
   expect(formatStatus()).toEqual([]);
 });

@@ -6,6 +6,7 @@ describe('commands tell the truth', { tags: ['posix'] }, () => {
   test.each([
     ['the commands that leave no order', 'nodeDead'],
     ['the commands that leave no order', 'latched'],
+    ['the commands that need no green', 'cutOff'],
     ['dark', 'driverDead'],
     ['flash, clear and retire', 'noMajority'],
   ] as const)('%s while %s', checkRow);

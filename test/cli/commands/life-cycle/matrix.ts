@@ -153,6 +153,22 @@ export const CASES = {
     exits: { nodeDead: 2, nothingRuns: 2, driverDead: 2, latched: 1, underFlash: 1, preempted: 1 },
     hasEffect: shows('NS', 'green'),
   },
+  clearCall: {
+    line: 'preempt xK NS FILE --clear',
+    setUp: (scene) => succeed(scene, 'preempt xK NS FILE --for 600'),
+    exits: NO_LEADER,
+    names: AT_INTERSECTION,
+  },
+  release: {
+    line: 'preempt xK NS FILE --local --clear',
+    exits: { driverDead: 2 },
+    names: ['latched', 'underFlash', 'preempted'],
+  },
+  output: {
+    line: 'order xK output 1 on FILE --for 5s',
+    exits: { ...NO_LEADER, nodeDead: 1, cutOff: 1 },
+    names: AT_INTERSECTION,
+  },
   priority: {
     line: 'priority xK NS FILE --for 25',
     exits: NO_GREEN,
@@ -190,6 +206,7 @@ export const CASES = {
     line: 'order xK normal FILE',
     setUp: (scene) => succeed(scene, 'order xK fixed FILE'),
     exits: NO_LAMPS,
+    names: ['preempted'],
     hasEffect: ({ town, k }) =>
       town.isRunning(k) && !town.state(k).orders && !town.isOutOfService(k),
     lasts: true,
@@ -234,6 +251,7 @@ export const ROWS = {
   dark: ['dark'],
   stage: ['stage'],
   normal: ['normal'],
+  'the commands that need no green': ['clearCall', 'release', 'output'],
   'flash, clear and retire': ['flash', 'clear', 'retire'],
 } satisfies Record<string, CaseName[]>;
 
@@ -330,7 +348,10 @@ export const interrupt = async (scene: Scene, line: string, state: ChartState) =
 
 /** Interrupts every command that sends something in each state of the statechart. */
 export const checkInterrupts = async (fault: FaultName): Promise<void> => {
-  const names = Object.values(ROWS).flat().slice(3);
+  const names = Object.values(ROWS)
+    .flat()
+    .slice(3)
+    .filter((name) => name !== 'clearCall');
   const scene = await openFaultyScene(names, fault);
   const { town, k } = scene;
   const host = [scene.leader, k].find(town.isRunning);
