@@ -4,8 +4,8 @@
  */
 import type { Problem } from '../assert.ts';
 
-/** The year whose offsets a warning states. This layer reads no clock. */
-const SAMPLE_YEAR = 2027;
+/** 1 January and 1 July 2027, whose offsets a warning states. This layer reads no clock. */
+const SAMPLE_TIMES_MS = [1_798_761_600_000, 1_814_400_000_000];
 
 /** Returns an error message if `name` is not a valid time zone, otherwise undefined. */
 export const checkTimeZone = (name: string): string | undefined => {
@@ -33,8 +33,8 @@ export const findTimeZoneWarnings = ({ timeZone }: { readonly timeZone?: string 
   if (timeZone === undefined || AREA_CITY.test(timeZone) || /^(Etc\/)?UTC$/i.test(timeZone))
     return [];
   const formatter = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
-  const [january, july] = [0, 6].map((month) => {
-    const parts = formatter.formatToParts(Date.UTC(SAMPLE_YEAR, month));
+  const [january, july] = SAMPLE_TIMES_MS.map((ms) => {
+    const parts = formatter.formatToParts(ms);
     return parts.find(({ type }) => type === 'timeZoneName')?.value.replace('GMT', 'UTC');
   });
   const offsets =
