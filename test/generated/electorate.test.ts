@@ -45,6 +45,7 @@ const usual = {
   },
   'detector.alive': {
     type: 'detector.alive', from: 'd', group: 'g', incarnation: 1, bytes: 100, for: 'x', index: 0,
+    hasSentBeat: true,
   },
   'detector.storeChanged': {
     type: 'detector.storeChanged', peer: 'a', store: 'sa', canWrite: true,
@@ -75,9 +76,11 @@ const usual = {
 const events = {
   ...usual,
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
+  'detector.alive, hasSentBeat false': { ...usual['detector.alive'], hasSentBeat: false },
   'detector.alive, index 9': { ...usual['detector.alive'], index: 9 },
   'detector.alive, no for': {
     type: 'detector.alive', from: 'd', group: 'g', incarnation: 1, bytes: 100, index: 0,
+    hasSentBeat: true,
   },
   'detector.storeChanged, canWrite false, peer b, store sb': {
     ...usual['detector.storeChanged'], peer: 'b', store: 'sb', canWrite: false,
@@ -168,6 +171,7 @@ given('a node; election.elected', `
   clock.due → stays
   clock.due, atMs 1 → stays
   detector.alive → stays
+  detector.alive, hasSentBeat false → stays
   detector.alive, index 9 → stays
   detector.alive, no for → stays
   election.lost → following

@@ -81,7 +81,7 @@ const usual = {
       id: 'x', cycleS: 6,
       intersections: [
         {
-          id: 'x', cycleS: 6, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+          id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
           splits: [{ stage: 'x', splitS: 1 }],
         },
       ],
@@ -140,8 +140,8 @@ given('a node', `
     says fallback.requested
     allowsGreen = false
   timetable.selected → stays
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; isStale = true
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; isStale = true
   timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}; isStale = true
   timebase.changed → stays; offsetMs = 0; isStale = true; midnightMs = 0; hasTimeBase = true
   timebase.changed, source carried → stays
@@ -351,8 +351,8 @@ given('a node; description.checked; lamps.ready', `
     no retry of enabled.armed.takingOver
   timetable.selected → stays
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}
   timetable.selected, plan x → stays
     says fallback.requested of 403 characters, digest e5d3fe97a12f06ce
     plan = {id: x, cycleS: 6, intersections: []}

@@ -161,7 +161,7 @@ const usual = {
       id: 'x', cycleS: 6,
       intersections: [
         {
-          id: 'x', cycleS: 6, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
+          id: 'x', cycleS: 6, free: true, coordinated: ['x'], fixedForceOffs: ['x'], offsetS: 1,
           splits: [{ stage: 'x', splitS: 1 }],
         },
       ],
@@ -325,10 +325,10 @@ given('a node', `
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; mode.report.mode = fixed;
-      conditions.hasPlan = true
+      keepsActuation: false, runsFree: true}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
+      true; conditions.runsFree = true
   timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
   timebase.changed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
@@ -568,56 +568,50 @@ given('a node; timetable.selected', `
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
       keepsActuation: false}
-    plan.intersections = []; mode.report.mode = free; conditions.hasPlan = false
+    plan.intersections = []; conditions.hasPlan = false; conditions.runsFree = null
   timebase.changed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; mode.report.mode = coordinated; conditions.isSynced = true; midnightMs = 0;
-      hasTimeBase = true
-  timebase.changed, no midnightMs → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; mode.report.mode = coordinated; conditions.isSynced = true; hasTimeBase = true
+      keepsActuation: false, runsFree: true}
+    offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    offsetMs = 0; mode.report.mode = coordinated; conditions.isSynced = true
+      keepsActuation: false, runsFree: true}
+    offsetMs = 0; conditions.isSynced = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     hasLostSensors = true; conditions.detection = lost
   lamps.lost → stays
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
+      true}
     lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
   node.stopping → stopped
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
   lamps.ready → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 600}
     lampControl = starting; mode.report.reason = startUp; conditions.lampControl = starting
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 0}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
@@ -626,14 +620,14 @@ given('a node; timetable.selected', `
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
       = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
 `);
@@ -644,10 +638,10 @@ given('a node; timebase.changed', `
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; mode.report.mode = coordinated;
-      conditions.hasPlan = true
+      keepsActuation: false, runsFree: true}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
+      true; conditions.runsFree = true
   timebase.changed → stays
   timebase.changed, offsetMs 1 → stays; offsetMs = 1
   timebase.changed, midnightMs 1 → stays; midnightMs = 1
@@ -783,13 +777,6 @@ given('a node; lamps.ready', `
 
 given('a node; arrivals.expected, flows q 0.2, lanes l q 1 5', `
   in dark
-  timetable.selected → stays
-    says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
-      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: waiting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
@@ -844,7 +831,8 @@ given('a node with a shared intersection; timetable.selected', `
   lamps.ready → awaitingRightOfWay
     says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
+      true}
     lampControl = running; mode.report.mode = shared; mode.report.reason = sharedIntersection;
       conditions.lampControl = running
 `);
@@ -888,21 +876,21 @@ given('a node; timetable.selected; lamps.ready', `
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 600}
     lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
   orders.changed, orders x flash → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
       = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
 `);
@@ -1341,13 +1329,15 @@ given('a node with a shared intersection; timetable.selected; lamps.ready', `
   orders.changed, orders x flash → stays
     says phases.assessed {control: shared, lampControl: running, orderedLamps: amber, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
+      true}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
       = [{intersection: x, order: flash}]
   orders.changed, orders x fixed → stays
     says phases.assessed {control: shared, lampControl: running, orderedLamps: none, hasFixedOrder:
       true, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation: false, runsFree:
+      true}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
 `);
@@ -1374,7 +1364,7 @@ given('a node; timetable.selected; lamps.ready; wait', `
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
@@ -1495,7 +1485,7 @@ given('a node with a fallback cycle; timetable.selected; lamps.ready; wait', `
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
@@ -1593,23 +1583,24 @@ given('a node; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
       keepsActuation: false}
-    plan.intersections = []; mode.report.mode = free; conditions.hasPlan = false
+    plan.intersections = []; conditions.hasPlan = false; conditions.runsFree = null
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     hasLostSensors = true; conditions.detection = lost
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: none, isCallServed: false, detection: absent, hasMispredicted: false, hasProgram:
-      false, hasPlan: true, isSynced: true, keepsTimetable: false, keepsActuation: false}
+      false, hasPlan: true, isSynced: true, keepsTimetable: false, keepsActuation: false, runsFree:
+      true}
     lampControl = lost; mode.report.reason = lampDriverLost; conditions.lampControl = lost
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 1200}
     lampControl = rejected; mode.report.reason = commandRejected; conditions.lampControl = rejected
   node.stopping → stopped
@@ -1617,13 +1608,13 @@ given('a node; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     lampControl = released; mode.report.reason = stopping; conditions.lampControl = released
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 600}; mode.report.mode = adaptive; mode.sensorMode = adaptive;
@@ -1632,7 +1623,7 @@ given('a node; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
@@ -1641,7 +1632,7 @@ given('a node; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
 `);
@@ -1652,7 +1643,7 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown', `
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
     next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
@@ -1661,15 +1652,15 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown', `
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
   wait → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: fixed, greenS: 12, stage: P}
+      keepsActuation: false, runsFree: true}
+    says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
@@ -1683,17 +1674,17 @@ given('a node; timetable.selected; lamps.ready; wait; orders.changed, orders x f
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = fixed; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
+    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
       []
   orders.changed, orders x fixed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = fixed; mode.report.reason = startUp; mode.ignoresSensors = true;
+    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
       conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
       order: fixed}]
 `);
@@ -1979,7 +1970,7 @@ given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; time
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
     mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps = amber; orders
@@ -1992,7 +1983,7 @@ given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamp
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:change, atMs: -20000}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -2002,8 +1993,8 @@ given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamp
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: fixed, greenS: 40, stage: P}
+      keepsActuation: false, runsFree: true}
+    says phases.changed {mode: free, greenS: 40, stage: P}
     says clock.wake {id: phases:decide, atMs: 19000}
     current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
       conditions.lampControl = running
@@ -2059,7 +2050,7 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown; timebase.chan
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says lamps.show {notAfterMs: 240600, timelines: {}, flash: {lamps: amber, untilMs: 240600}}
     says clock.wake {id: phases:flash, atMs: 30600}
     next = null; mode.report.mode = flash; mode.report.reason = override; conditions.orderedLamps =
@@ -2068,15 +2059,15 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown; timebase.chan
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
   wait → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: coordinated, greenS: 12, stage: P}
+      keepsActuation: false, runsFree: true}
+    says phases.changed {mode: free, greenS: 12, stage: P}
     says clock.wake {id: phases:decide, atMs: 16800}
     current = {stage: {id: P, green: [p]}, fromMs: 5800, times: {p: [{lamp: green, fromMs: 5800,
       untilMs: null, sinceMs: 5800, startRule: startUp}], q: [], r: []}, untilMs: 17800, hold:
@@ -2090,7 +2081,7 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait', `
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
       5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
@@ -2104,17 +2095,17 @@ given('a node; timetable.selected; lamps.ready; wait; orders.changed, orders x f
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = coordinated; mode.report.reason = startUp; conditions.orderedLamps = none;
-      orders = []
+    mode.report.mode = free; mode.report.reason = startUp; conditions.orderedLamps = none; orders =
+      []
   orders.changed, orders x fixed → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: true, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 1200}
-    mode.report.mode = coordinated; mode.report.reason = startUp; mode.ignoresSensors = true;
+    mode.report.mode = free; mode.report.reason = startUp; mode.ignoresSensors = true;
       conditions.orderedLamps = none; conditions.hasFixedOrder = true; orders = [{intersection: x,
       order: fixed}]
 `);
@@ -2516,7 +2507,7 @@ given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamp
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:change, atMs: -20000}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
@@ -2526,8 +2517,8 @@ given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamp
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
-    says phases.changed {mode: coordinated, greenS: 40, stage: P}
+      keepsActuation: false, runsFree: true}
+    says phases.changed {mode: free, greenS: 40, stage: P}
     says clock.wake {id: phases:decide, atMs: 19000}
     current.untilMs = 20000; next = null; lampControl = running; mode.report.reason = noSensors;
       conditions.lampControl = running
@@ -2539,7 +2530,7 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait; timebas
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
       {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
       5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
@@ -2553,8 +2544,8 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait; arrival
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = fixed;
+      keepsActuation: false, runsFree: true}
+    expected = null; hasLostSensors = true; mode.sensorMode = null; mode.report.mode = free;
       mode.report.reason = sensorsLost; conditions.detection = lost
 `);
 
@@ -2694,7 +2685,7 @@ given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait × 3', `
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 17800}; mode.report.mode = adaptive; mode.report.reason = null;
@@ -2743,9 +2734,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan = true
+      false, keepsActuation: false, runsFree: true}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
+      true; conditions.runsFree = true
   timetable.selected, plan x → stays; plan = {id: x, cycleS: 6, intersections: []}
   timebase.changed → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
@@ -2965,6 +2957,15 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5', `
   in green.sensing
+  timetable.selected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
+      keepsActuation: false, runsFree: true}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; mode.report.mode =
+      preempted; mode.report.reason = preemption; conditions.call = preemption;
+      conditions.isCallServed = true; conditions.hasPlan = true; conditions.runsFree = true
   timetable.selected, plan x → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
@@ -2972,6 +2973,14 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       keepsActuation: false}
     plan = {id: x, cycleS: 6, intersections: []}; mode.report.mode = preempted; mode.report.reason =
       preemption; conditions.call = preemption; conditions.isCallServed = true
+  timebase.changed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
+      preemption; conditions.isCallServed = true; conditions.isSynced = true; midnightMs = 0;
+      hasTimeBase = true
   timebase.changed, no offsetMs → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
@@ -2979,6 +2988,20 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       keepsActuation: false}
     mode.report.mode = preempted; mode.report.reason = preemption; conditions.call = preemption;
       conditions.isCallServed = true; midnightMs = 0; hasTimeBase = true
+  timebase.changed, no midnightMs → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
+      preemption; conditions.isCallServed = true; conditions.isSynced = true; hasTimeBase = true
+  timekeeper.synced → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    offsetMs = 0; mode.report.mode = preempted; mode.report.reason = preemption; conditions.call =
+      preemption; conditions.isCallServed = true; conditions.isSynced = true
   arrivals.lost → green.undecided
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
@@ -3232,52 +3255,48 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
+      false, keepsActuation: false, runsFree: true}
     offsetMs = 0; conditions.isSynced = true; midnightMs = 0; hasTimeBase = true
   timekeeper.synced → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
+      false, keepsActuation: false, runsFree: true}
     offsetMs = 0; conditions.isSynced = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     hasLostSensors = true; conditions.detection = lost
   lamps.lost → dark
     says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
       false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
       hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false, keepsActuation:
-      false}
-    lampControl = lost; mode.report.mode = fixed; mode.report.reason = lampDriverLost;
+      false, runsFree: true}
+    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
       conditions.lampControl = lost
   lamps.refused → startUp.waiting
     says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+      false, keepsActuation: false, runsFree: true}
     says clock.wake {id: phases:start, atMs: 6400}
-    lampControl = rejected; mode.report.mode = fixed; mode.report.reason = commandRejected;
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
       conditions.lampControl = rejected
   node.stopping → stopped
     says lamps.leave
     says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
-    lampControl = released; mode.report.mode = fixed; mode.report.reason = stopping;
+      false, keepsActuation: false, runsFree: true}
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
       conditions.lampControl = released
-  replica.restored → stays
-    says clock.wake {id: phases:call, atMs: 5800}
-    plan.id = plan; plan.cycleS = 45; plan.intersections = [{id: x, offsetS: 0, splits: [{stage: P,
-      splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]; calls = []
   arrivals.expected → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
@@ -3285,11 +3304,11 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+      false, keepsActuation: false, runsFree: true}
     says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
       hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable:
-      false, keepsActuation: false}
+      false, keepsActuation: false, runsFree: true}
     says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
     says clock.wake {id: phases:flash, atMs: 35800}
     current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
@@ -3299,7 +3318,7 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
       false, hasProgram: false, hasPlan: true, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
+      keepsActuation: false, runsFree: true}
     mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
       fixed}]
 `);
@@ -3310,9 +3329,10 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
       hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
-      false, keepsActuation: false}
-    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, coordinated: [x], fixedForceOffs:
-      [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan = true
+      false, keepsActuation: false, runsFree: true}
+    plan = {id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
+      fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}]}; conditions.hasPlan =
+      true; conditions.runsFree = true
   arrivals.lost → stays
     says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
       hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
@@ -3886,9 +3906,5 @@ given('a node; lamps.ready, no canOverride; lamps.input, group p', `
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
   in green.held
-  wait → stays
-    says clock.wake {id: phases:call, atMs: 36800}
-    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
-      moment: lit, mode: preempted, reason: preemption, stage: P, call: fire}}
-    current.reportedMs = 6800; preemption.fromMs = 6800; preemption.untilMs = 36800
+  wait → stays; says clock.wake {id: phases:call, atMs: 36800}; preemption.untilMs = 36800
 `);
