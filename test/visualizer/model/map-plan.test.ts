@@ -146,6 +146,18 @@ test('close-ups fill the pane beside an arterial, but not beside a grid that sho
   expect(layOutFirstView(buildMapScene(createDistrict(9)), size, insets).closeUps).toEqual([]);
 });
 
+test('the map’s buttons cover no close-up, also without a traffic panel', () => {
+  const size = { width: 1075, height: 597 };
+  const { closeUps } = layOutFirstView(buildMapScene(arterial), size, {
+    top: 0,
+    bottom: 0,
+    corner: 0,
+  });
+  expect(closeUps).toHaveLength(6);
+  // Four buttons of 34 px, 4 px apart and 8 px from the top.
+  expect(Math.min(...closeUps.map(({ box }) => box.y))).toBeGreaterThan(156);
+});
+
 test('the first view keeps enlarged intersections and their outer streets clear of the panels', () => {
   const size = { width: 1150, height: 730 };
   const insets = { top: 72, bottom: 40, corner: 330 };

@@ -43,6 +43,8 @@ const MARGIN_PX = 30;
 const WIDER_MARGINS_PX = Array.from({ length: 20 }, (_, k) => MARGIN_PX + 10 * k);
 /** Width of the zoom buttons at the right edge. */
 const TOOLS_PX = 46;
+/** Distance from the top of the pane to the lower edge of those buttons. */
+const TOOLS_BOTTOM_PX = 156;
 /** The close-ups may shrink the map to this share of its size. */
 const MIN_MAP_SHARE = 0.85;
 const MIN_MAP_PX = 110;
@@ -93,7 +95,8 @@ export const layOutFirstView = (scene: MapScene, size: Size, insets: Insets): Fi
   }
   const need = (metres: number) =>
     Math.max(MIN_MAP_PX, metres * camera.scale * MIN_MAP_SHARE + 2 * MARGIN_PX);
-  const [width, height] = [need(extent.width), need(extent.height)];
+  const width = need(extent.width);
+  const height = Math.max(need(extent.height), TOOLS_BOTTOM_PX - GAP_PX / 2 - free.y);
   const splits = [
     {
       map: { ...free, height },
