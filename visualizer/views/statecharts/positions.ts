@@ -22,6 +22,9 @@ export const SMALL_PANE: Extent = { width: 845, height: 560 };
 const LABEL_CHARS = [56, 48, 44, 40, 36, 32, 28];
 /** ELK needs about a second for this many nodes and edges, and its time grows quadratically. */
 const ELK_ELEMENTS_MAX = 150;
+/** With more edges, ELK's most compact placement can take several seconds. */
+const COMPACT_EDGES_MAX = 40;
+const FAST_PLACEMENT = { 'elk.layered.nodePlacement.strategy': 'BRANDES_KOEPF' };
 
 export interface PositionedNode extends Box {
   readonly id: string;
@@ -64,9 +67,10 @@ export const computeLayout = async (
       candidates.push(readLayout(wrapped, layOutColumn(wrapped.root, rankInitialFirst(edges))));
     }
   } else {
+    const placement = graph.edges.size > COMPACT_EDGES_MAX ? FAST_PLACEMENT : {};
     for (const direction of ['RIGHT', 'DOWN'] as const) {
       const directed = buildChartGraph(chart, { ...options, direction });
-      const layoutOptions = { ...LAYOUT_OPTIONS, 'elk.direction': direction };
+      const layoutOptions = { ...LAYOUT_OPTIONS, ...placement, 'elk.direction': direction };
       candidates.push(readLayout(directed, await engine(directed.root, layoutOptions)));
     }
   }

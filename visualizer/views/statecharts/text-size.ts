@@ -19,13 +19,19 @@ export interface Box extends Extent {
   readonly y: number;
 }
 
+/** Chinese, Japanese and Korean characters and emoji take up to two columns of a monospaced font. */
+const WIDE_CHARS =
+  /[\p{scx=Han}\p{scx=Hiragana}\p{scx=Katakana}\p{scx=Hangul}\p{Emoji_Presentation}\uff01-\uff60]/gu;
+
+const countColumns = (text: string): number => text.replace(WIDE_CHARS, '  ').length;
+
 export const estimateTextSize = (lines: readonly string[]): Extent => ({
-  width: Math.ceil(Math.max(0, ...lines.map(({ length }) => length)) * FONT_PX * CHAR_WIDTH_RATIO),
+  width: Math.ceil(Math.max(0, ...lines.map(countColumns)) * FONT_PX * CHAR_WIDTH_RATIO),
   height: lines.length * LINE_PX,
 });
 
-export const estimateNameWidth = ({ length }: string): number =>
-  Math.ceil(length * NAME_FONT_PX * CHAR_WIDTH_RATIO);
+export const estimateNameWidth = (name: string): number =>
+  Math.ceil(countColumns(name) * NAME_FONT_PX * CHAR_WIDTH_RATIO);
 
 /** Wraps text at spaces into lines of at most `maxChars` characters. Longer words are not split. */
 export const wrapText = (
