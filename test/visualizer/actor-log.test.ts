@@ -22,6 +22,7 @@ import {
 } from '../../visualizer/server/actor-recorder.ts';
 import { findChart, nameActor } from '../../visualizer/views/actors/actor-chart.ts';
 import { labelStatus } from '../../visualizer/views/actors/actor-text.ts';
+import { findRestartedActor } from '../../visualizer/views/actors/restarted-actor.ts';
 import { findTakenTransitions } from '../../visualizer/views/actors/taken-transitions.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { washer } from './sample-machines.ts';
@@ -183,4 +184,45 @@ test.each([
 ])('from %j, the event %s leads to %j by %j', (from, eventType, to, triggers) => {
   const taken = findTakenTransitions(readChart('', washer), { from, to, eventType });
   expect(taken.map(({ trigger }) => trigger)).toEqual(triggers);
+});
+
+test('inline actors without ids are told apart by their states and positions', async () => {
+  const invoke = { src: fromCallback(() => {}) };
+  const { listStatuses } = record(
+    createMachine({
+      type: 'parallel',
+      states: { load: { invoke }, poll: { invoke: [invoke, invoke] } },
+    }),
+  );
+  expect(await listStatuses()).toEqual([
+    'root running',
+    'an actor in load running',
+    'actor 1 in poll running',
+    'actor 2 in poll running',
+  ]);
+});
+
+test.each([
+  ['follows a restart', ['a', '-a', 'b'], ['a'], 'b/job'],
+  ['stays in a program that still runs', ['a', 'b'], ['a'], undefined],
+  ['does not move to a program that ran at the same time', ['a', 'b', '-a'], ['a'], undefined],
+  ['stays in an earlier run that the user has chosen', ['a', '-a', 'b'], ['a', 'b'], undefined],
+])('the selection %s', (_, changes, programs, expected) => {
+  const recorder = new ActorRecorder(() => {});
+  const start = (program: string, name: string, parent?: string) => {
+    const sessionId = `${program}/${name}`;
+    const parentId = parent && `${program}/${parent}`;
+    recorder.record(program, { type: '@xstate.actor', sessionId, name, parentId }, 0);
+    recorder.record(program, { type: '@xstate.event', sessionId }, 0);
+  };
+  for (const change of changes) {
+    if (change.startsWith('-')) recorder.recordDisconnection(change.slice(1), 0);
+    else {
+      start(change, 'root');
+      start(change, 'other', 'root');
+      start(change, 'job', 'root');
+    }
+  }
+  const selection = { id: 'a/job', programs: new Set(programs) };
+  expect(findRestartedActor(recorder.log.toHistory(), selection)).toBe(expected);
 });

@@ -105,6 +105,69 @@ test('a cut chart is marked, and one that is too large is refused without harm t
   expect(errors).toEqual([]);
 });
 
+test('a slow layout shows that it is working, and a failed one says so', async () => {
+  const { start, page, findRow, expectText } = await prepare({ serializationDepthLimit: 30 });
+  const progress = page.getByRole('progressbar', { name: 'Layout' });
+  await page.route('**/elk-worker*', (route) => route.abort(), { times: 1 });
+  start(oddNames, 'odd');
+  await page.getByText('Cannot lay out the chart').waitFor();
+
+  // Requests to the layout worker are held, so that a layout lasts until the test ends it.
+  const gate = await page.evaluateHandle(() => {
+    const held: (() => void)[] = [];
+    const { postMessage } = Worker.prototype;
+    const hold = () => {
+      Worker.prototype.postMessage = function (message: unknown) {
+        held.push(() => postMessage.call(this, message));
+      };
+    };
+    const release = () => {
+      Worker.prototype.postMessage = postMessage;
+      for (const post of held.splice(0)) post();
+    };
+    return { hold, release };
+  });
+  await gate.evaluate(({ hold }) => hold());
+  const actor = start(washer, 'washer');
+  await findRow('washer').click();
+  await progress.waitFor();
+  actor.send({ type: 'start' });
+  await expectText('Status', 'soaking');
+  expect(await findSeriousViolations(page)).toEqual([]);
+  await gate.evaluate(({ release }) => release());
+  await waitForActiveState(page, 'running.drum.soaking');
+  expect(await progress.count()).toBe(0);
+
+  await gate.evaluate(({ hold }) => hold());
+  await page.getByLabel('actions').click();
+  await progress.waitFor();
+  await gate.evaluate(({ release }) => release());
+  await waitForActiveState(page, 'running.drum.soaking');
+});
+
+test('the selection follows a program that is restarted', async () => {
+  const { url, page, errors, findRow } = await prepare();
+  const machine = createMachine({ type: 'parallel', states: { left: {}, right: {} } });
+  const run = () => {
+    const inspector = createWebSocketInspector({ url });
+    onTestFinished(() => inspector.stop());
+    for (let k = 0; k < 30; k += 1)
+      createActor(machine, { id: `m${k}`, inspect: inspector.inspect }).start();
+    return inspector;
+  };
+  const first = run();
+  await findRow('m29 app-1').click();
+  first.stop();
+  await findRow('m29 app-1 disconnected').waitFor();
+  run();
+  const row = findRow('m29 app-2').and(page.locator('[aria-current=true]'));
+  const tree = await page.getByRole('navigation', { name: 'Actors' }).boundingBox();
+  expect((await row.boundingBox())?.y).toBeLessThan((tree?.y ?? 0) + (tree?.height ?? 0));
+  const outline = page.locator('.chart .root.parallel > .box');
+  expect(await outline.evaluate((box) => getComputedStyle(box).stroke)).not.toBe('none');
+  expect(errors).toEqual([]);
+});
+
 test('the README’s worker can be watched in three processes while its job moves', async () => {
   const { url, page, errors, findRow } = await prepare();
   const sandbox = new Sandbox();

@@ -23,15 +23,21 @@ interface Reading {
 const readings = new Map<string, Reading | undefined>();
 const EMPTY_CHART = createEmptyChart('');
 
+/** An anonymous actor is identified by the state that invokes it. */
+const listChildNames = ({ path, name: state, invokes }: ChartState): [string, string][] =>
+  invokes.map(({ id, name, isAnonymous }) => [
+    id,
+    isAnonymous && path !== '' ? `${name} in ${state}` : name,
+  ]);
+
 const parseDefinition = (definition: string): Reading | undefined => {
   try {
     const config: unknown = JSON.parse(definition);
     const chart = readChart('', { config });
-    const invoked = flattenStates(chart.root).flatMap(({ invokes }) => invokes);
     return {
       chart: { ...chart, root: { ...chart.root, name: 'machine' } },
       isMachine: Object.keys(toFields(config)).some((key) => key !== 'id'),
-      childNames: new Map(invoked.map(({ id, name }) => [id, name])),
+      childNames: new Map(flattenStates(chart.root).flatMap(listChildNames)),
     };
   } catch {
     return undefined;

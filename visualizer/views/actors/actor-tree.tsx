@@ -1,5 +1,5 @@
 /** The tree of the invoked and spawned actors of each program, with their states. */
-import { useState } from 'preact/hooks';
+import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { groupBy } from '../../../protocol/collections.ts';
 import { type Actor, statusOf } from '../../model/actor-log.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
@@ -16,11 +16,22 @@ export const ActorTree = ({ model }: { model: ActorsModel }) => {
   const childrenById = groupBy([...actors.values()], ({ parentId = '' }) =>
     actors.has(parentId) ? parentId : '',
   );
+  const tree = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    if (tree.current) revealSelectedRow(tree.current);
+  }, [model.selected.value?.id]);
   return (
-    <nav class="actor-tree" aria-label="Actors">
+    <nav class="actor-tree" aria-label="Actors" ref={tree}>
       <Siblings model={model} parentId="" childrenById={childrenById} />
     </nav>
   );
+};
+
+/** Scrolls only the tree. On a phone, `scrollIntoView` would also move the page. */
+const revealSelectedRow = (tree: HTMLElement): void => {
+  const row = tree.querySelector('[aria-current=true]')?.getBoundingClientRect();
+  const { top, bottom } = tree.getBoundingClientRect();
+  if (row && (row.bottom <= top || row.top >= bottom)) tree.scrollTop += row.top - top;
 };
 
 interface SiblingsProps {

@@ -10,6 +10,7 @@ import {
   type Step,
   statusOf,
 } from '../../model/actor-log.ts';
+import { findRestartedActor, type Selection } from './restarted-actor.ts';
 
 const RECONNECT_DELAY_MS = 1_000;
 
@@ -21,7 +22,7 @@ export class ActorsModel {
   readonly #latest = signal<ActorHistory>({ actors: [], steps: [] });
   /** A pause keeps its own history, from which new events evict nothing. */
   readonly #pause = signal<{ history: ActorHistory; sequence: number } | undefined>(undefined);
-  readonly #selectedId = signal<string | undefined>(undefined);
+  readonly #selection = signal<Selection | undefined>(undefined);
   /** Undefined until the user chooses between the actors and the nodes. */
   readonly #isChosen = signal<boolean | undefined>(undefined);
   #socket: WebSocket | undefined;
@@ -41,14 +42,14 @@ export class ActorsModel {
     const actors = this.actors.value;
     const roots = [...actors.values()].filter(({ parentId }) => !actors.has(parentId ?? ''));
     const running = roots.find((root) => statusOf(root) === 'active');
-    return actors.get(this.#selectedId.value ?? '') ?? running ?? roots.at(-1);
+    return actors.get(this.#selection.value?.id ?? '') ?? running ?? roots.at(-1);
   });
 
   /** The steps that are listed, oldest first. */
   readonly steps = computed((): readonly Step[] => {
     const { steps } = this.#history.value;
     if (!this.isFiltered.value) return steps;
-    const id = this.#selectedId.value;
+    const id = this.#selection.value?.id;
     return steps.filter(({ delivery }) => delivery?.actorId === id);
   });
 
@@ -74,6 +75,7 @@ export class ActorsModel {
           this.acceptsActors.value = acceptsActors;
           this.refusedCount.value = refusedCount;
           this.#latest.value = log.toHistory();
+          this.#followRestart();
         }),
       );
     });
@@ -92,7 +94,8 @@ export class ActorsModel {
   }
 
   select(id: string | undefined): void {
-    this.#selectedId.value = id;
+    const programs = new Set(this.#history.value.actors.map(({ program }) => program));
+    this.#selection.value = id === undefined ? undefined : { id, programs };
   }
 
   filter({ isFiltered }: { readonly isFiltered: boolean }): void {
@@ -118,6 +121,13 @@ export class ActorsModel {
 
   goLive(): void {
     this.#pause.value = undefined;
+    this.#followRestart();
+  }
+
+  #followRestart(): void {
+    const selection = this.#selection.value;
+    const id = selection && findRestartedActor(this.#history.value, selection);
+    if (id !== undefined) this.select(id);
   }
 
   #pauseAfter(sequence: number): void {
@@ -127,6 +137,6 @@ export class ActorsModel {
 
   /** The default selection depends on the time, and must not change while the user steps. */
   #keepSelection(): void {
-    this.#selectedId.value ??= this.selected.value?.id;
+    if (!this.#selection.value) this.select(this.selected.value?.id);
   }
 }

@@ -15,7 +15,12 @@ export interface ChartState {
   readonly entry: readonly string[];
   readonly exit: readonly string[];
   /** The invoked actors, each with XState's id and the name that the chart shows. */
-  readonly invokes: readonly { readonly id: string; readonly name: string }[];
+  readonly invokes: readonly {
+    readonly id: string;
+    readonly name: string;
+    /** True if the definition does not name the actor, so that `name` is a placeholder. */
+    readonly isAnonymous?: true;
+  }[];
   /** True if a part of the state's definition is missing, because the sender has cut it. */
   readonly isCut?: true;
   /** True if the state is not in the definition, but a machine has reported it. */

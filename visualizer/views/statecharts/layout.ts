@@ -12,23 +12,48 @@ import type { Chart } from './chart.ts';
 import type { GraphOptions } from './graph.ts';
 import { computeLayout, type Layout, type LayoutEngine } from './positions.ts';
 
+interface Engine {
+  readonly elk: ELK;
+  /** Rejects if the worker fails. ELK ignores that, and its layout would never settle. */
+  readonly failure: Promise<never>;
+}
+
 /** At most one for each pane. */
-const idleEngines: ELK[] = [];
+const idleEngines: Engine[] = [];
 /** By chart, and then by options. */
 const cache = new WeakMap<Chart, Map<string, Layout>>();
+
+const startEngine = (): Engine => {
+  const worker = new Worker(workerUrl);
+  const failure = new Promise<never>((_, reject) =>
+    worker.addEventListener('error', () =>
+      reject(
+        new Error(
+          'the layout engine did not load. Check that the server is running, and reload the page.',
+        ),
+      ),
+    ),
+  );
+  return { elk: new ElkEngine({ workerFactory: () => worker }), failure };
+};
 
 const createEngine =
   (signal: AbortSignal): LayoutEngine =>
   async (graph, layoutOptions) => {
     signal.throwIfAborted();
-    const elk = idleEngines.pop() ?? new ElkEngine({ workerFactory: () => new Worker(workerUrl) });
+    const engine = idleEngines.pop() ?? startEngine();
+    const { elk, failure } = engine;
     const terminate = () => elk.terminateWorker();
     signal.addEventListener('abort', terminate);
     try {
-      return await elk.layout(graph, { layoutOptions });
+      const layout = await Promise.race([elk.layout(graph, { layoutOptions }), failure]);
+      if (!signal.aborted) idleEngines.push(engine);
+      return layout;
+    } catch (error) {
+      terminate();
+      throw error;
     } finally {
       signal.removeEventListener('abort', terminate);
-      if (!signal.aborted) idleEngines.push(elk);
     }
   };
 

@@ -95,20 +95,25 @@ const readState = (node: StateNode): ChartState => {
     ...(kind === 'compound' && first && { initial: first.path }),
     entry: toList(entry).map(formatAction),
     exit: toList(exit).map(formatAction),
-    invokes: listInvocations(node).map(({ id, name }) => ({ id, name })),
+    invokes: listInvocations(node).map(({ invoked }) => invoked),
     ...((node.isCut || parts.some(isCut)) && { isCut: true }),
     states: [...children.values()].map(readState),
   };
 };
 
 const listInvocations = (node: StateNode) =>
-  toList(node.config['invoke']).map((value, index) => {
+  toList(node.config['invoke']).map((value, index, all) => {
     const config = toFields(value);
     const { id, systemId, src } = config;
     // An inline machine has an id, unless it is anonymous. Other inline logic has no name.
     const machineId = toText(toFields(src)['id'])?.replace('(machine)', '');
-    const name = toText(systemId) || toText(src) || toText(id) || machineId || 'an actor';
-    return { id: toText(id) ?? `${index}.${node.id}`, name, config };
+    const name = toText(systemId) || toText(src) || toText(id) || machineId;
+    const invoked: ChartState['invokes'][number] = {
+      id: toText(id) ?? `${index}.${node.id}`,
+      name: name || (all.length > 1 ? `actor ${index + 1}` : 'an actor'),
+      ...(!name && { isAnonymous: true }),
+    };
+    return { invoked, config };
   });
 
 const listDeclarations = (node: StateNode): Declaration[] => {
@@ -122,7 +127,7 @@ const listDeclarations = (node: StateNode): Declaration[] => {
       eventType: `xstate.after.${delay}.${node.id}`,
     }),
   );
-  const invoked = listInvocations(node).flatMap(({ id, name, config }) => {
+  const invoked = listInvocations(node).flatMap(({ invoked: { id, name }, config }) => {
     const toTrigger = (outcome: string, prefix: string): Trigger => ({
       kind: 'actor',
       trigger: `${outcome}: ${name}`,
