@@ -39,11 +39,12 @@ const describeControlledLights = ({ after: { runs } }: Pair): Content => {
 
 const describeImport = ({ after: { importWarnings = [] } }: Pair): Content =>
   importWarnings.length > 0 &&
-  `The import of the signals gave ${pluralise(importWarnings.length, 'warning')}, listed below. Where it changed a stage or a program, “after” differs from “before” in more than its control.`;
+  `Setting up the signals for this study gave ${pluralise(importWarnings.length, 'warning')}, listed below. Where an import changed a stage or a program, “after” differs from “before” in more than its control.`;
 
 /**
  * Repeats all warnings of the import, not a selection, so that a new kind of change cannot be
- * missing. Equal warnings of several places are listed once.
+ * missing. They include those about the choice of the plan. Equal warnings of several places are
+ * listed once.
  */
 export const renderImportWarnings = ({ after: { importWarnings = [] } }: Pair): Content => {
   const locations = new Map<string, string[]>();
@@ -51,9 +52,7 @@ export const renderImportWarnings = ({ after: { importWarnings = [] } }: Pair): 
   const items = [...locations].map(
     ([message, own]) => html`<li>${own.join(', ')}: ${message}</li>`,
   );
-  return (
-    items.length > 0 && html`<div class="remark">Warnings of the import:<ul>${items}</ul></div>`
-  );
+  return items.length > 0 && html`<div class="remark">Warnings:<ul>${items}</ul></div>`;
 };
 
 const describeFallback = ({ after: { runs } }: Pair): Content => {

@@ -84,6 +84,15 @@ test('every warning of the import follows the finding, however many there are', 
     expect(finding).toContain(`A${k}, A${k + 15}: omits link ${k} from`);
 });
 
+test('a warning about the choice of the plan is not attributed to an import', () => {
+  const study = createStudy(createRuns([40, 50]), createRuns([30, 41]));
+  const importWarnings = [{ location: 'town.json', message: 'a scenario has no date' }];
+  const after = study.after.map((variant) => ({ ...variant, importWarnings }));
+  const text = toText(renderReport({ title: '', command: [], studies: [{ ...study, after }] }));
+  expect(text).toContain('Setting up the signals for this study gave 1 warning');
+  expect(text).toMatch(/Warnings:\s*town.json: a scenario has no date/);
+});
+
 test('approaches, classes and pedestrians that lose are listed despite an overall gain', () => {
   const text = renderText(
     createRuns([60, 62], { people: 5, meanPeopleDelayS: 20 }),
