@@ -3,7 +3,7 @@ import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { ImportResult } from '../../runtime/import/import-result.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
-import { formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
+import { AUTOMATIC_PLAN, formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 
 /** Builds the summary that `--json` prints. */
@@ -85,12 +85,21 @@ const formatPlans = ({
   timeZone,
 }: DistrictFile): string[] => {
   const rows = timetable ? formatTimetableRows(timetable) : [];
+  const defaultPlan = plans.find((plan) => plan.intersections.length === intersections.length);
   const lines = plans.map(({ id, cycleS, intersections: parts }) => {
     const free = parts.filter((part) => part.free).length;
     const timing = free === parts.length ? 'free' : `cycle ${cycleS} s`;
     const some = free > 0 && free < parts.length ? `, ${free} of them free` : '';
-    const starts = rows.flatMap(([days, time, plan]) => (plan === id ? `${days} ${time}` : []));
-    const schedule = starts.length > 0 ? `starts ${starts.join(' and ')}` : 'not scheduled yet';
+    const isDefault = id === defaultPlan?.id;
+    const starts = rows.flatMap(([days, time, plan]) => {
+      if (plan === AUTOMATIC_PLAN) return isDefault ? `${days} ${time} (as the default plan)` : [];
+      return plan === id ? `${days} ${time}` : [];
+    });
+    const unscheduled =
+      isDefault && !timetable && plans.length > 1
+        ? 'the default plan, which runs all day until others are scheduled'
+        : 'not scheduled yet';
+    const schedule = starts.length > 0 ? `starts ${starts.join(' and ')}` : unscheduled;
     const hint =
       parts.length < intersections.length
         ? 'add the remaining intersections before scheduling it'

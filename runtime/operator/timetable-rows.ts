@@ -2,9 +2,8 @@
  * Converts between a timetable and its rows of days, time and plan, such as `mon-fri 07:00 rush`.
  */
 
-import { TIME_OF_DAY_PATTERN } from '../../protocol/district/plan.ts';
+import { type Plan, TIME_OF_DAY_PATTERN } from '../../protocol/district/plan.ts';
 import type { Switch, Timetable } from '../../protocol/district/plan-timetable.ts';
-import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
@@ -52,7 +51,7 @@ const parseRow = (text: string, plans: readonly string[]): Row => {
 /** Builds a timetable from rows. Days with identical schedules share one day plan. */
 export const parseTimetable = (
   texts: readonly string[],
-  { plans }: Pick<District, 'plans'>,
+  { plans }: { readonly plans: readonly Pick<Plan, 'id'>[] },
 ): Timetable => {
   const ids = plans.map(({ id }) => id);
   const rows = texts.map((text) => parseRow(text, ids));

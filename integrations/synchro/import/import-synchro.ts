@@ -1,4 +1,5 @@
 /** Imports Synchro's UTDF files from disk. `import-utdf.ts` converts their content. */
+import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
 import { checkTimeZone } from '../../../protocol/district/time-zone.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { readFirstChunk } from '../../../runtime/files/text-stream.ts';
@@ -8,6 +9,7 @@ import {
   validateImport,
   withImportErrors,
 } from '../../../runtime/import/import-result.ts';
+import type { ImportedDistrict } from '../../../runtime/import/imported-district.ts';
 import { isStreetMap } from '../../../runtime/import/map-format.ts';
 import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
 import { readControllers } from '../utdf/controllers.ts';
@@ -17,6 +19,7 @@ import { readUtdfText } from '../utdf/utdf-text.ts';
 import { chooseLaterSignals, chooseSignals, keepSignals } from './chosen-signals.ts';
 import { importFileTables } from './import-utdf.ts';
 import { nameAfterDirectories, nameAfterFiles, type PlanFile } from './plan-names.ts';
+import { locatePlan, makeIdsUnique, type TimingPlan } from './timing-plans.ts';
 
 /** Options of {@link importSynchro}. */
 export interface SynchroImportOptions {
@@ -69,13 +72,36 @@ export const importSynchro = async (
   const imported = await withImportErrors(file, [SynchroError], async () =>
     importFileTables(first.tables, { name, plan, plans, isScheduled: rows.length > 0 }),
   );
-  const { plans: timed = [] } = imported.district;
   const district = {
     ...imported.district,
     ...(timeZone !== undefined && { timeZone }),
-    ...(rows.length > 0 && { timetable: parseTimetable(rows, { plans: timed }) }),
+    ...(rows.length > 0 && { timetable: parseSchedule(rows, plans, imported) }),
   };
   return validateImport(file, { district, warnings: [...warnings, ...imported.warnings] });
+};
+
+/** Parses the timetable. Throws `OperatorError` with the reasons if it starts a skipped plan. */
+const parseSchedule = (
+  rows: readonly string[],
+  filed: readonly TimingPlan[],
+  { district: { plans = [] }, warnings }: ImportedDistrict,
+): Timetable => {
+  const skipped = makeIdsUnique(filed).flatMap(({ id }) => {
+    const reasons = warnings.flatMap(({ place, message }) =>
+      place === locatePlan(id) ? message : [],
+    );
+    return reasons.length > 0 && !plans.some((plan) => plan.id === id) ? { id, reasons } : [];
+  });
+  const timetable = parseTimetable(rows, { plans: [...plans, ...skipped] });
+  const switches = timetable.tables.flatMap((table) => table.switches);
+  const missing = skipped.find(({ id }) => switches.some(({ plan }) => plan === id));
+  if (!missing) return timetable;
+  throw new OperatorError(
+    [
+      `the timetable starts the plan ${missing.id}, which cannot be imported; correct its file, or omit the plan`,
+      ...missing.reasons,
+    ].join('\n  '),
+  );
 };
 
 /** Throws `OperatorError` if both a single plan and additional plan files are requested. */

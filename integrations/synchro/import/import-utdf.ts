@@ -37,6 +37,7 @@ import {
   findDifferingTimes,
   type LaterPlan,
   listTimingPlans,
+  locatePlan,
   makeIdsUnique,
   readLaterPlans,
   type TimingPlan,
@@ -149,7 +150,7 @@ const warnAboutOtherPlans = (
   const message = isPlanSelected
     ? `imported; the file also contains ${others.join(', ')}`
     : `imported, along with ${others.join(', ')} (use --plan ID to import only one plan)`;
-  warn({ place: `timing plan ${plan}`, message });
+  warn({ place: locatePlan(plan), message });
 };
 
 /** True if a controller can be imported. Warns of the reason otherwise. */

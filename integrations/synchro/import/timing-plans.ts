@@ -24,6 +24,9 @@ export interface TimingPlan {
   readonly tables: Tables;
 }
 
+/** Returns the place of the warnings about a whole timing plan. */
+export const locatePlan = (id: string): string => `timing plan ${id}`;
+
 /** Lists the timing plans of a file. A single plan without an id is given the id `name`. */
 export const listTimingPlans = (tables: Tables, name: string): TimingPlan[] =>
   tables.plans.length === 0
@@ -61,7 +64,7 @@ export const readLaterPlans = (
   onWarning: Warn,
 ): LaterPlan[] =>
   plans.flatMap(({ id, tables }, k) => {
-    const warn = (message: string) => onWarning({ place: `timing plan ${id}`, message });
+    const warn = (message: string) => onWarning({ place: locatePlan(id), message });
     if (k + 1 >= PLANS_MAX) {
       warn(`skipped because a district can have at most ${PLANS_MAX} plans`);
       return [];
@@ -81,7 +84,9 @@ export const readLaterPlans = (
     }
     const unknownIds = [...own.keys()].filter((other) => !knownIds.has(other));
     if (unknownIds.length > 0) {
-      warn(`omits ${formatIds(unknownIds)}: these controllers are not in the first plan`);
+      warn(
+        `omits ${formatIds(unknownIds)}: these controllers are not in the first plan; to import them, name a file that has them first`,
+      );
     }
     if (controllers.size > 0) return { id, tables, controllers };
     warn('skipped because no part of the plan is compatible with the district');

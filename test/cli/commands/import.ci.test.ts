@@ -250,6 +250,28 @@ describe('greenwave import of several Synchro files', () => {
     expect(stderr).toContain('plan late night: free, 2 of 2 intersections; starts daily 22:00');
   });
 
+  test.each([
+    [[], 'the default plan, which runs all day until others are scheduled'],
+    [
+      ['daily 06:00 -', 'daily 22:00 night'],
+      'starts daily 06:00 (as the default plan) and daily 22:00',
+    ],
+  ])('says when the first plan runs by default, with the timetable %j', async (timetable, text) => {
+    const { stderr } = await runPeriods({ 'night.csv': filed, 'day.csv': filed }, { timetable });
+    expect(stderr).toContain(`plan night: cycle 90 s, 2 of 2 intersections; ${text}\n`);
+    expect(stderr).toContain('plan day: cycle 90 s, 2 of 2 intersections; not scheduled yet');
+  });
+
+  test('says why a plan of the timetable cannot be imported', async () => {
+    const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
+    const options = { ...writePlanFile('PM.csv', swapped), signals: ['2'] };
+    expect(await importError(morning, { ...options, timetable: ['daily 15:00 PM'] })).toMatch(
+      /starts the plan PM, which cannot be imported.*\n.*at 2: their phases serve different movements/,
+    );
+    const { text } = await run(morning, { ...options, timetable: ['daily 06:00 main-street'] });
+    expect(plansIn(text)).toMatchObject([{ id: 'main-street' }]);
+  });
+
   test('lets a pretimed signal follow its only plan if that is scheduled', async () => {
     const pretimed = filed.replace('Control Type,1,3', 'Control Type,1,0');
     const { text } = await runPeriods({ 'day.csv': pretimed }, { timetable: ['daily 06:00 day'] });
