@@ -71,11 +71,14 @@ export const formatOrderCommit = (
   const end = isEnd(first) ? '' : `, until ${formatExpiry(untilMs, timeZone)}${duration}`;
   const describe = (one: Order) =>
     `${formatOverride(one)} by ${formatAuthor(one.by)}, given until ${formatExpiry(one.untilMs, timeZone)}`;
+  // An order counts down while it is suspended.
+  const describeReturn = ({ untilMs: endMs = Infinity }: Order) =>
+    endMs > (untilMs ?? Infinity) ? 'returns afterwards' : 'expires in the meantime';
   return [
     `${targets} ${description}: committed as entry ${index} after ${formatDuration(commitMs)}${end}`,
     ...results.flatMap(({ intersection: id, replaced = [], suspended = [] }) => [
       ...replaced.map((one) => `${id}: ${isEnd(first) ? 'ends' : 'replaces'} ${describe(one)}`),
-      ...suspended.map((one) => `${id}: suspends ${describe(one)}, which returns afterwards`),
+      ...suspended.map((one) => `${id}: suspends ${describe(one)}, which ${describeReturn(one)}`),
     ]),
   ].join('\n');
 };

@@ -12,8 +12,9 @@ import type { CallOutcome } from '../../runtime/operator/preemption-tracking.ts'
 import { formatOptionalDuration } from './node-times.ts';
 
 export const formatCallCommit = (call: CallOutcome): string => {
-  const { intersection, group, index, commitMs, afterS } = call;
-  const when = afterS > 0 ? `, starts after ${afterS} s` : '';
+  const { intersection, group, index, commitMs, afterS, isRenewal } = call;
+  const bound = isRenewal ? ' at the latest, because it renews a call' : '';
+  const when = afterS > 0 ? `, starts after ${afterS} s${bound}` : '';
   return `${intersection} ${group}: committed as entry ${index} after ${formatDuration(commitMs)}${when}`;
 };
 

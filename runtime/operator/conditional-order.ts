@@ -34,12 +34,15 @@ const isBy = ({ by }: Order, author: Audit): boolean => {
   return user === author.user && (ownKey === undefined || ownKey === (author.key ?? ownKey));
 };
 
+/** True if a timed order of `author` must suspend these orders instead of replacing them. */
+export const mustSuspend = (displaced: readonly Order[], author: Audit): boolean =>
+  displaced.some((one) => orderedLamps([one]) && !isBy(one, author));
+
 /** Returns the order as it must be given in `state`. */
 const deriveOrder = (state: State, order: GiveOrderCommand, author: Audit): GiveOrderCommand => {
   const displaced = listReplacedOrders(state, order).flatMap(withSuspended);
   // A leader of an earlier release ignores `basedOn`, and may commit a crew's order first.
-  const suspends =
-    displaced.length === 0 || displaced.some((one) => orderedLamps([one]) && !isBy(one, author));
+  const suspends = displaced.length === 0 || mustSuspend(displaced, author);
   return { ...order, ...(suspends && { suspends }), basedOn: digestDisplacedOrders(state, order) };
 };
 

@@ -111,7 +111,8 @@ export const submitOrder = async (
     result: () => [...results].map(([id, result]) => ({ ...result, ...effects.get(id)?.summary })),
     // Another operator's order may be committed between the preparation and this one.
     get undo() {
-      return listUndoCommands(before, command, Date.now() + readClockOffsetMs(session));
+      const wallMs = Date.now() + readClockOffsetMs(session);
+      return listUndoCommands(before, { ...command, by: client.author() }, wallMs);
     },
   };
 };

@@ -1,6 +1,7 @@
 /** Says what an order displaces, and how to restore it. */
 
 import {
+  type GiveOrderCommand,
   isLampOrder,
   listReplacedOrders,
   withSuspended,
@@ -9,6 +10,7 @@ import { readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
 import type { SuggestedCommand } from '../../protocol/suggested-command.ts';
+import { mustSuspend } from './conditional-order.ts';
 import { findEndedOrders, isForcing, type OrderCommand } from './order-commands.ts';
 
 /** Returns the overrides in `state` that a command would end, replace or suspend. */
@@ -29,7 +31,27 @@ const buildRepetition = (order: Order, wallMs: number): SuggestedCommand[] => {
   return [{ name: 'order', operands, options }];
 };
 
-/** Returns the commands that restore `state` after `command`. Where none is safe, there is none. */
+/**
+ * A timed repetition would only suspend another author's flash or dark order, which would then return.
+ * In that case, the repetitions begin with an order without a duration, which replaces everything.
+ */
+const buildReplacement = (
+  command: GiveOrderCommand,
+  displaced: readonly Order[],
+  wallMs: number,
+): SuggestedCommand[] => {
+  const orders = displaced.flatMap(withSuspended);
+  const oldest = orders.findLast(({ untilMs = Infinity }) => untilMs > wallMs);
+  if (oldest?.untilMs === undefined || !isLampOrder(oldest)) return [];
+  const { untilMs: _, ...untimed } = oldest;
+  const author = readAudit({ ...readAudit(command.by), user: readAudit(oldest.by).user });
+  return mustSuspend([command, ...orders], author) ? buildRepetition(untimed, wallMs) : [];
+};
+
+/**
+ * Returns the commands that restore `state` after `command`, for its author (`by`) to run. Where none
+ * is safe, there is none.
+ */
 export const listUndoCommands = (
   state: State,
   command: OrderCommand,
@@ -48,8 +70,9 @@ export const listUndoCommands = (
   if (targets.length > 1 && controlOrders.length === 0 && !isForcing(command))
     return [{ name: 'order', operands: ['normal'], options: { '--all': true } }];
   return targets.flatMap((id) => {
-    const former = repeat(displaced.filter(({ intersection }) => intersection === id));
-    if (former.length > 0) return former;
+    const local = displaced.filter(({ intersection }) => intersection === id);
+    const former = repeat(local);
+    if (former.length > 0) return [...buildReplacement(command, local, wallMs), ...former];
     if (isForcing(command))
       return { name: 'order', operands: [id, command.order, command.of ?? '', 'normal'] };
     // `normal` ends all of these, and the signals would show green until they are given again.

@@ -39,6 +39,8 @@ interface NodeTimes {
 /** The outcome of a preemption call. */
 export interface CallOutcome extends Leg {
   readonly index: number;
+  /** Set if the call repeats one that was in force. It then starts at the earlier of the two times. */
+  readonly isRenewal?: true;
   /**
    * Latencies of a preemption request, measured from the operator's command: until the request was
    * committed (`commitMs`), until the first node received it (`takenMs`) and until the first lamp
@@ -120,7 +122,7 @@ export const trackCalls = (
   const { send, readCommit } = session.prepareEntries(...legs.map(createPreemptCommand));
   // A call renews an earlier one with its id, and clearing it would end both.
   const { preemptions = [] } = client.state();
-  const isRenewal = legs.some((leg) => preemptions.some(({ id }) => id === leg.id));
+  const renewals = legs.filter((leg) => preemptions.some(({ id }) => id === leg.id));
   const route = legs.map(({ intersection, group }) => `${intersection}:${group}`).join(',');
   return {
     send,
@@ -153,6 +155,7 @@ export const trackCalls = (
       calls.map(({ leg, record: { times, isCleared, ending, waitedFor } }, k) => ({
         ...leg,
         index: readCommit(k).index,
+        ...(renewals.includes(leg) && { isRenewal: true as const }),
         commitMs: readCommit(k).commitMs,
         takenMs: times.read('taken'),
         greenMs: times.read('lit'),
@@ -166,6 +169,9 @@ export const trackCalls = (
           litMs: times.read('lit', node),
         })),
       })),
-    undo: isRenewal ? [] : [{ name: 'preempt', options: { '--route': route, '--clear': true } }],
+    undo:
+      renewals.length > 0
+        ? []
+        : [{ name: 'preempt', options: { '--route': route, '--clear': true } }],
   };
 };

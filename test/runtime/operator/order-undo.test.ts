@@ -28,3 +28,24 @@ test("keep a sensor's name as one argument", () => {
     'greenwave order x1 sensor "people walk" normal',
   ]);
 });
+
+test.for([
+  ['another author', 'ann', undefined, true],
+  ['another author, for longer', 'ann', 90_000, true],
+  ['the same author', 'crew', undefined, false],
+] as const)('restore a timed dark so that a flash by %s does not return', (row) => {
+  const [, user, untilMs, needsReplacement] = row;
+  const dark = {
+    intersection: 'x1',
+    order: 'dark',
+    by: { user: 'crew' },
+    untilMs: 60_000,
+  } as const;
+  const flash = { intersection: 'x1', order: 'flash', by: { user } } as const;
+  const command = { kind: 'order.give', ...flash, ...(untilMs && { untilMs }) } as const;
+  const undo = listUndoCommands({ ...initialState([]), orders: [dark] }, command, 0);
+  expect(undo.map((one) => formatCommand(one))).toEqual([
+    ...(needsReplacement ? ['greenwave order x1 dark --by crew'] : []),
+    'greenwave order x1 dark --for 60s --by crew',
+  ]);
+});

@@ -24,6 +24,20 @@ describe('a timed order', { tags: ['posix'] }, () => {
     expect(town.isOutOfService(other)).toBe(false);
   });
 
+  test('that the printed commands have restored ends in normal control', async () => {
+    const scene = await openScene();
+    const { town, k } = scene;
+    await succeed(scene, 'order xK dark FILE --for 60s --by crew');
+    town.killNode(k);
+    const { text } = await town.run(fill('order xK flash FILE --by ann', scene));
+    town.startNode(k);
+    const undo = [...text.matchAll(/^ {2}greenwave (.*)$/gm)];
+    for (const [, words = ''] of undo) await succeed(scene, words);
+    expect(town.lamps(k)['NS']).toBe('dark');
+    await town.advance(80_000);
+    expect(town.isOutOfService(k)).toBe(false);
+  });
+
   test('replaces its author’s own order, and says so', async () => {
     const scene = await openScene();
     await succeed(scene, 'order xK dark FILE --by ann');
