@@ -28,9 +28,14 @@ const toCabinet = ({ file, isLocal }: Invocation): Invocation => ({
   file: isLocal ? file : 'FILE',
 });
 
-/** Quotes an argument, so that a POSIX shell takes a user's text as text. */
-const quoteArgument = (word: string): string =>
-  /^[\w@%+=:,./-]+$/.test(word) ? word : `"${word.replace(/["$`\\]/g, '\\$&')}"`;
+/**
+ * Quotes an argument, so that a POSIX shell takes a user's text as text. An interactive shell expands
+ * `!` even within double quotes, so it is escaped outside them.
+ */
+export const quoteArgument = (word: string): string =>
+  /^[\w@%+=:,./-]+$/.test(word)
+    ? word
+    : `"${word.replace(/["$`\\]/g, '\\$&').replaceAll('!', '"\\!"')}"`;
 
 /** Formats a command for a line of its own. */
 export const formatCommand = (command: SuggestedCommand, invocation: Invocation = {}): string => {

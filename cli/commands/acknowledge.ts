@@ -53,7 +53,7 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
     const { result, finish } = await runInDistrict(
       readDistrict(file),
       { ...options, needs: 'peer' },
-      { prepare: (session) => acknowledgeAlarms(session, about, by) },
+      { file, prepare: (session) => acknowledgeAlarms(session, about, by) },
     );
     const { alarms, isRecorded, leaderless } = result;
     if (leaderless.length > 0)

@@ -45,6 +45,7 @@ green after 11.5 s`,
     const input = { input: 'call', active: true, limitMs: WALK_TIMEOUT_MS } as const;
     const command = setCabinetInputs(district, [{ intersection, group }], input);
     const { result, finish } = await runOperatorCommand(command, options, {
+      file,
       committed: () => `${intersection} ${group}: call placed`,
       inForce: () => 'The call is not withdrawn, and may still be served.',
     });

@@ -3,6 +3,7 @@
  * file. Prints the differences, then waits until every cabinet has changed over.
  */
 
+import { createFlashOrderCommand } from '../../protocol/cluster/alarm-advice.ts';
 import { describeUnreviewed, isUnreviewed } from '../../protocol/district/review-mark.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
@@ -65,13 +66,17 @@ export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
     const { dryRun, confirm } = options;
     if (!dryRun && isUnreviewed(next, district)) throw new OperatorError(describeUnreviewed(next));
     if (dryRun) {
-      const { result, finish } = await readDistrictState(district, options, (session) =>
-        proposeChange(session.state(), next),
+      const { result, finish } = await readDistrictState(
+        district,
+        { ...options, file },
+        (session) => proposeChange(session.state(), next),
       );
       return finish(0, result, formatChangeProposal(result));
     }
     const { result, finish } = await runInDistrict(district, options, {
+      file,
       about: [id],
+      suggested: [createFlashOrderCommand(id)],
       prepare: async (session) => {
         const proposal = proposeChange(session.state(), next);
         createProgressPrinter(options)(formatChangeProposal(proposal));

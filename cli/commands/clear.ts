@@ -78,7 +78,9 @@ Cleared: the intersection shows steady red, then resumes normal control.`,
     const district = readDistrict(file);
     selectIntersections(file, district, [id]);
     if (options.acceptLostOrders) {
-      const { result, finish } = await runOperatorCommand(endWait(district, id, options), options);
+      const { result, finish } = await runOperatorCommand(endWait(district, id, options), options, {
+        file,
+      });
       return finish(result.refused === undefined ? 0 : 1, result, formatEndWaitResult(result));
     }
     let cleared: ClearResult = {
@@ -95,7 +97,9 @@ Cleared: the intersection shows steady red, then resumes normal control.`,
       result: () => cleared,
       undo: [{ name: 'flash', operands: [id] }],
     });
-    const { finish } = await runOperatorCommand({ connect: withoutLink, prepare }, options, {
+    // `greenwave flash` takes no key.
+    const { keyFile: _, ...flashOptions } = options;
+    const { finish } = await runOperatorCommand({ connect: withoutLink, prepare }, flashOptions, {
       file,
     });
     const node = await findLocalNode(district, id);

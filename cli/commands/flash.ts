@@ -1,12 +1,13 @@
 /** `greenwave flash`: lets a technician at the cabinet switch the signals to flash, without a node. */
 
 import { cabinetSocket } from '../../cabinet/host/address.ts';
-import { formatCommand } from '../../protocol/suggested-command.ts';
+import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { type CabinetFlashResult, flashAtCabinet } from '../../runtime/operator/cabinet-flash.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { readInvocation } from '../options/invocation.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';
 import { districtArgument, parseSocketPath } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
@@ -16,9 +17,12 @@ interface Options {
   readonly json?: true;
 }
 
-const formatResult = ({ intersection, refused }: CabinetFlashResult): string =>
+const formatResult = (
+  { intersection, refused }: CabinetFlashResult,
+  invocation: Invocation,
+): string =>
   refused === undefined
-    ? `${intersection} flashes until you run: ${formatCommand({ name: 'clear', operands: [intersection] })}`
+    ? `${intersection} flashes until you run: ${formatCommand({ name: 'clear', operands: [intersection] }, invocation)}`
     : `${intersection} may still be cycling: ${refused}`;
 
 export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')
@@ -52,20 +56,18 @@ export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')
     const district = readDistrict(file);
     selectIntersections(file, district, [id]);
     const command = flashAtCabinet(options.socket ?? cabinetSocket(district, id), id);
+    const format = (result: CabinetFlashResult) =>
+      formatResult(result, readInvocation(file, options));
     try {
       const { result, finish } = await runOperatorCommand(command, options, {
         file,
         committed: ({ isFlashing }) => (isFlashing ? undefined : `${id}: the greens are ending`),
         inForce: () => 'The request stays in force: the signals flash once the greens have ended.',
       });
-      finish(result.isFlashing ? 0 : 1, result, formatResult(result));
+      finish(result.isFlashing ? 0 : 1, result, format(result));
     } catch (error) {
       if (!(error instanceof OperatorError)) throw error;
-      printResult(
-        { intersection: id, isFlashing: false, refused: error.message },
-        options,
-        formatResult,
-      );
+      printResult({ intersection: id, isFlashing: false, refused: error.message }, options, format);
       process.exitCode = 1;
     }
   });

@@ -38,8 +38,10 @@ export const historyCommand: DocumentedCommand = new DocumentedCommand('history'
   })
   .action(async (file: string, options: Options) => {
     const district = readDistrict(file);
-    const { result: history, finish } = await readDistrictState(district, options, (session) =>
-      (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
+    const { result: history, finish } = await readDistrictState(
+      district,
+      { ...options, file },
+      (session) => (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
     );
     finish(0, { history }, formatHistory(history, district.timeZone));
   });

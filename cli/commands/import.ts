@@ -3,6 +3,7 @@
  * extract or a Synchro UTDF file to a district file. The summary and the warnings are written to
  * standard error, so that the district can be written to standard output.
  */
+
 import { Option } from 'commander';
 import {
   IMPORT_RANGES,
@@ -23,6 +24,7 @@ import {
   INTERSECTIONS_MAX,
 } from '../../protocol/district/district.ts';
 import { findSharedGreens } from '../../protocol/district/turn-warnings.ts';
+import { formatCommand } from '../../protocol/suggested-command.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { formatDistrict, formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import {
@@ -249,7 +251,7 @@ const importFile = async (
  */
 const formatSplitHint = (output: string): string =>
   `a district can have at most ${INTERSECTIONS_MAX} intersections; split the city with: ` +
-  `greenwave split ${output === '-' ? 'CITY.json' : output} -o FOLDER\n`;
+  `${formatCommand({ name: 'split', operands: [output === '-' ? 'CITY.json' : output], options: { '-o': 'FOLDER' } })}\n`;
 
 const parseTimes = ({
   amber,

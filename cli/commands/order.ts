@@ -6,6 +6,7 @@
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import { listCalls } from '../../protocol/cluster/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { completeObstacle } from '../../protocol/obstacle.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { DistrictSession } from '../../runtime/operator/district-session.ts';
@@ -23,6 +24,7 @@ import {
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
+import { readInvocation } from '../options/invocation.ts';
 import { warn } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { parseOrderArguments } from '../options/order-arguments.ts';
@@ -135,7 +137,7 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .action(async (args: string[], options: Options) => {
     const { file, intersection, request: spec } = parseOrderArguments(args, options);
     const district = readDistrict(file);
-    if (!spec) return listOrders(district, options);
+    if (!spec) return listOrders(district, { ...options, file });
     const target = intersection === undefined ? {} : { intersection };
     const { result: orders, finish } = await runInDistrict(district, options, {
       file,
@@ -151,12 +153,17 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
     finish(isDone ? 0 : 1, { outcome: isDone ? 'done' : 'pending', orders });
   });
 
-const listOrders = async (district: District, options: Options): Promise<void> => {
+const listOrders = async (
+  district: District,
+  options: Options & { readonly file: string },
+): Promise<void> => {
+  const invocation = readInvocation(options.file, options);
   const { result: list, finish } = await readDistrictState(district, options, async (session) => {
     const { client, reports } = session;
     if (client.leader() !== null) await client.catchUp?.();
     const ids = [...session.intersections().keys()];
-    const obstacles = await session.surveyObstacles(ids, { ignores: ['order', 'startUp'] });
+    const found = await session.surveyObstacles(ids, { ignores: ['order', 'startUp'] });
+    const obstacles = found.map((one) => completeObstacle(one, invocation));
     const orders = activeOrders(session.state());
     const tentative = activeOrders(client.tentativeState?.() ?? client.state());
     const known = new Set(orders.map(({ requestId }) => requestId));

@@ -70,6 +70,7 @@ a5 W-sr: green started or extended after 14.8 s`,
     let endMs = 0;
     const hasExpired = () => performance.now() >= endMs;
     const { result, finish } = await runInDistrict(readDistrict(file), options, {
+      file,
       about: [intersection],
       prepare: async (session) => {
         await awaitRegistration(session, [call]);

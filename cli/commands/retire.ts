@@ -2,7 +2,7 @@
 
 import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { formatCommand } from '../../protocol/suggested-command.ts';
+import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import {
@@ -24,6 +24,7 @@ import {
 } from '../../runtime/operator/retirement.ts';
 import { byOption, findUserName, readDistrictState } from '../options/district-connection.ts';
 import { DocumentedCommand, UNKNOWN_OUTCOME } from '../options/documented-command.ts';
+import { readInvocation } from '../options/invocation.ts';
 import { KEY_WAIT_S } from '../options/key-options.ts';
 import { runOperatorCommand, warn } from '../options/operator-command.ts';
 import {
@@ -46,11 +47,15 @@ interface Options extends JoinOptions {
 }
 
 /** A retirement that was interrupted or pending has left the key of its board valid. */
-const warnOfRetiredKeys = (keyring: Keyring | undefined, state: State): void => {
+const warnOfRetiredKeys = (
+  keyring: Keyring | undefined,
+  state: State,
+  invocation: Invocation,
+): void => {
   for (const label of keyring ? listRetiredKeys(keyring, state) : []) {
     printError(
       `warning: ${label} is a valid key of a retired node; unless it is the key of a replacement, ` +
-        `run ${formatCommand({ name: 'key revoke', operands: [label] })}`,
+        `run ${formatCommand({ name: 'key revoke', operands: [label] }, invocation)}`,
     );
   }
 };
@@ -96,15 +101,16 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
     const district = readDistrict(file);
     const keyring = loadKeyring(district.name, options.interface, options);
     if (keyring?.holder && !dryRun) assertAdministrator(keyring, 'retire');
+    const invocation = readInvocation(file, options);
     const preview = (session: DistrictSession) => {
-      warnOfRetiredKeys(keyring, session.state());
+      warnOfRetiredKeys(keyring, session.state(), invocation);
       const retirement = resolveRetirement(session.state(), ids.split(','), kind);
       return { retirement, effect: previewRetirement(session.state(), retirement) };
     };
     if (dryRun) {
       const { result, finish } = await readDistrictState(
         district,
-        { ...options, keyring },
+        { ...options, file, keyring },
         preview,
       );
       return finish(0, result.effect, formatRetirement(result.effect));
@@ -143,11 +149,16 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
       onEvent: reports.record,
     });
     const { result, finish } = await runOperatorCommand({ connect, prepare }, options, {
+      file,
       committed: formatRetirement,
       inForce: () =>
         'The retirement stays in force. A retired node joins again only with an empty data directory.',
     });
     if (keyring?.holder && !result.keys)
       warn('the retirement is in force, but its keys may still be valid; see greenwave key list');
-    finish(result.outcome === 'pending' ? 1 : 0, result, formatRetirementOutcome(result));
+    finish(
+      result.outcome === 'pending' ? 1 : 0,
+      result,
+      formatRetirementOutcome(result, invocation),
+    );
   });

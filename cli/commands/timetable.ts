@@ -73,8 +73,10 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
     if (set && fromFile) throw new OperatorError('--set and --from-file cannot be used together');
     const district = readDistrict(file ?? shippedDistrict);
     if (!set && !fromFile) {
-      const { result, finish } = await readDistrictState(district, options, (session) =>
-        describeTimetable(session.state(), district),
+      const { result, finish } = await readDistrictState(
+        district,
+        { ...options, file },
+        (session) => describeTimetable(session.state(), district),
       );
       return finish(0, result.result, result.text);
     }

@@ -212,7 +212,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     // Validate the keys and the network interface once here. Otherwise every node process would
     // fail with the same error.
     loadKeyring(setup.district.name, options.interface, options);
-    const boardKeys = findBoardKeys(setup.district, options);
+    const boardKeys = findBoardKeys(setup.district, { ...options, file });
     const interfaceError = validateLocalAddress(options.interface);
     if (interfaceError !== undefined) throw new OperatorError(interfaceError);
     warnIfInsecure(options.interface, options);

@@ -7,7 +7,8 @@ import { userInfo } from 'node:os';
 import { Option } from 'commander';
 import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { formatObstacle } from '../../protocol/obstacle.ts';
+import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import type { Dispatch, OperatorCommand } from '../../runtime/operator/command-runner.ts';
 import {
@@ -17,6 +18,7 @@ import {
 } from '../../runtime/operator/district-session.ts';
 import type { JoinOptions } from '../../runtime/operator/observer.ts';
 import { isStartUpWait } from '../../runtime/operator/obstacles.ts';
+import { readInvocation } from './invocation.ts';
 import {
   type CommandTexts,
   type Completion,
@@ -71,7 +73,7 @@ export const runInDistrict = <R>(
   const prepareAndExplain = async (session: DistrictSession): Promise<Dispatch<R>> => {
     const explain = async (error: unknown): Promise<never> => {
       if (error instanceof OperatorError && !(error instanceof UnknownOutcomeError))
-        await warnOfObstacles(session, about);
+        await warnOfObstacles(session, about, readInvocation(texts.file, options));
       throw error;
     };
     const dispatch = await Promise.resolve(session).then(prepare).catch(explain);
@@ -102,17 +104,22 @@ export const awaitRegistration = async (
 };
 
 /** A refusal can only call a node that waits at start-up unknown or absent, so those are named too. */
-const warnOfObstacles = async (session: DistrictSession, about: readonly string[]) => {
+const warnOfObstacles = async (
+  session: DistrictSession,
+  about: readonly string[],
+  invocation: Invocation,
+) => {
   const obstacles = await session.surveyObstacles(about, { ignores: ['startUp'] });
   const others = [...session.intersections().keys()].filter((id) => !about.includes(id));
   const waits = others.flatMap((id) => session.findObstacle(id) ?? []).filter(isStartUpWait);
-  for (const obstacle of [...obstacles, ...waits]) warn(formatObstacle(obstacle));
+  for (const obstacle of [...obstacles, ...waits])
+    warn(formatObstacle(completeObstacle(obstacle, invocation)));
 };
 
 /** Runs a command that only reads, which needs no leader. Says so if the answer may be old. */
 export const readDistrictState = async <R>(
   district: District,
-  options: CommandOptions,
+  { file, ...options }: CommandOptions & Pick<CommandTexts<R>, 'file'>,
   read: (session: DistrictSession) => R | Promise<R>,
 ): Promise<Completion<R>> => {
   let stateOf: string | undefined;
@@ -120,6 +127,7 @@ export const readDistrictState = async <R>(
     district,
     { ...options, onlyWatches: true, needs: 'state' },
     {
+      file,
       prepare: async (session) => {
         const value = await read(session);
         stateOf = await session.findStaleSource();

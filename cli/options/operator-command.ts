@@ -4,7 +4,11 @@
  */
 
 import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
-import { formatCommand, type SuggestedCommand } from '../../protocol/suggested-command.ts';
+import {
+  completeCommands,
+  formatCommand,
+  type SuggestedCommand,
+} from '../../protocol/suggested-command.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
@@ -20,14 +24,16 @@ export interface OutputOptions {
 }
 
 export interface CommandTexts<R> {
-  /** The district file, as the operator gave it. */
-  readonly file?: string | undefined;
+  /** The district file, as the operator gave it. Every suggested command repeats it. */
+  readonly file: string | undefined;
   readonly committed?: (result: R) => string | undefined;
   readonly settled?: (result: R, target: string) => string | undefined;
   /** Says what stays in force if the wait ends without the effect. Undefined if nothing does. */
   readonly inForce?: (result: R) => string | undefined;
   /** A further remedy for an obstacle. */
   readonly advise?: (obstacle: Obstacle) => string | undefined;
+  /** The commands that a refusal may suggest, without a district file. */
+  readonly suggested?: readonly SuggestedCommand[];
 }
 
 export interface Completion<R> {
@@ -47,7 +53,7 @@ export const createProgressPrinter = ({ json }: OutputOptions): ((line?: string)
 export const runOperatorCommand = async <L extends Link, R>(
   command: OperatorCommand<L, R>,
   options: OutputOptions,
-  { file, committed, settled, inForce, advise }: CommandTexts<R> = {},
+  { file, committed, settled, inForce, advise, suggested = [] }: CommandTexts<R>,
 ): Promise<Completion<R>> => {
   const print = createProgressPrinter(options);
   const stop = new AbortController();
@@ -79,7 +85,7 @@ export const runOperatorCommand = async <L extends Link, R>(
   }).catch((error) => {
     if (!(error instanceof OperatorError)) throw error;
     const newLines = error.message.split('\n').filter((line) => !named.has(line));
-    error.message = newLines.join('\n');
+    error.message = completeCommands(newLines.join('\n'), suggested, readInvocation(file, options));
     if (!stop.signal.aborted) throw error;
     // A connection that is still opening, or a handshake, must not go on.
     warn(error.message);

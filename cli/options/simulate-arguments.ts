@@ -3,6 +3,7 @@
  * lines for replays and child processes.
  */
 
+import { quoteArgument } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { NodesPerIntersection } from '../../simulation/district/shared-district.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
@@ -77,7 +78,7 @@ export const replayCommand = (
 ): string =>
   [
     `greenwave simulate --seed ${seed}`,
-    ...districtArgs(options),
+    ...districtArgs(options).map(quoteArgument),
     ...durationArgs(options),
     ['--faults', options.faults, ...modeArgs(options)].join(' '),
     ...(only ? [`--only ${only.join(',') || "''"}`] : []),

@@ -1,5 +1,7 @@
 /** Formats the summary of `greenwave new`. */
+
 import type { Design } from '../../integrations/intersection-design/design.ts';
+import { formatCommand } from '../../protocol/suggested-command.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 
 export const summariseDesign = (design: Design, file: string) => {
@@ -36,7 +38,8 @@ export const formatDesign = (design: Design, file: string): string => {
     ...summary.remarks.map((line) => `to check: ${line}`),
     `${summary.name}: ${counts.join(', ')}`,
     'The file is marked as unreviewed: drivers of real lamps refuse it until a traffic engineer ' +
-      `has checked it and removed the mark. Try it with: greenwave up ${file === '-' ? 'FILE' : file}`,
+      'has checked it and removed the mark. Try it with:',
+    `  ${formatCommand({ name: 'up', operands: [file === '-' ? 'FILE' : file] })}`,
     '',
   ].join('\n');
 };

@@ -1,7 +1,9 @@
 /** Formats the output of `greenwave key init`, `add`, `list` and `revoke`. */
+
 import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
 import type { Holder } from '../../protocol/cluster/key-records.ts';
 import { type OperatorLimits, PERMISSIONS } from '../../protocol/cluster/operator-limits.ts';
+import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import type {
   Addition,
@@ -59,10 +61,11 @@ export const formatIssuedKey = ({ holder, file, isNew }: IssuedKey, timeZone?: s
     ? 'the root, which appoints and revokes administrators; move it to offline storage'
     : formatHolder(holder, timeZone));
 
-export const formatInitialisation = (keys: readonly IssuedKey[]): string =>
+export const formatInitialisation = (keys: readonly IssuedKey[], invocation: Invocation): string =>
   [
     ...keys.map((key) => formatIssuedKey(key)),
-    `Next, add the boards: greenwave key add [district] --all-boards --offline --key-file ${keys.at(-1)?.file}`,
+    'Next, add the boards:',
+    `  ${formatCommand({ name: 'key add', options: { '--all-boards': true, '--offline': true, '--key-file': keys.at(-1)?.file } }, invocation)}`,
   ].join('\n');
 
 export const formatAddition = (

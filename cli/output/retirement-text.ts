@@ -1,7 +1,7 @@
 /** Formats the output of `greenwave retire`. */
 
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
-import { formatCommand } from '../../protocol/suggested-command.ts';
+import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
 import type { RetiredKeys } from '../../runtime/keys/administration/administration.ts';
 import type { RetirementEffect, RetirementResult } from '../../runtime/operator/retirement.ts';
 import { formatConfirmation, SHARED_KEYS_WARNING } from './holder-text.ts';
@@ -9,11 +9,11 @@ import { formatConfirmation, SHARED_KEYS_WARNING } from './holder-text.ts';
 export type RetirementReport = RetirementEffect &
   Partial<RetirementResult> & { readonly keys?: RetiredKeys };
 
-const formatKeys = (keys: RetiredKeys): string[] => [
+const formatKeys = (keys: RetiredKeys, invocation: Invocation): string[] => [
   ...keys.revoked.map((label) => `  revoked the key ${label}`),
   ...keys.valid.map(
     (label) =>
-      `  a key is still valid; once its node does not vote, run ${formatCommand({ name: 'key revoke', operands: [label] })}`,
+      `  a key is still valid; once its node does not vote, run ${formatCommand({ name: 'key revoke', operands: [label] }, invocation)}`,
   ),
   ...formatConfirmation(keys).map((line) => `  ${line}`),
   ...(keys.acceptsSharedKeys ? [SHARED_KEYS_WARNING] : []),
@@ -32,8 +32,11 @@ export const formatRetirement = (retirement: RetirementReport): string => {
   ].join('\n');
 };
 
-export const formatRetirementOutcome = ({ nodes, keys, voting = [] }: RetirementReport): string => {
-  const lines = keys ? formatKeys(keys) : [];
+export const formatRetirementOutcome = (
+  { nodes, keys, voting = [] }: RetirementReport,
+  invocation: Invocation,
+): string => {
+  const lines = keys ? formatKeys(keys, invocation) : [];
   if (voting.length > 0) {
     lines.push(
       `pending: keep ${voting.join(', ')} running, because the majority needs the vote; ` +

@@ -1,8 +1,10 @@
 /** Finds the key of each node for `greenwave up`, which is given only one key file. */
+
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { type Invocation, suggestCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { keyFileOf } from '../../runtime/keys/administration/key-issuing.ts';
 import { isHolderFile } from '../../runtime/keys/holders/holder-file.ts';
@@ -13,15 +15,24 @@ import type { KeyOptions } from '../../runtime/keys/keyring.ts';
  * Returns the directory of the boards' key files, or undefined if the nodes share a key or have none.
  * Throws an `OperatorError` if a file is missing.
  */
-export const findBoardKeys = (district: District, { keyFile }: KeyOptions): string | undefined => {
+export const findBoardKeys = (
+  district: District,
+  { file, keyFile }: KeyOptions & Pick<Invocation, 'file'>,
+): string | undefined => {
   if (keyFile === undefined || !isHolderFile(readAnyKeyFile(keyFile))) return undefined;
   const folder = dirname(keyFile);
   const files = district.intersections.flatMap(nodesOf).map((node) => keyFileOf(folder, node));
-  const missing = files.filter((file) => !existsSync(file));
+  const missing = files.filter((one) => !existsSync(one));
   if (missing.length === 0) return folder;
+  const options = {
+    '--all-boards': true,
+    '--offline': true,
+    '--out': folder,
+    '--key-file': 'ADMINISTRATOR',
+  } as const;
   throw new OperatorError(
     `each node needs a key of its own, but these files are missing: ${missing.join(', ')}. ` +
-      `Create them with greenwave key add [district] --all-boards --offline --out ${folder} --key-file ADMINISTRATOR`,
+      `Create them with ${suggestCommand({ name: 'key add', options }, { file })}`,
   );
 };
 

@@ -11,6 +11,7 @@
  * - A separate client process: it would also need supervision, and its failure would still end the
  *   run.
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -34,7 +35,7 @@ import type { Trips } from '../../integrations/sumo/summary/output-figures.ts';
 import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { suggestCommand } from '../../protocol/suggested-command.ts';
+import { type Invocation, suggestCommand } from '../../protocol/suggested-command.ts';
 import { readDistrictFile } from '../../runtime/files/district-file.ts';
 import { formatDistrict } from '../../runtime/files/district-text.ts';
 import { toImportWarning } from '../../runtime/import/import-result.ts';
@@ -45,6 +46,7 @@ import {
   stampTrafficLine,
   VEHICLES_PER_INTERVAL_STEP,
 } from '../../simulation/traffic/district-traffic.ts';
+import { readInvocation } from '../options/invocation.ts';
 import { SumoPositions } from './sumo-positions.ts';
 import type { DistrictSetup } from './supervisor.ts';
 import type { TrafficListener, TrafficSource } from './traffic-source.ts';
@@ -64,8 +66,9 @@ interface Options {
 export const setUpSumo = async (
   sumocfg: string,
   districtFile: string | undefined,
-  { seed, sense = 'vehicles', gui, reach }: Options,
+  given: Options,
 ): Promise<DistrictSetup> => {
+  const { seed, sense = 'vehicles', gui, reach } = given;
   const scenario = await asOperatorError(async () => {
     // Check that SUMO is installed before writing any file.
     findSumo(gui ? 'sumo-gui' : 'sumo', process.env);
@@ -76,20 +79,20 @@ export const setUpSumo = async (
   const { district, list } = readDistrictFile(file);
   const { absent, warnings } = compareStreets({ ...district, file, list }, scenario);
   for (const line of formatImportWarnings(warnings.map(toImportWarning))) printError(line);
-  printPlanOfCounts(file, district, scenario);
+  printPlanOfCounts(readInvocation(file, given), district, scenario);
   const options = { scenario, district, absent, sensing: sense, seed, gui: gui === true };
   return { file, district, traffic: (listener) => new SumoTraffic({ ...options, ...listener }) };
 };
 
 /** Real nodes follow the clock, so the plan that is due now may not suit the simulated traffic. */
 const printPlanOfCounts = (
-  file: string,
+  invocation: Invocation,
   district: District,
   { countedHour }: SumoScenario,
 ): void => {
   const due = countedHour && findPlanOfHour(district, countedHour).due;
   if (!countedHour || due === undefined) return;
-  const command = suggestCommand({ name: 'plan', operands: [file], options: { '--plan': due } });
+  const command = suggestCommand({ name: 'plan', options: { '--plan': due } }, invocation);
   printError(
     `note: the nodes run the plan that is due now, but the traffic was counted from ${formatCountedHour(countedHour)}; ` +
       `for the plan of that hour, run ${command}`,

@@ -1,4 +1,5 @@
 /** Names the commands that turn an OpenStreetMap file into a SUMO scenario, ready to be pasted. */
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { TextFileError } from '../../runtime/files/text-stream.ts';
 import { isStreetMap, plainStemOf, quotePath } from '../../runtime/import/map-format.ts';
 import { decideSide } from './driving-side.ts';
@@ -39,7 +40,7 @@ export const rejectStreetMap = async (file: string): Promise<void> => {
       doubt
         ? `Note that ${doubt}; for ${change} netconvert’s option --lefthand.`
         : `The map states ${side}-hand traffic.`,
-      `Then run “greenwave drive ${scenario}” or “greenwave retime ${scenario}”.`,
+      `Then run ${suggestCommand({ name: 'drive' }, { file: scenario })} or ${suggestCommand({ name: 'retime' }, { file: scenario })}.`,
     ].join('\n'),
   );
 };

@@ -29,6 +29,7 @@
 
 import { formatProblemPath } from '../../protocol/assert.ts';
 import { hasSameNodes, hasSameWiring } from '../../protocol/change/wiring.ts';
+import { createFlashOrderCommand } from '../../protocol/cluster/alarm-advice.ts';
 import type { Decoded } from '../../protocol/cluster/decoded-command.ts';
 import type { Changeover } from '../../protocol/cluster/intersection-change.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
@@ -94,7 +95,7 @@ export const validateChange = (
   if (!hasSameWiring(agreed, to) && !change.isMerge && !findFlashOrder(state, id)) {
     problems.push(
       `the signal groups or their wiring change, so ${id} must flash or be dark first: ` +
-        suggestCommand({ name: 'order', operands: [id, 'flash'] }),
+        suggestCommand(createFlashOrderCommand(id)),
     );
   }
   return [...problems, ...findOrphanedOrders(state, to)];

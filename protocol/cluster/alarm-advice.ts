@@ -20,6 +20,11 @@ export const ACCEPT_MERGE_COMMAND: SuggestedCommand = {
   operands: [MERGE_SUBJECT],
 };
 
+export const createFlashOrderCommand = (intersection: string): SuggestedCommand => ({
+  name: 'order',
+  operands: [intersection, 'flash'],
+});
+
 interface Advice {
   readonly signals?: string;
   readonly remedy?: string;

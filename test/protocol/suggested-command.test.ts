@@ -4,12 +4,26 @@ import { expect, test } from 'vitest';
 import { formatCommand, suggestCommand } from '../../protocol/suggested-command.ts';
 import { wrapLines } from '../../runtime/io/fitted-text.ts';
 
-const NAMES = ['people walk', 'a"$(b)`c` d', "it's on, and  off.", 'C:\\my town\\', 'é *', ''];
+const NAMES = [
+  'people walk',
+  'a"$(b)`c` d',
+  "it's on, and  off.",
+  'C:\\my town\\',
+  'é *',
+  'go!on',
+  '',
+];
 
 test('a shell passes every name on unchanged', { tags: ['posix'] }, () => {
   const line = formatCommand({ name: 'order', operands: NAMES });
   const output = execFileSync('sh', ['-c', `printf '%s\\n' ${line}`], { encoding: 'utf8' });
   expect(output.split('\n')).toEqual(['greenwave', 'order', ...NAMES, '']);
+});
+
+test('an interactive shell finds no history expansion in a name', { tags: ['posix'] }, () => {
+  const line = formatCommand({ name: 'order', operands: ['go!on'] });
+  const input = `set -o history -H\necho ${line}\n`;
+  expect(execFileSync('bash', { input, encoding: 'utf8' })).toBe('greenwave order go!on\n');
 });
 
 test.each(NAMES)('a command with the name %j is never wrapped', (name) => {

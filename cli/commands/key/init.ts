@@ -1,8 +1,10 @@
 /** `greenwave key init`: creates the root and the first administrator of a new district. */
+
 import { createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { initialiseKeys } from '../../../runtime/keys/administration/administration.ts';
 import { DocumentedCommand } from '../../options/documented-command.ts';
+import { readInvocation } from '../../options/invocation.ts';
 import { administratorOption, outOption } from '../../options/key-options.ts';
 import { districtArgument } from '../../options/options.ts';
 import { toIssuedJson } from '../../output/holder-json.ts';
@@ -40,5 +42,8 @@ export const initCommand: DocumentedCommand = new DocumentedCommand('init')
   .action(async (file: string, options: Options) => {
     const district = options.adHoc ? createAdHocDistrict() : readDistrict(file);
     const keys = await initialiseKeys(district, options.administrator, options.out);
-    printResult({ keys: keys.map(toIssuedJson) }, options, () => formatInitialisation(keys));
+    const invocation = readInvocation(options.adHoc ? undefined : file, {});
+    printResult({ keys: keys.map(toIssuedJson) }, options, () =>
+      formatInitialisation(keys, invocation),
+    );
   });

@@ -3,9 +3,11 @@
  * district is a `greenwave up`, a gateway and a leaf server; the control centre has the hub. If one
  * of these processes fails, the others keep running, as they would in a real city.
  */
+
 import type { ChildProcess } from 'node:child_process';
 import { computeMaxShutdownMs } from '../../../cabinet/rules/timing-rules.ts';
 import type { CentreLine } from '../../../integrations/nats/centre/run-centre.ts';
+import { formatCommand } from '../../../protocol/suggested-command.ts';
 import { readCity } from '../../../runtime/files/city-file.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
@@ -110,7 +112,10 @@ const showCentreOutput = (view: CityView, text: string): void => {
 };
 
 const formatStatusCommand = ({ districts: [first], hub, operatorCreds }: CityFiles): string =>
-  `greenwave status ${first?.file} --nats ${hub.url} --nats-creds ${operatorCreds}`;
+  formatCommand(
+    { name: 'status' },
+    { file: first?.file, options: { '--nats': hub.url, '--nats-creds': operatorCreds } },
+  );
 
 const centreArguments = ({ hub, centreCreds, districts }: CityFiles, { pagePort }: CityOptions) => [
   'centre',

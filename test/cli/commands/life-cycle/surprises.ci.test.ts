@@ -50,6 +50,23 @@ describe('a timed order', { tags: ['posix'] }, () => {
   });
 });
 
+test('a suggested command has the district file that the operator gave', {
+  tags: ['posix'],
+}, async () => {
+  const scene = await openScene();
+  const clear = /greenwave clear x\d \S+\.json/;
+  expect((await succeed(scene, 'flash xK FILE')).text).toMatch(clear);
+  await scene.town.advance(5_000);
+  for (const line of [
+    'order FILE',
+    'order FILE --json',
+    'call xK walk FILE',
+    'priority xK NS FILE --for 10',
+    'priority xK unknown FILE --for 10',
+  ])
+    expect.soft((await scene.town.run(fill(line, scene))).text, line).toMatch(clear);
+});
+
 describe('a call', { tags: ['posix'] }, () => {
   test.each(['order xK stage ew FILE', 'preempt xK EW FILE --local --for 600'])(
     'succeeds for the group that is held green by %s',
