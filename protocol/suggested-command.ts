@@ -10,7 +10,7 @@ export interface SuggestedCommand {
   readonly operands?: readonly string[];
   /** The options by their long flags, such as `{ '--for': '2h', '--all': true }`. A list repeats its flag. */
   readonly options?: Readonly<Record<string, string | readonly string[] | true | undefined>>;
-  /** True if the command works only on the host of an intersection. */
+  /** True if the command works only on the host of the intersection that is its first operand. */
   readonly isAtCabinet?: true;
 }
 
@@ -19,13 +19,18 @@ export interface Invocation {
   /** The district file, as the user gave it. Absent for the default district. */
   readonly file?: string | undefined;
   readonly options?: SuggestedCommand['options'];
-  /** True if the cabinets run on this host, as under `greenwave up`. */
+  /** True if all cabinets run on this host, as under `greenwave up`. */
   readonly isLocal?: boolean;
+  /** Returns true if the cabinet of that intersection runs on this host. */
+  readonly hasCabinet?: (intersection: string) => boolean;
 }
 
 /** A cabinet is reached without the network, and only its own host knows the path of its file. */
-const toCabinet = ({ file, isLocal }: Invocation): Invocation => ({
-  file: isLocal ? file : 'FILE',
+const toCabinet = (
+  { operands: [id = ''] = [] }: SuggestedCommand,
+  { file, isLocal, hasCabinet }: Invocation,
+): Invocation => ({
+  file: isLocal || hasCabinet?.(id) ? file : 'FILE',
 });
 
 /**
@@ -39,7 +44,9 @@ export const quoteArgument = (word: string): string =>
 
 /** Formats a command for a line of its own. */
 export const formatCommand = (command: SuggestedCommand, invocation: Invocation = {}): string => {
-  const { file, options: repeated } = command.isAtCabinet ? toCabinet(invocation) : invocation;
+  const { file, options: repeated } = command.isAtCabinet
+    ? toCabinet(command, invocation)
+    : invocation;
   const operands = [...(command.operands ?? []), ...(file === undefined ? [] : [file])];
   const options = Object.entries({ ...command.options, ...repeated }).flatMap(([flag, value]) =>
     value === undefined ? [] : value === true ? flag : [value].flat().flatMap((one) => [flag, one]),

@@ -157,7 +157,7 @@ const listOrders = async (
   district: District,
   options: Options & { readonly file: string },
 ): Promise<void> => {
-  const invocation = readInvocation(options.file, options);
+  const invocation = readInvocation(options.file, options, district);
   const { result: list, finish } = await readDistrictState(district, options, async (session) => {
     const { client, reports } = session;
     if (client.leader() !== null) await client.catchUp?.();

@@ -91,8 +91,13 @@ voters …; tolerates 2 failures
     const isDefault = file === undefined || file === shippedDistrict;
     const surveyed = await survey(district, { ...options, asksAll: isDefault });
     const { received, warnings: surveyWarnings, rejections, silenceAdvice } = surveyed;
-    const invocation = readInvocation(file, options);
     const computed = computeStatus(received, isDefault ? undefined : district, district);
+    // Without a file, a suggested command would address the default district instead of the one found.
+    const isOther =
+      isDefault &&
+      computed.nodes.length > 0 &&
+      computed.nodes.every((one) => one.district !== district.name);
+    const invocation = readInvocation(isOther ? 'FILE' : file, options, district);
     const obstacles = computed.obstacles.map((one) => completeObstacle(one, invocation));
     const status = { ...computed, obstacles };
     const warnings = [

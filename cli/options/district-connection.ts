@@ -73,7 +73,7 @@ export const runInDistrict = <R>(
   const prepareAndExplain = async (session: DistrictSession): Promise<Dispatch<R>> => {
     const explain = async (error: unknown): Promise<never> => {
       if (error instanceof OperatorError && !(error instanceof UnknownOutcomeError))
-        await warnOfObstacles(session, about, readInvocation(texts.file, options));
+        await warnOfObstacles(session, about, readInvocation(texts.file, options, district));
       throw error;
     };
     const dispatch = await Promise.resolve(session).then(prepare).catch(explain);
@@ -81,7 +81,10 @@ export const runInDistrict = <R>(
     // A copy would evaluate the dispatch's getters now.
     return Object.assign(dispatch, send && { send: () => send().catch(explain) });
   };
-  return runOperatorCommand({ connect, prepare: prepareAndExplain }, options, texts);
+  return runOperatorCommand({ connect, prepare: prepareAndExplain }, options, {
+    ...texts,
+    district,
+  });
 };
 
 /** Short enough that the obstacle of a node that does not register is still named promptly. */

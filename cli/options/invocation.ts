@@ -1,4 +1,8 @@
 /** Derives from a command line what a suggested command must repeat to reach the same district. */
+
+import { existsSync } from 'node:fs';
+import { cabinetSocket } from '../../cabinet/host/address.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 
@@ -15,7 +19,12 @@ const REPEATED_OPTIONS = [
   'socket',
 ];
 
-export const readInvocation = (file: string | undefined, options: object): Invocation => {
+/** @param district If it is given, a cabinet counts as local if its lamp driver has a socket on this host. */
+export const readInvocation = (
+  file: string | undefined,
+  options: object,
+  district?: District,
+): Invocation => {
   const entries = Object.entries(options).flatMap(([name, value]) => {
     if (!REPEATED_OPTIONS.includes(name) || !value || `${value}` === '') return [];
     if (name === 'interface' && value === '127.0.0.1') return [];
@@ -29,5 +38,6 @@ export const readInvocation = (file: string | undefined, options: object): Invoc
     file: file === shippedDistrict ? undefined : file,
     options: Object.fromEntries(entries),
     isLocal,
+    hasCabinet: (id) => district !== undefined && existsSync(cabinetSocket(district, id)),
   };
 };

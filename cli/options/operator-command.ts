@@ -3,6 +3,7 @@
  * happens. With `--json`, the progress goes to standard error.
  */
 
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
 import {
   completeCommands,
@@ -26,6 +27,8 @@ export interface OutputOptions {
 export interface CommandTexts<R> {
   /** The district file, as the operator gave it. Every suggested command repeats it. */
   readonly file: string | undefined;
+  /** The district, if the command reaches it over the network. */
+  readonly district?: District;
   readonly committed?: (result: R) => string | undefined;
   readonly settled?: (result: R, target: string) => string | undefined;
   /** Says what stays in force if the wait ends without the effect. Undefined if nothing does. */
@@ -53,7 +56,7 @@ export const createProgressPrinter = ({ json }: OutputOptions): ((line?: string)
 export const runOperatorCommand = async <L extends Link, R>(
   command: OperatorCommand<L, R>,
   options: OutputOptions,
-  { file, committed, settled, inForce, advise, suggested = [] }: CommandTexts<R>,
+  { file, district, committed, settled, inForce, advise, suggested = [] }: CommandTexts<R>,
 ): Promise<Completion<R>> => {
   const print = createProgressPrinter(options);
   const stop = new AbortController();
@@ -63,7 +66,7 @@ export const runOperatorCommand = async <L extends Link, R>(
     // The socket is that of a lamp driver, which the commands of obstacles do not take.
     return completeObstacle(
       { ...obstacle, remedy },
-      readInvocation(file, { ...options, socket: undefined }),
+      readInvocation(file, { ...options, socket: undefined }, district),
     );
   };
   const formatUndo = (undo: readonly SuggestedCommand[]) =>

@@ -266,7 +266,9 @@ export const progressMachine = setup({
         missedChecks.push([peer, Math.min(missed, UNREACHABLE_CHECKS)]);
         if (missed > SILENT_CHECKS_MAX) enqueue.emit(buildProbe(context, peer));
         if (missed !== UNREACHABLE_CHECKS) continue;
-        const reason = `a node runs at ${host}, but TCP between it and ${context.host} fails; check the firewalls of both hosts, and the MTU`;
+        // Both ends give the same reason, so that it is shown once.
+        const ends = [host, context.host].sort().join(' and ');
+        const reason = `both nodes run, but TCP between ${ends} fails; check the firewalls of both hosts, and the MTU`;
         enqueue.emit({ type: 'progress.unreachable', peer, reason });
       }
       enqueue.assign({ missedChecks });

@@ -234,6 +234,31 @@ const toOutageRow = (outage: Outage, reader: Reader): AlarmRow => {
   };
 };
 
+/** Returns one row for each link that both of its ends report as broken, and no other node does. */
+const listLinkRows = (alarms: readonly MergedAlarm[]): AlarmRow[] => {
+  const ends = alarms.filter(
+    ({ alarm, nodes }) => alarm === 'nodeUnreachable' && nodes.length === 1,
+  );
+  return ends.flatMap((first, k) => {
+    const other = ends
+      .slice(k + 1)
+      .find(
+        ({ about, nodes, by }) =>
+          about === first.nodes[0] && nodes[0] === first.about && by === first.by,
+      );
+    if (!other) return [];
+    const nodes = reportersOf([first, other]);
+    const reasons = [...new Set([first, other].flatMap(({ reason }) => reason ?? []))];
+    return {
+      first: { ...first, nodes },
+      alarms: [first, other],
+      text: `${formatNames(nodes)} cannot fully reach each other`,
+      brief: reasons.slice(0, 1),
+      reasons,
+    };
+  });
+};
+
 const toSingleRow = (first: MergedAlarm, reader: Reader): AlarmRow => {
   const row = { first, alarms: [first], text: formatAlarm(first) };
   const isFallback = first.alarm === 'fallbackActive';
@@ -256,7 +281,8 @@ export const summariseAlarms = (
 ): AlarmRow[] => {
   const reader = { running, invocation };
   const outageRows = findOutages(alarms, running).map((outage) => toOutageRow(outage, reader));
-  const rowOf = new Map(outageRows.flatMap((row) => row.alarms.map((alarm) => [alarm, row])));
+  const combined = [...outageRows, ...listLinkRows(alarms)];
+  const rowOf = new Map(combined.flatMap((row) => row.alarms.map((alarm) => [alarm, row])));
   return alarms.flatMap((alarm) => {
     const row = rowOf.get(alarm) ?? toSingleRow(alarm, reader);
     return row.alarms[0] === alarm ? row : [];

@@ -316,8 +316,8 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; wa
   in following.rounds.waiting & following.paths.probing
   wait → stays
     says wire.send {to: a, message: detector.probe}
-    says progress.unreachable {peer: a, reason: "a node runs at 10.0.0.1:6000, but TCP between it
-      and b fails; check the firewalls of both hosts, and the MTU"}
+    says progress.unreachable {peer: a, reason: "both nodes run, but TCP between 10.0.0.1:6000 and b
+      fails; check the firewalls of both hosts, and the MTU"}
     missedChecks = [[a, 9]]; checksSinceBeat = []
     checkInterval of following.paths.probing in 1000 ms
 `);
@@ -379,8 +379,8 @@ given('a node; replica.configured, index 0; membership.joined, host 10.0.0.1; el
   in leading.connections.checking & leading.log.committed
   wait → stays
     says wire.send {to: a, message: detector.probe}
-    says progress.unreachable {peer: a, reason: "a node runs at 10.0.0.1:6000, but TCP between it
-      and b fails; check the firewalls of both hosts, and the MTU"}
+    says progress.unreachable {peer: a, reason: "both nodes run, but TCP between 10.0.0.1:6000 and b
+      fails; check the firewalls of both hosts, and the MTU"}
     missedChecks = [[a, 9]]; checksSinceBeat = []
     checkInterval of leading.connections.checking in 1000 ms
 `);

@@ -74,6 +74,11 @@ test.each<[string, DistrictAlarm[], string[]]>([
   ['a lone fallback alarm', raise('fallbackActive', '1', '2'), ['n1 cannot reach the node of a2']],
   ['a firewall', raise('nodeUnreachable', '1', '2'), ['n1 cannot fully reach n2']],
   [
+    'a firewall that both ends report',
+    [...raise('nodeUnreachable', '1', '2'), ...raise('nodeUnreachable', '2', '13')],
+    ['n1 and n2 cannot fully reach each other', 'n2 cannot fully reach n3'],
+  ],
+  [
     'a wrong clock',
     raise('clockDiffers', '13', '2'),
     ['n1 and n3 found that the clock of n2 differs from the majority time'],
