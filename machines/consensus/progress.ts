@@ -38,8 +38,10 @@ const SILENT_CHECKS_MAX = 3;
  * dead peer has left the member list by then, and both sides have had time to reconnect.
  */
 const UNREACHABLE_CHECKS = SILENT_CHECKS_MAX + 6;
-/** Number of check intervals between two rounds of a follower. */
-const ROUND_CHECKS = 20;
+/** Least number of check intervals between two rounds of a follower. */
+const ROUND_CHECKS_MIN = 20;
+/** With more voters, rounds are rarer, so that probes stay below a tenth of a follower's messages. */
+const ROUND_CHECKS_PER_VOTER = 4;
 /** Number of times that the commit timeout may double. */
 const BACKOFF_MAX = 3;
 
@@ -131,7 +133,9 @@ export const progressMachine = setup({
   types: {} as { input: ProgressInput; context: Context; events: Events; emitted: Emitted },
   delays: {
     checkInterval: ({ context }) => context.timing.heartbeatTimeoutMs / 3,
-    roundInterval: ({ context }) => (ROUND_CHECKS * context.timing.heartbeatTimeoutMs) / 3,
+    roundInterval: ({ context: { voters, timing } }) =>
+      Math.max(ROUND_CHECKS_MIN, ROUND_CHECKS_PER_VOTER * voters.length) *
+      (timing.heartbeatTimeoutMs / 3),
     commitTimeout: ({ context }) => computeCommitTimeoutMs(context),
   },
   guards: {

@@ -471,7 +471,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'any node',
     to: 'a peer',
     via: 'one',
-    when: 'Sent when the node starts monitoring a peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or detects a connection reset. A probe is also sent when the peer is missing from the leader’s membership list, when another node requests an indirect probe, when the leader doubts that TCP to the peer works, and before the leader promotes a learner. A voter that does not lead probes the other such voters every 20 s, with the default timing.',
+    when: 'Sent when the node starts monitoring a peer, has received nothing from the peer for half of `heartbeatTimeoutMs`, or detects a connection reset. A probe is also sent when the peer is missing from the leader’s membership list, when another node requests an indirect probe, when the leader doubts that TCP to the peer works, and before the leader promotes a learner. A voter that does not lead probes the other such voters every 20 to 28 s, with the default timing.',
     fields: {
       for: 'Id of the node that requested this indirect probe.',
       wantsBeat:

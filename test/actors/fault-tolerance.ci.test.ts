@@ -21,7 +21,7 @@ test.each([
 
     if (fault === 'reject') town.network.reject(from, to);
     else town.network.block(from, to, fault);
-    await town.advance(35_000);
+    await town.advance(40_000);
     const { term } = healthy;
     expect(await readStatus()).toMatchObject({ leader, term, failuresTolerated: tolerated - 1 });
     expect(town.alarms(to)).toEqual(['nodeUnreachable']);
