@@ -149,6 +149,7 @@ describe('greenwave order', () => {
       order: 'flash',
       untilMs: issued.untilMs,
       forMs: 7_200_000,
+      basedOn: expect.any(String),
       requestId: expect.any(String),
       by: { user: 'ann', atMs: expect.any(Number) },
     };
