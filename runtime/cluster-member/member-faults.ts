@@ -5,7 +5,7 @@
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
-import type { Explanation } from '../../protocol/alarms.ts';
+import type { Alarm, Explanation } from '../../protocol/alarms.ts';
 import type { Fault } from './fault-reports.ts';
 
 type Node = Pick<GreenwaveNode, 'id' | 'alarms' | 'getSnapshot'>;
@@ -29,8 +29,14 @@ const TIMING_BY_ALARM: Partial<Record<string, Fault['timing']>> = {
 const identifyCause = ({ cause, causeDigest }: Explanation = {}): string =>
   `${cause} ${causeDigest}`;
 
+/** A member without a working leader warns of that, and does not also blame each of its peers. */
+const omitExplainedLinks = (alarms: readonly Alarm[]): readonly Alarm[] =>
+  alarms.some(({ alarm }) => alarm === 'leaderless' || alarm === 'leaderUnreachable')
+    ? alarms.filter(({ alarm }) => alarm !== 'nodeUnreachable')
+    : alarms;
+
 export const listAlarmFaults = ({ id, alarms }: Node): Fault[] =>
-  alarms.standing().flatMap(({ alarm, about = id, reason, ...cause }) => {
+  omitExplainedLinks(alarms.standing()).flatMap(({ alarm, about = id, reason, ...cause }) => {
     const timing = TIMING_BY_ALARM[alarm];
     if (!timing) return [];
     const subject = alarm === 'nodeUnreachable' ? `${id} cannot fully reach ${about}` : id;

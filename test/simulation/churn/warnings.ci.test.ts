@@ -66,7 +66,9 @@ test('a follower that is heard but cannot be connected is named with its address
   const blocked = followers[0] as Member;
   members.setFilter({ drops: 'tcp', applies: (_, to) => to === blocked.id });
   await members.run(45_000);
-  expect(leader.warnings).toEqual([matching(`${blocked.id}: .*${blocked.address}:6000, but TCP`)]);
+  expect(leader.warnings).toEqual([
+    matching(`${blocked.id}: .*TCP between .* ${blocked.address}:6000 fails`),
+  ]);
 });
 
 test.each(['follower', 'leader'])('a %s whose packets are all dropped says so', async (role) => {
