@@ -44,7 +44,7 @@ test('a member waits beside a smaller cluster, names the missing ids, and resume
   expect(waiting.cluster).toBe(stored);
   expect(waiting.warnings).toEqual([expect.stringMatching(/contact with a.* c.*smaller cluster/)]);
   expect(members.up[0]?.warnings).toEqual([
-    expect.stringMatching(/^a: b at .* has no leader; .* missing voters, then .* network/),
+    expect.stringMatching(/^a: b at .* has no leader\. .* missing voters, then .* network/),
   ]);
   members.start('c', DATA);
   expect((await expectLeader(20_000)).cluster).toBe(stored);
