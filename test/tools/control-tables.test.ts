@@ -14,7 +14,7 @@ import {
   replaceTables,
 } from '../../tools/bench/control/results.ts';
 import { STUDY_TABLES, type TableName } from '../../tools/bench/control/table-list.ts';
-import { formatHeadline, TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
+import { TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
 import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { openRunCache } from '../../tools/bench/run-cache.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/releases.ts';
@@ -53,22 +53,6 @@ test('a table pairs runs by seed, marks only significant rises, and counts jams'
   );
 });
 
-test('the README shows the held-out corridors, and the best and the worst of the others', () => {
-  const text = formatHeadline(
-    createCorridorRows((k) => (k === 2 ? 120 : 90 - k)),
-    [],
-  );
-  expect(text.match(/^\| .*? \| .*? \|/gm)?.slice(1)).toEqual([
-    '| McClintock Drive, held out | 100 → 81 |',
-    '| Kyrene Road, held out | 100 → 80 |',
-    '| Scottsdale Road | 100 → 82 |',
-    '| Elliot Road | **100 → 120** |',
-  ]);
-  expect(text).toContain(
-    'falls significantly on 10 of the 11 streets, and rises significantly on 1',
-  );
-});
-
 test('a second baseline gets columns and a sentence, and no target applies to it', () => {
   const insert = (control: string, delayS: number[]) => (row: Row) =>
     row.control === 'Existing' ? [row, { ...row, control, figures: { delayS } }] : [row];
@@ -81,9 +65,8 @@ test('a second baseline gets columns and a sentence, and no target applies to it
   ).flatMap(insert('sumo-actuated', [20, 20]));
   expect(TABLE_FORMATS.corridors(corridors)).toContain('| −40 ± 0 % | 120.0 ± 0.0 | −50 ± 0 % |');
   expect(TABLE_FORMATS.networks(networks)).toContain('| −56 ± 0 % | 20.0 ± 0.0 | **+10 ± 0 %** |');
-  expect(formatHeadline(corridors, networks)).toMatch(
-    /100 → 60 \| 120 → 60 .* is −40 %.*retime.* is −50 %.*actuation.* is \+10 %/s,
-  );
+  expect(TABLE_FORMATS.corridors(corridors)).toMatch(/ is −40 %.*retime.* is −50 %/s);
+  expect(TABLE_FORMATS.networks(networks)).toMatch(/actuation.* is \+10 %/s);
   expect(listMissedTargets(corridors)).toEqual([]);
 });
 

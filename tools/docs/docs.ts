@@ -1,7 +1,7 @@
 /**
  * `npm run docs`: regenerates the marked sections of docs/ from the code: message and command
- * tables from the schemas, statecharts from the machines, and the traffic tables from their file of
- * results. A test fails if any output is stale.
+ * tables from the schemas, statecharts from the machines, and the traffic tables and chart from their
+ * file of results. A test fails if any output is stale.
  */
 
 import { readFileSync, writeFileSync } from 'node:fs';
@@ -55,7 +55,7 @@ import { formatMermaid } from './mermaid.ts';
 import { metrics } from './metric-page.ts';
 import { rsmpAlarms, rsmpCharts, rsmpCommands, rsmpStatuses } from './rsmp-pages.ts';
 import { fieldsOf, formatType } from './schema-text.ts';
-import { TRAFFIC_SECTIONS } from './traffic-pages.ts';
+import { TRAFFIC_PICTURES, TRAFFIC_SECTIONS } from './traffic-pages.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
 const ROOT = resolvePackagePath('./');
@@ -238,6 +238,9 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   ...TRAFFIC_SECTIONS,
 };
 
+/** Files that are generated as a whole. */
+const FILE_GENERATORS: Readonly<Record<string, () => string>> = TRAFFIC_PICTURES;
+
 export const GENERATED_FILES: readonly string[] = [
   'docs/reference/alarms.md',
   'docs/reference/district-file.md',
@@ -254,6 +257,7 @@ export const GENERATED_FILES: readonly string[] = [
   'docs/operate/signal-timing.md',
   'docs/design/benchmarks.md',
   'README.md',
+  ...Object.keys(FILE_GENERATORS),
 ];
 
 /** Returns the regenerated content of a file, and whether the file on disk already matches it. */
@@ -261,7 +265,7 @@ export const regenerateFile = (
   file: string,
 ): { readonly text: string; readonly isUpToDate: boolean } => {
   const current = readFileSync(`${ROOT}${file}`, 'utf8');
-  const text = replaceSections(current, file);
+  const text = FILE_GENERATORS[file]?.() ?? replaceSections(current, file);
   return { text, isUpToDate: text === current };
 };
 

@@ -1,7 +1,8 @@
-/** Generates the traffic tables of the manual and the README from the file of results. */
+/** Generates the manual's traffic tables and the README's chart from the file of results. */
 import { type Conditions, readResults } from '../bench/control/results.ts';
 import type { TableName } from '../bench/control/table-list.ts';
-import { formatHeadline, TABLE_FORMATS } from '../bench/control/table-text.ts';
+import { TABLE_FORMATS } from '../bench/control/table-text.ts';
+import { DELAY_CHART_FILE, drawDelayChart, formatHeadline } from './traffic-headline.ts';
 
 const readRows = (name: TableName) => readResults().rows.filter(({ table }) => table === name);
 
@@ -26,8 +27,12 @@ const describeConditions = (): string => {
   ].join(' ');
 };
 
+export const TRAFFIC_PICTURES = {
+  [DELAY_CHART_FILE]: () => drawDelayChart(readRows('corridors')),
+};
+
 export const TRAFFIC_SECTIONS = {
-  trafficHeadline: () => formatHeadline(readRows('corridors'), readRows('networks')),
+  trafficHeadline: () => formatHeadline(readRows('corridors')),
   trafficConditions: describeConditions,
   trafficCorridors: generateTable('corridors'),
   trafficFailures: generateTable('failures'),

@@ -183,30 +183,6 @@ const formatCorridors: Format = (rows) => {
   ].join('\n\n');
 };
 
-/** For the README: the held-out corridors, and the best and the worst of the others. */
-export const formatHeadline = (rows: readonly Row[], networkRows: readonly Row[]): string => {
-  const changes = listChanges(rows, CORRIDORS);
-  const tuned = sortByDelayChange(changes.filter(({ network }) => !network.isHeldOut));
-  const shown = [
-    ...changes.filter(({ network }) => network.isHeldOut),
-    ...tuned.slice(0, 1),
-    ...tuned.slice(-1),
-  ];
-  const table = tabulate(shown, {
-    Street: ({ network }) => formatName(network),
-    'Delay (s)': bothMeans('delayS', 0),
-    ...against(rows, RETIMED, { 'Delay against `retime` (s)': bothMeans('delayS', 0) }),
-    'Stops from end to end': bothMeans('endToEndStops', 2),
-    'Left turns stranded in a junction': bothMeans('strandedTurns', 1),
-  });
-  const summary = [
-    summariseCorridors(changes),
-    ...summariseSecond(rows, RETIMED),
-    ...summariseSecond(networkRows, ACTUATED),
-  ];
-  return `${table}\n\n${summary.join('\n')}`;
-};
-
 const formatFailures: Format = (rows) =>
   `${tabulate(compareRows(rows, CORRIDORS), {
     Corridor: (one) => (isBaseline(one) ? formatName(one.network) : ''),

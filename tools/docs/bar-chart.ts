@@ -1,0 +1,98 @@
+/**
+ * Draws groups of horizontal bars as an SVG file. The chart is narrow, so that its text stays legible
+ * on a phone. It has its own background, because a page's theme need not be the system's.
+ */
+
+export interface BarChart {
+  readonly title: string;
+  /** The name of each bar of a group, from the top. There are colours for three. */
+  readonly series: readonly string[];
+  readonly groups: readonly BarGroup[];
+}
+
+interface BarGroup {
+  readonly name: string;
+  /** A second line below the name. */
+  readonly note?: string | undefined;
+  /** One value for each series. */
+  readonly values: readonly number[];
+}
+
+const WIDTH = 460;
+const MARGIN = 12;
+const HEADER_HEIGHT = 66;
+const BARS_X = 142;
+const BAR_LENGTH_MAX = 276;
+const BAR_PITCH = 14;
+const GROUP_GAP = 12;
+const LEGEND_PITCH = 148;
+
+/** Grey, blue and orange stay distinct with the common kinds of colour blindness. */
+const STYLE = `<style>
+svg { --page: #fff; --text: #1f2328; --bar0: #8c959f; --bar1: #0b5cad; --bar2: #d9730d; }
+@media (prefers-color-scheme: dark) {
+  svg { --page: #0d1117; --text: #e6edf3; --bar0: #768390; --bar1: #58a6ff; --bar2: #ffb454; }
+}
+text { font: 15px Helvetica, Arial, sans-serif; fill: var(--text, #1f2328); }
+.title { font-weight: bold; }
+.small { font-size: 14px; }
+.name { text-anchor: end; }
+.page { fill: var(--page, #fff); }
+.bar0 { fill: var(--bar0); }
+.bar1 { fill: var(--bar1); }
+.bar2 { fill: var(--bar2); }
+</style>`;
+
+const escapeText = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+
+const drawText = (x: number, y: number, text: string, classes = ''): string =>
+  `<text x="${x}" y="${y}"${classes && ` class="${classes}"`}>${escapeText(text)}</text>`;
+
+const drawBar = (x: number, y: number, length: number, seriesIndex: number): string =>
+  `<rect x="${x}" y="${y}" width="${length}" height="${BAR_PITCH - 2}" class="bar${seriesIndex}"/>`;
+
+const drawLegendEntry = (name: string, index: number): string => {
+  const x = MARGIN + index * LEGEND_PITCH;
+  return drawBar(x, 38, 14, index) + drawText(x + 20, 49, name);
+};
+
+const drawGroup = ({ name, note, values }: BarGroup, top: number, scale: number): string[] => {
+  const nameY = top + (values.length * BAR_PITCH) / 2 + (note ? -4 : 4);
+  return [
+    drawText(BARS_X - 8, nameY, name, 'name'),
+    ...(note ? [drawText(BARS_X - 8, nameY + 16, note, 'name small')] : []),
+    ...values.map((value, index) => {
+      const y = top + index * BAR_PITCH;
+      const length = Math.round(value * scale);
+      const label = drawText(BARS_X + length + 4, y + 11, value.toFixed(0), 'small');
+      return drawBar(BARS_X, y, length, index) + label;
+    }),
+  ];
+};
+
+/** Lists every value, for a screen reader that opens the file by itself. */
+const describeValues = ({ series, groups }: BarChart): string =>
+  groups
+    .map(({ name, values }) => {
+      const bars = values.map((value, index) => `${series[index]} ${value.toFixed(0)}`);
+      return `${name}: ${bars.join(', ')}.`;
+    })
+    .join('\n');
+
+export const drawBarChart = (chart: BarChart): string => {
+  const { title, series, groups } = chart;
+  const groupPitch = series.length * BAR_PITCH + GROUP_GAP;
+  const height = HEADER_HEIGHT + groups.length * groupPitch;
+  const scale = BAR_LENGTH_MAX / Math.max(...groups.flatMap(({ values }) => values));
+  return [
+    `<svg xmlns="http://www.w3.org/2000/svg" role="img" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}">`,
+    `<title>${escapeText(title)}</title>`,
+    `<desc>${escapeText(describeValues(chart))}</desc>`,
+    STYLE,
+    `<rect width="${WIDTH}" height="${height}" rx="6" class="page"/>`,
+    drawText(MARGIN, 24, title, 'title'),
+    ...series.map(drawLegendEntry),
+    ...groups.flatMap((group, k) => drawGroup(group, HEADER_HEIGHT + k * groupPitch, scale)),
+    '</svg>\n',
+  ].join('\n');
+};
