@@ -28,7 +28,7 @@ for argument in "$@"; do
 done
 set -- "${named_stages[@]}"
 
-# Installs the programs that CONTRIBUTING.md lists, so that no test is skipped.
+# Installs the programs that test/README.md lists, so that no test is skipped.
 install_programs() {
   if ! { command -v ip && command -v nft && command -v python3 && command -v sumo &&
     command -v nats-server && command -v systemd-analyze && command -v mosquitto &&

@@ -1,4 +1,4 @@
-/** Checks that CONTRIBUTING.md justifies every dependency and lists no other packages. */
+/** Checks that tools/README.md justifies every dependency and lists no other packages. */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -6,12 +6,12 @@ import { expect, test } from 'vitest';
 const read = (name: string) =>
   readFileSync(fileURLToPath(new URL(`../${name}`, import.meta.url)), 'utf8');
 
-test('CONTRIBUTING.md lists exactly the dependencies of package.json, each with a reason', () => {
+test('tools/README.md lists exactly the dependencies of package.json, each with a reason', () => {
   const { dependencies, devDependencies } = JSON.parse(read('package.json')) as Record<
     'dependencies' | 'devDependencies',
     Record<string, string>
   >;
-  const [, table = ''] = read('CONTRIBUTING.md').split('## Dependencies');
+  const [, table = ''] = read('tools/README.md').split('## Dependencies');
   const rows = [...table.matchAll(/^\| ([^|]+) \| ([^|]+) \|$/gm)].slice(1);
   const documented = rows
     .filter(([, , reason = '']) => reason.trim().length > 5)

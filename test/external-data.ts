@@ -1,5 +1,5 @@
 /**
- * Locates other people's data, which is not part of the repository. CONTRIBUTING.md lists the sets.
+ * Locates other people's data, which is not part of the repository. test/README.md lists the sets.
  * A test must be skipped if its data does not exist.
  */
 import { existsSync } from 'node:fs';
@@ -15,7 +15,7 @@ const folder = process.env['GREENWAVE_TEST_DATA'];
 export const externalData = (path: string): string => {
   const location = resolve(ROOT, folder || 'GREENWAVE_TEST_DATA', path);
   if (folder && !existsSync(location)) {
-    throw new Error(`GREENWAVE_TEST_DATA is set, but ${location} is missing: see CONTRIBUTING.md`);
+    throw new Error(`GREENWAVE_TEST_DATA is set, but ${location} is missing: see test/README.md`);
   }
   return location;
 };

@@ -2,7 +2,7 @@
 import type { Reporter, TestModule, Vitest } from 'vitest/node';
 import { platformTags } from './platform-tags.ts';
 
-const OTHER = 'need a program, root or GREENWAVE_TEST_DATA (see CONTRIBUTING.md)';
+const OTHER = 'need a program, root or GREENWAVE_TEST_DATA (see test/README.md)';
 
 export class SkipReporter implements Reporter {
   #vitest: Vitest | undefined;

@@ -6,11 +6,10 @@ import { LAYERS } from '../layers.ts';
 import { ROOT } from '../source-text.ts';
 
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
-const page =
-  read('docs/design/architecture.md') +
-  read('CONTRIBUTING.md')
-    .split(/^## /m)
-    .find((section) => section.startsWith('Where the code is'));
+const page = read('docs/design/architecture.md');
+const guides = ['integrations', 'runtime', 'studies', 'visualizer'].map((folder) =>
+  read(`${folder}/README.md`),
+);
 const codeIn = (text: string): string[] =>
   [...text.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);
 
@@ -25,7 +24,9 @@ test('the layer table matches the enforced import rules', () => {
 });
 
 test('every file and directory that they mention exists', () => {
-  const paths = codeIn(page).filter((code) => /^[\w-]+\/[\w./-]*$/.test(code));
+  const paths = codeIn([page, read('CONTRIBUTING.md'), ...guides].join('\n')).filter((code) =>
+    /^[\w-]+\/[\w./-]*$/.test(code),
+  );
   expect(paths.length).toBeGreaterThan(40);
   expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });

@@ -13,11 +13,19 @@ export const manualPages = listFiles('docs').filter((file) => file.endsWith('.md
 
 /** The guides beside the source. The npm package does not contain them. */
 export const sourceGuides = [
+  'actors/README.md',
   'cabinet/README.md',
+  'integrations/README.md',
   'integrations/ntcip/virtual-controller/README.md',
   'integrations/rsmp/README.md',
+  'machines/alarms/README.md',
+  'protocol/README.md',
+  'runtime/README.md',
+  'studies/README.md',
   'test/README.md',
   'test/mutcd-index.md',
+  'tools/README.md',
+  'visualizer/README.md',
 ];
 
 const readProse = (page: string): string =>
