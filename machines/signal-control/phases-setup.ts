@@ -481,13 +481,14 @@ export const phasesSetup = setup({
       sendSequence({ context, event, enqueue }, { current, next: adjusted }, { notAfterMs });
     }),
     /**
-     * Notifies subscribers that the stage that is already green serves a new call. A repeated call
-     * keeps its id, so it is recognised by its start.
+     * Notifies subscribers that the stage that is already green serves a new call. The author of a
+     * repeated call waits for a report too, although the call keeps its id and its start.
      */
     reportHeld: enqueueActions(({ context, event, enqueue }) => {
       const { current, preemption: call } = context;
       if (!current || !call || !canServe(current, call)) return;
-      if (current.call === call.id && call.fromMs <= (current.reportedMs ?? current.fromMs)) return;
+      const calledMs = Math.max(call.fromMs, call.renewedMs ?? call.fromMs);
+      if (current.call === call.id && calledMs <= (current.reportedMs ?? current.fromMs)) return;
       const reported = { ...current, call: call.id, reportedMs: event.at };
       enqueue.assign({ current: reported });
       const status = { moment: 'lit' as const, ...greenFields(reported) };

@@ -2868,6 +2868,8 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; calls = []; conditions.hasPlan = true
   replica.committed, command preempt.call fire, index 5 → stays
     says clock.wake {id: phases:call, atMs: 5800}
+    calls = [{id: fire, kind: district, group: p, rank: 20, fromMs: 5800, untilMs: 35800, renewedMs:
+      5800, adjustedGreenStartMs: null}]
   replica.committed, command preempt.call fire, index 5 (2) → stays
     says clock.wake {id: phases:call, atMs: 5800}
     calls = [{id: fire, kind: district, group: q, rank: 20, fromMs: 5800, untilMs: 35800,
@@ -3408,11 +3410,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       fixed}]
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.call fire, index 5', `
-  in green.held
-  wait → stays; says clock.wake {id: phases:call, atMs: 35800}
-`);
-
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command priority.call bus, index 6; wait', `
   in green.undecided
   arrivals.expected → green.sensing; current.hold.setsEnd = null
@@ -3674,6 +3671,74 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       adjustedGreenStartMs: null}
 `);
 
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; timetable.selected; timebase.changed, offsetMs 1', `
+  in green.held
+  timetable.selected, plan x → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable:
+      false, keepsActuation: false}
+    plan.intersections = []; conditions.hasPlan = false; conditions.runsFree = null
+  arrivals.lost → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false, runsFree: true}
+    hasLostSensors = true; conditions.detection = lost
+  lamps.lost → dark
+    says phases.assessed {control: adaptive, lampControl: lost, orderedLamps: none, hasFixedOrder:
+      false, call: preemption, isCallServed: true, detection: absent, hasMispredicted: false,
+      hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false, keepsActuation:
+      false, runsFree: true}
+    lampControl = lost; mode.report.mode = free; mode.report.reason = lampDriverLost;
+      conditions.lampControl = lost
+  lamps.refused → startUp.waiting
+    says phases.assessed {control: adaptive, lampControl: rejected, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false, runsFree: true}
+    says clock.wake {id: phases:start, atMs: 6400}
+    lampControl = rejected; mode.report.mode = free; mode.report.reason = commandRejected;
+      conditions.lampControl = rejected
+  node.stopping → stopped
+    says lamps.leave
+    says phases.assessed {control: adaptive, lampControl: released, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false, runsFree: true}
+    lampControl = released; mode.report.mode = free; mode.report.reason = stopping;
+      conditions.lampControl = released
+  arrivals.expected → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false, runsFree: true}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 5800}; mode.sensorMode = adaptive; conditions.detection = good
+  orders.changed, orders x flash → ordered
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: true, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false, runsFree: true}
+    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: preemption, isCallServed: false, detection: absent,
+      hasMispredicted: false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable:
+      false, keepsActuation: false, runsFree: true}
+    says lamps.show {notAfterMs: 245800, timelines: {}, flash: {lamps: amber, untilMs: 245800}}
+    says clock.wake {id: phases:flash, atMs: 35800}
+    current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
+      conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
+      false; orders = [{intersection: x, order: flash}]
+  orders.changed, orders x fixed → stays
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: true, call: preemption, isCallServed: true, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: true, isSynced: true, keepsTimetable: false,
+      keepsActuation: false, runsFree: true}
+    mode.ignoresSensors = true; conditions.hasFixedOrder = true; orders = [{intersection: x, order:
+      fixed}]
+`);
+
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; replica.committed, command preempt.clear fire, index 7; wait', `
   in green.held
   wait → green.decided
@@ -3906,5 +3971,9 @@ given('a node; lamps.ready, no canOverride; lamps.input, group p', `
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom; replica.committed, command preempt.call fire, index 5; wait; stall 1000; replica.committed, command preempt.call fire, index 5', `
   in green.held
-  wait → stays; says clock.wake {id: phases:call, atMs: 36800}; preemption.untilMs = 36800
+  wait → stays
+    says clock.wake {id: phases:call, atMs: 36800}
+    says wire.send {to: {host: 127.0.0.1, port: 7000}, message: phases.tell {intersection: x,
+      moment: lit, mode: preempted, reason: preemption, stage: P, call: fire}}
+    current.reportedMs = 6800; preemption.untilMs = 36800; preemption.renewedMs = 6800
 `);

@@ -48,6 +48,8 @@ export interface Call extends TimedCall {
   readonly kind: 'local' | 'district' | 'transit' | 'manual';
   /** For a `manual` call: the id of the stage that the operator requested. */
   readonly stage?: string;
+  /** For a preemption that has been repeated: when that last happened. */
+  readonly renewedMs?: number;
   /**
    * Start time of the green interval that was last extended or shortened for this transit call, or
    * null if none was.
@@ -256,6 +258,7 @@ const createDistrictCall = (preemption: Preemption, scope: CallScope, former?: C
     group,
     rank: preemptionRankOf(scope.intersection, preemption),
     ...computeCallPeriod(preemption, scope, former),
+    ...(former && { renewedMs: scope.sinceMs }),
     adjustedGreenStartMs: null,
   };
 };

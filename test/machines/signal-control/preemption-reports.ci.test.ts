@@ -33,6 +33,7 @@ const otherCall = committed({ ...call('a').command, id: 'other' });
 
 test.each([
   ['is repeated', [call('a')], 'ca'],
+  ['is repeated with a delay', [call('a', { afterS: 20 })], 'ca'],
   ['is cleared and given again', [clear('a'), call('a')], 'ca'],
   ['takes over from another', [otherCall, clear('a')], 'other'],
 ])('a call that %s during a held green is reported at once, and only once', (_, events, id) => {
@@ -42,9 +43,10 @@ test.each([
   expect(reportsWithin(40_000)).toEqual([]);
 });
 
-test('a repeated call is reported once and after its delay, wherever in the cycle that ends', () => {
+test('a call that is given again is reported once and after its delay, wherever in the cycle that ends', () => {
   for (let afterS = 1; afterS <= 40; afterS += 1.5) {
     const { runner, reportsWithin } = hold();
+    runner.send(clear('a'));
     runner.send(call('a', { afterS }));
     const [before, after] = [reportsWithin(afterS * 1000 - 50), reportsWithin(25_000)];
     expect({ afterS, before, after }).toEqual({ afterS, before: [], after: ['ca'] });
