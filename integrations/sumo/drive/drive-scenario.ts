@@ -12,7 +12,7 @@ import type { ClassDelay, VehicleAccount } from '../summary/run-figures.ts';
 import type { DriveOptions } from './drive-options.ts';
 import { type DriveOutcome, drive } from './drive-run.ts';
 import { prepareDrive } from './drive-setup.ts';
-import type { PlanOutcome } from './plan-history.ts';
+import type { PlanOutcome } from './plan-choice.ts';
 import type { RequestOutcome } from './request-types.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */

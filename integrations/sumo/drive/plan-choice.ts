@@ -27,6 +27,15 @@ export interface PlanChoice {
   readonly selected?: string;
 }
 
+/** The plans of a run, and how they were selected. */
+export interface PlanOutcome extends PlanChoice {
+  /**
+   * The plan at the start, and each later one. `measured` is a plan of automatic retiming, and
+   * `computed` one that the leader derived from the district, because no plan of the file applied.
+   */
+  readonly periods: readonly { readonly atS: number; readonly plan: string }[];
+}
+
 interface ChoiceOptions {
   readonly plan: string | undefined;
   readonly countedHour?: CountedHour | undefined;

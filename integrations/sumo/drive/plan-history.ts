@@ -3,16 +3,7 @@ import type { Context as Coordination } from '../../../machines/coordination/coo
 import { MEASURED_NAME, planNameOf } from '../../../machines/replicated-state/plan-ids.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
-import type { PlanChoice } from './plan-choice.ts';
-
-/** The plans of a run, and how they were selected. */
-export interface PlanOutcome extends PlanChoice {
-  /**
-   * The plan at the start, and each later one. `measured` is a plan of automatic retiming, and
-   * `computed` one that the leader derived from the district, because no plan of the file applied.
-   */
-  readonly periods: readonly { readonly atS: number; readonly plan: string }[];
-}
+import type { PlanOutcome } from './plan-choice.ts';
 
 export class PlanHistory {
   readonly periods: { atS: number; plan: string }[] = [];
