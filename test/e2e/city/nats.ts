@@ -60,8 +60,8 @@ export class NatsServer {
   }
 
   /**
-   * Returns all messages in a stream, parsed as JSON. While a gateway leaves a gap in the sequence
-   * numbers, the stream also has empty messages, and is read again.
+   * Returns all messages in a stream, parsed as JSON. It skips the empty messages with which a
+   * gateway leaves a gap in the sequence numbers. They remain if the gateway stops meanwhile.
    */
   async contentOf<T>(stream: string): Promise<T[]> {
     if (!this.#connection) return [];
@@ -74,10 +74,8 @@ export class NatsServer {
       max_messages: state.messages,
       expires: 5_000,
     })) {
-      found.push(message);
+      if (!message.subject.startsWith('greenwave_gap.')) found.push(message);
     }
-    if (found.some(({ subject }) => subject.startsWith('greenwave_gap.')))
-      return this.contentOf(stream);
     return found.map((message) => message.json<T>());
   }
 }
