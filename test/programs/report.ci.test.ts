@@ -90,7 +90,7 @@ describe.skipIf(!canRun)('--report', () => {
       'drive town.sumocfg --until 30 --warm-up 0 --seeds 1..1 --jobs 1 --report r.html',
     );
     const [, warning = ''] =
-      /^warning: (A0 program unsafe: gives green to conflicting)/m.exec(stderr) ?? [];
+      /^warning: (A0 program unsafe phase 0 .*gives green to conflicting.*)$/m.exec(stderr) ?? [];
     expect(warning).not.toBe('');
     expect(readFileSync(report, 'utf8').split('<h3>Conditions')[0]).toContain(warning);
   });

@@ -48,7 +48,7 @@ const startAll = ({ town }: Scene, hosts: number[]) => hosts.map((k) => town.sta
 export const FAULTS = {
   healthy: { cause: /^$/, inject: () => {}, repair: () => {} },
   nodeDead: {
-    cause: /cannot reach n\d of x\d.*network first|fallback cycle, which ignores/s,
+    cause: /cannot reach n\d of x\d.*[Cc]heck the network|fallback cycle, which ignores/s,
     inject: ({ town, k }) => town.killNode(k),
     repair: ({ town, k }) => town.startNode(k),
   },
