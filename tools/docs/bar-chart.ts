@@ -3,6 +3,8 @@
  * on a phone. It has its own background, because a page's theme need not be the system's.
  */
 
+import { element, escapeXml, textElement } from '../../studies/diagrams/svg.ts';
+
 export interface BarChart {
   readonly title: string;
   /** The name of each bar of a group, from the top. There are colours for three. */
@@ -43,13 +45,11 @@ text { font: 15px Helvetica, Arial, sans-serif; fill: var(--text, #1f2328); }
 .bar2 { fill: var(--bar2); }
 </style>`;
 
-const escapeText = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;');
+const drawText = (x: number, y: number, text: string, classes?: string): string =>
+  textElement(text, { x, y, class: classes });
 
-const drawText = (x: number, y: number, text: string, classes = ''): string =>
-  `<text x="${x}" y="${y}"${classes && ` class="${classes}"`}>${escapeText(text)}</text>`;
-
-const drawBar = (x: number, y: number, length: number, seriesIndex: number): string =>
-  `<rect x="${x}" y="${y}" width="${length}" height="${BAR_PITCH - 2}" class="bar${seriesIndex}"/>`;
+const drawBar = (x: number, y: number, width: number, seriesIndex: number): string =>
+  element('rect', { x, y, width, height: BAR_PITCH - 2, class: `bar${seriesIndex}` });
 
 const drawLegendEntry = (name: string, index: number): string => {
   const x = MARGIN + index * LEGEND_PITCH;
@@ -86,8 +86,8 @@ export const drawBarChart = (chart: BarChart): string => {
   const scale = BAR_LENGTH_MAX / Math.max(...groups.flatMap(({ values }) => values));
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" role="img" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}">`,
-    `<title>${escapeText(title)}</title>`,
-    `<desc>${escapeText(describeValues(chart))}</desc>`,
+    `<title>${escapeXml(title)}</title>`,
+    `<desc>${escapeXml(describeValues(chart))}</desc>`,
     STYLE,
     `<rect width="${WIDTH}" height="${height}" rx="6" class="page"/>`,
     drawText(MARGIN, 24, title, 'title'),
