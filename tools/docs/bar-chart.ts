@@ -5,7 +5,7 @@
 
 import { element, escapeXml, textElement } from '../../studies/diagrams/svg.ts';
 
-export interface BarChart {
+interface BarChart {
   readonly title: string;
   /** The name of each bar of a group, from the top. There are colours for three. */
   readonly series: readonly string[];
