@@ -34,11 +34,12 @@ test.each([
   },
 );
 
+// The first three seeds block only links between followers, and the last also one of the leader.
 test.each([
-  [3, 3],
-  [3, 6],
+  [3, 0],
+  [3, 54],
+  [5, 58],
   [5, 1],
-  [5, 2],
 ])('%i nodes survive the promised failures with the blocked links of seed %i', (count, seed) =>
   expectPromisedTolerance(count, seed),
 );

@@ -4,7 +4,7 @@ import type { InboundMessage } from '../../protocol/cluster/event.ts';
 import { computeStatus } from '../../runtime/operator/district-status.ts';
 import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
 import { createRandom } from '../../simulation/district/random.ts';
-import { FaultyDistrict } from './faulty-district.ts';
+import { COMMITTED, darkOrder, FaultyDistrict } from './faulty-district.ts';
 
 /** Starts a district, and returns it with its leader and the voters that follow it. */
 export const startDistrict = async (count: number) => {
@@ -28,7 +28,10 @@ export const startDistrict = async (count: number) => {
   return { town, ids, leader: leader ?? '', followers, readStatus };
 };
 
-/** Blocks random links for a minute, and then kills as many voters as `status` allows. */
+/**
+ * Blocks random links for a minute, in both directions if the seed is even. Then kills as many voters
+ * as `status` allows, and expects a leader that commits.
+ */
 export const expectPromisedTolerance = async (count: number, seed: number): Promise<void> => {
   const { town, ids, readStatus } = await startDistrict(count);
   const random = createRandom(seed, 'links');
@@ -38,7 +41,9 @@ export const expectPromisedTolerance = async (count: number, seed: number): Prom
   for (let k = 0; k <= seed % 3; k++) {
     const from = random.pick(voters);
     const to = random.pick(voters.filter((node) => node !== from));
-    town.network.block(from, to, random.pick(['tcp', 'udp'] as const));
+    const protocol = random.pick(['tcp', 'udp'] as const);
+    town.network.block(from, to, protocol);
+    if (seed % 2 === 0) town.network.block(to, from, protocol);
   }
   await town.advance(56_000);
   const status = await readStatus();
@@ -53,4 +58,7 @@ export const expectPromisedTolerance = async (count: number, seed: number): Prom
     (id) => !killed.includes(id) && town.node(id).getSnapshot('election')?.value === 'leader',
   );
   expect(leaders, `after the loss of ${killed.join(', ')}`).toHaveLength(1);
+  const leader = leaders[0] ?? '';
+  const order = darkOrder(leader.replace('n', 'x'));
+  expect(await town.submit(leader, order, 10_000)).toMatchObject(COMMITTED);
 };
