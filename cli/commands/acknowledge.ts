@@ -32,8 +32,8 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
     notes: [
       'The alarm stays active until its cause is resolved. The operator’s name appears in ' +
         '`greenwave status`, the journal and the metrics, so that other operators know that ' +
-        'the alarm is being handled. If the alarm recurs, it must be acknowledged again. Without a leader, the nodes in reach are told, but the ' +
-        'history is not.',
+        'the alarm is being handled. If the alarm recurs, it must be acknowledged again. ' +
+        'Without a leader, the reachable nodes still record the acknowledgement, but `greenwave history` does not list it.',
     ],
     examples: [
       {
