@@ -12,6 +12,8 @@ import {
   isOperatorCommand,
   type State,
 } from '../../protocol/cluster/log-commands.ts';
+import { planOf } from '../../protocol/compatibility/free-plans.ts';
+import { summariseCycle } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import {
@@ -60,7 +62,8 @@ export const buildSummary = (
   const latched = new Set(
     alarms.flatMap(({ alarm, node }) => (alarm === 'lampsLatched' ? [node] : [])),
   );
-  const { plan, preemptions = [], orders = [] } = state;
+  const { preemptions = [], orders = [] } = state;
+  const plan = planOf(state);
   return {
     ...header,
     ...(leader !== null && { leader }),
@@ -70,7 +73,7 @@ export const buildSummary = (
     nodes: state.members.length,
     present: state.members.filter(({ node }) => isPresent(node)).length,
     intersections: intersections.length,
-    ...(plan && { plan: { id: plan.id, cycleS: plan.cycleS } }),
+    ...(plan && { plan: { id: plan.id, ...summariseCycle(plan) } }),
     unserved: idsWhere((one) => !nodesOf(one).every(isPresent)),
     latched: idsWhere((one) => nodesOf(one).some((node) => latched.has(node))),
     flashing: idsWithOrder('flash'),

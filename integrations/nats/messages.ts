@@ -51,7 +51,10 @@ export const summarySchema = Type.Object({
   nodes: count,
   present: count,
   intersections: count,
-  plan: Type.Optional(Type.Object({ id: idSchema, cycleS: Type.Number() })),
+  /** `freeCount` is the number of intersections that run free, to which `cycleS` does not apply. */
+  plan: Type.Optional(
+    Type.Object({ id: idSchema, cycleS: Type.Number(), freeCount: Type.Optional(count) }),
+  ),
   /** The intersections that are not in normal operation, grouped by state. */
   unserved: ids,
   latched: ids,

@@ -171,9 +171,25 @@ export const hasCoordinatedGroups = (plans: readonly Plan[], intersection: strin
     intersections.some(({ id, coordinated }) => id === intersection && coordinated),
   );
 
-/** Describes the cycle of a plan, such as `cycle 90 s`, `cycle 90 s, 2 free` or `free`. */
-export const describeCycle = ({ cycleS, intersections }: Plan): string => {
+/** The cycle of a plan, and how many of its intersections run free instead. */
+interface PlanCycle {
+  readonly cycleS: number;
+  readonly freeCount?: number;
+}
+
+export const summariseCycle = ({ cycleS, intersections }: Plan): PlanCycle => {
   const freeCount = intersections.filter(({ free }) => free).length;
-  if (freeCount === 0) return `cycle ${cycleS} s`;
-  return freeCount === intersections.length ? 'free' : `cycle ${cycleS} s, ${freeCount} free`;
+  return { cycleS, ...(freeCount > 0 && { freeCount }) };
 };
+
+/** Returns a text such as `cycle 90 s`, `cycle 90 s, 2 free` or `free`. */
+export const formatCycle = (
+  { cycleS, freeCount }: PlanCycle,
+  intersectionCount: number,
+): string => {
+  if (!freeCount) return `cycle ${cycleS} s`;
+  return freeCount >= intersectionCount ? 'free' : `cycle ${cycleS} s, ${freeCount} free`;
+};
+
+export const describeCycle = (plan: Plan): string =>
+  formatCycle(summariseCycle(plan), plan.intersections.length);

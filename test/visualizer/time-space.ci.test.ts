@@ -343,8 +343,11 @@ describe('the bundled arterial district', () => {
     corridor = findCorridors(history.at(FILE_PLAN_ACTIVE_MS).streets)[0] as Corridor;
     scene = buildScene(FILE_PLAN_ACTIVE_MS, new LampRecording());
   });
-  const buildScene = (nowMs: number, recording: LampRecording): TimeSpaceScene => {
-    const district = history.at(nowMs);
+  const buildScene = (
+    nowMs: number,
+    recording: LampRecording,
+    district = history.at(nowMs),
+  ): TimeSpaceScene => {
     const span = computeDisplaySpan(nowMs, 3, findSchedule(district)?.plan);
     const known = { fromMs: computeRecordingStartMs(span, corridor), toMs: nowMs };
     const changes = recording.read(history, known);
@@ -376,6 +379,18 @@ describe('the bundled arterial district', () => {
     expect(widthMs).toBeGreaterThan(17_000);
     expect(Math.abs((way?.measuredMs ?? 0) - widthMs)).toBeLessThan(500);
     expect(way?.bands.filter(({ isWhole }) => isWhole).length).toBeGreaterThan(2);
+  });
+
+  test.each([
+    [5, true],
+    [6, false],
+  ])('with %i of six signals free, cycle starts are marked: %s', (freeCount, isMarked) => {
+    const filed = scene.schedule?.plan as Plan;
+    const intersections = filed.intersections.map((one, k) => ({ ...one, free: k < freeCount }));
+    const plan = { plan: { ...filed, intersections }, sinceMs: 0 };
+    const district = { ...history.at(FILE_PLAN_ACTIVE_MS), plan };
+    const { cycleStarts } = buildScene(FILE_PLAN_ACTIVE_MS, new LampRecording(), district);
+    expect(cycleStarts.length > 0).toBe(isMarked);
   });
 
   test('has nodes that agree on cluster time, which is the time base of the plan', () => {

@@ -9,6 +9,7 @@ import type { TimelineEvent } from '../../integrations/nats/centre/timeline.ts';
 import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
 import { isUrgent, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
+import { formatCycle } from '../../protocol/district/plan.ts';
 import { Icon } from '../elements/icon.tsx';
 import { formatAlarmDetails } from '../model/alarm-rows.ts';
 import { AlarmCauses } from '../views/cluster/alarm-causes.tsx';
@@ -72,7 +73,7 @@ const Overview = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Prop
     const { leader, term, nodes, present, intersections, plan, orders, commit } = summary;
     rows.push(
       ['Leader', leader === undefined ? 'none' : `${leader}, term ${term}`],
-      ['Plan', plan ? `${plan.id}, cycle ${plan.cycleS} s` : 'none'],
+      ['Plan', plan ? `${plan.id}, ${formatCycle(plan, intersections)}` : 'none'],
       ['Nodes', `${present} of ${nodes}`],
       ['Intersections', `${intersections}`],
       ['Orders', `${orders}`],

@@ -15,6 +15,7 @@ import { decodeJson, encodeJson, messageChecks } from '../../../integrations/nat
 import { streamsOf, subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { encodePlan } from '../../../protocol/compatibility/free-plans.ts';
 import { withDefaults } from '../../../protocol/district/resolved-district.ts';
 import { crossroads } from '../../e2e/crossroads.ts';
 
@@ -40,6 +41,20 @@ const observedState = (
   ...more,
 });
 const latched: DistrictAlarm = { node: 'n2', alarm: 'lampsLatched', about: 'x2', sinceMs: 500 };
+
+test.each([
+  [0, { id: 'night', cycleS: 60 }],
+  [2, { id: 'night', cycleS: 60, freeCount: 2 }],
+])('a summary counts the %i intersections that run free', (freeCount, expected) => {
+  const intersections = ['x1', 'x2', 'x3'].map((id, k) => ({
+    id,
+    offsetS: 0,
+    splits: [],
+    free: k < freeCount,
+  }));
+  const state = encodePlan({ id: 'night', cycleS: 60, intersections });
+  expect(buildSummary(sender, observedState(state)).plan).toEqual(expected);
+});
 
 test('a summary lists exactly the intersections that are not in normal operation', () => {
   const all = buildSummary(sender, observedState());

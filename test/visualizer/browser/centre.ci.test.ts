@@ -130,3 +130,23 @@ test.skipIf(!isNatsInstalled)(
     expect(errors).toEqual([]);
   },
 );
+
+test.skipIf(!isNatsInstalled)('the panel shows no cycle for a plan that runs free', async () => {
+  const { page } = await open(fixture.browser, url);
+  const district = 'harbour';
+  const engine = new StreamEngine({
+    connection,
+    district,
+    retainedBytesMax: 1_000_000,
+    onError: () => {},
+  });
+  const run = (freeCount: number) => {
+    const plan = { id: 'night', cycleS: 80, freeCount };
+    engine.replace(summary(district, { atMs: Date.now(), intersections: 4, plan }));
+  };
+  run(4);
+  await page.getByRole('button', { name: district, exact: true }).click();
+  await page.locator('.district').getByText('night, free').waitFor();
+  run(1);
+  await page.locator('.district').getByText('night, cycle 80 s, 1 free').waitFor();
+});

@@ -220,6 +220,7 @@ const clipToFuture = (interval: LampInterval, nowMs: number): LampInterval[] =>
   interval.toMs > nowMs ? [{ ...interval, fromMs: Math.max(interval.fromMs, nowMs) }] : [];
 
 const listCycleStarts = ({ plan, aheadMs }: Schedule, { fromMs, toMs }: TimeRange): number[] => {
+  if (plan.intersections.every(({ free }) => free)) return [];
   const cycleMs = plan.cycleS * 1000;
   const first = Math.ceil((fromMs + aheadMs) / cycleMs);
   const count = Math.floor((toMs + aheadMs) / cycleMs) - first + 1;
