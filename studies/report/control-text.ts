@@ -144,7 +144,7 @@ export const listCaveats = (
       isUnreviewed(one, district) ? one.id : [],
     );
     return [
-      'The district file has its own safety times. If they differ from those of the existing program, that difference is part of the result.',
+      'The district file has its own stages, plans and safety times. If they differ from those of the existing program, that difference is part of the result. If the file was imported, the warnings of that import are not repeated here.',
       ...(ids.length > 0
         ? [
             `The district file marks these signals as unreviewed: ${formatList(ids)}. A traffic engineer has yet to check their conflicts and times. After an import with --trust-geometry, they have fewer conflicts or shorter intergreens than their existing programs keep.`,

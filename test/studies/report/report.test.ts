@@ -1,8 +1,11 @@
 /** The report states what the runs support, and keeps names from files as text. */
+
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { readTrips } from '../../../integrations/sumo/results/trips.ts';
+import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { levelOfServiceOf } from '../../../studies/report/comparison.ts';
+import { listCaveats } from '../../../studies/report/control-text.ts';
 import { renderReport } from '../../../studies/report/report.ts';
 import type { ReportRun, Study } from '../../../studies/report/study.ts';
 
@@ -91,6 +94,13 @@ test('a warning about the choice of the plan is not attributed to an import', ()
   const text = toText(renderReport({ title: '', command: [], studies: [{ ...study, after }] }));
   expect(text).toContain('Setting up the signals for this study gave 1 warning');
   expect(text).toMatch(/Warnings:\s*town.json: a scenario has no date/);
+});
+
+test('a study of a district file says that it lacks the warnings of that file’s import', () => {
+  const configuration = { control: 'district', sense: 'loops' };
+  expect(listCaveats(configuration, { districtFile: 'town.json' }, createDistrict(1))).toEqual([
+    expect.stringMatching(/its own stages, plans and safety times.*import are not repeated/),
+  ]);
 });
 
 test('approaches, classes and pedestrians that lose are listed despite an overall gain', () => {
