@@ -2,13 +2,17 @@
  * Reads the controllers of a UTDF file: their settings and phases, and the movements that each
  * phase serves. One controller may serve several Synchro nodes.
  */
+import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
 import { deriveStarts } from './derived-starts.ts';
 import { type Movement, readMovements } from './movements.ts';
 import {
+  CYCLE_TIME_S,
+  changeOf,
   hasNoPhaseTimes,
   hasPhaseStarts,
   type Phase,
+  ROUNDING_S,
   readPhaseCells,
   readPhases,
   selectPhases,
@@ -115,6 +119,7 @@ export const readController = (tables: Tables, id: string, warn: Warn): Controll
   );
   const timing = { control, cycleS: statedCycleS, phases: stated, referencePhases };
   const { cycleS, phases } = hasStarts ? timing : deriveStarts(timing, cells);
+  if (control === 'actuated') warnAboutMaxGreens(tables, { id, phases, hasStarts }, warn);
   if (control === 'coordinated' && referencePhases.length === 0) {
     cells.warn(
       `has Reference Phase ${packed}, which has no timing,`,
@@ -125,6 +130,25 @@ export const readController = (tables: Tables, id: string, warn: Warn): Controll
   const movements = nodes.flatMap((node) => readMovements(tables, { node, phases }, warn));
   assertSafetyTimes(tables, { id, phases, movements }, warn);
   return { id, nodes, control, cycleS, offsetS, referencePhases, phases, movements };
+};
+
+/**
+ * A free-running phase may use its whole split, so its `MaxGreen` is lost if the split says
+ * otherwise: because `Start` and `End` state it, or because both rings must reach the barrier.
+ */
+const warnAboutMaxGreens = (
+  tables: Tables,
+  { id, phases, hasStarts }: Pick<Controller, 'id' | 'phases'> & { readonly hasStarts: boolean },
+  warn: Warn,
+): void => {
+  const cause = hasStarts ? 'Start and End take precedence' : 'the other ring is longer';
+  for (const phase of phases) {
+    const cells = readPhaseCells(tables, { id, number: phase.number }, warn);
+    const greenS = roundToMs(phase.splitS - changeOf(phase));
+    const statedS = cells.optional('MaxGreen', CYCLE_TIME_S) ?? greenS;
+    if (roundToMs(Math.abs(statedS - greenS)) > ROUNDING_S)
+      cells.warn(`has MaxGreen ${statedS}`, `its maximum green is ${greenS} s, because ${cause}`);
+  }
 };
 
 /** Rejects a minimum green or an amber of 0 s, which only a phase without vehicles may have. */

@@ -46,9 +46,9 @@ interface PhaseContext {
 
 export const PHASE_COLUMN = /^d(0|[1-9]\d*)$/;
 export const DURATION_S = { min: 0, max: 600 };
-const CYCLE_TIME_S = { min: -1200, max: 1200 };
+export const CYCLE_TIME_S = { min: -1200, max: 1200 };
 /** Tolerance for comparing times that Synchro has rounded separately. */
-const ROUNDING_S = 0.5;
+export const ROUNDING_S = 0.5;
 /** The file has a `BRP` for every phase. Only a phase with one of these records is in use. */
 const TIMING_RECORDS = ['MinGreen', 'MaxGreen', 'Start', 'End', 'LocalStart'];
 

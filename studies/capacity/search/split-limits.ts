@@ -7,7 +7,6 @@ import {
 import type { Warn } from '../../../integrations/synchro/utdf/cells.ts';
 import {
   changeOf,
-  hasPhaseStarts,
   type Phase,
   RECALL,
   readPhaseCells,
@@ -15,7 +14,7 @@ import {
 import type { Tables } from '../../../integrations/synchro/utdf/tables.ts';
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
-import { isActuated, type Signal } from '../analysis/network.ts';
+import { isActuated, runsFree, type Signal } from '../analysis/network.ts';
 import { findUncountedGroups } from '../analysis/volume-checks.ts';
 import { computeArrowReserveS } from './arrow-reserve.ts';
 
@@ -73,10 +72,8 @@ export const computeSplitLimits = (
     const cells = readPhaseCells(tables, { id: controller.id, number }, warn);
     const greenS = roundToMs(splitS - changeOf(phase));
     const maxGreenS = cells.optional('MaxGreen', MAX_GREEN_S) ?? greenS;
-    if (
-      hasPhaseStarts(tables, controller.id) &&
-      roundToMs(Math.abs(maxGreenS - greenS)) > ROUNDING_S
-    ) {
+    // The reader has already warned of the maximum greens of a free-running controller.
+    if (!runsFree(controller) && roundToMs(Math.abs(maxGreenS - greenS)) > ROUNDING_S) {
       cells.warn(
         `has MaxGreen ${maxGreenS}, but ${greenS} s of green between Start and End`,
         `its existing split is taken as ${splitS} s`,

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { readControllers } from '../../../integrations/synchro/utdf/controllers.ts';
 import { readTables } from '../../../integrations/synchro/utdf/tables.ts';
+import { withRows } from '../../integrations/synchro/utdf-fixture.ts';
 import { corridor } from '../corridor/corridor-fixture.ts';
 
 const example = readFileSync('examples/two-signals/UTDF.csv', 'utf8').replaceAll('\r', '');
@@ -34,4 +35,27 @@ test('a number that a spreadsheet turned into a date is named', () => {
   expect(() => read(example.replace('Yellow,1,3,4,,3.5', 'Yellow,1,3,4,,03. Mai'))).toThrow(
     'phase 4 of node 1 has Yellow “03. Mai”',
   );
+});
+
+const night = readFileSync('examples/corridor/night.csv', 'utf8');
+
+test.each([
+  ['rings of equal length', night, []],
+  [
+    'a shorter ring',
+    night.replace('MaxGreen,2,,30,,25,', 'MaxGreen,2,,30,,15,'),
+    [
+      'phase 4 of node 2 has MaxGreen 15 in [Phases]; its maximum green is 25 s, because the other ring is longer',
+    ],
+  ],
+  ['Start and End that agree with MaxGreen', withRows('Control Type,2,2'), []],
+  [
+    'Start and End that contradict MaxGreen',
+    withRows('Control Type,2,2').replace(/^MaxGreen,2,[\d.]+/m, 'MaxGreen,2,11'),
+    [expect.stringMatching(/MaxGreen 11 .* because Start and End take precedence$/)],
+  ],
+])('a free-running signal warns of each maximum green that it loses: %s', (_, text, expected) => {
+  const messages: string[] = [];
+  readControllers(readTables(text), ({ message }) => messages.push(message));
+  expect(messages).toEqual(expected);
 });

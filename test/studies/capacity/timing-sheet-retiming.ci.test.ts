@@ -19,7 +19,9 @@ test('a free-running signal needs no cycle, no offset and no equal rings', () =>
     .replace('MaxGreen,1,15,', 'MaxGreen,1,12,')
     .replace(/^(Cycle Length|Offset|Reference Phase|Referenced To),1,.*$/gm, '');
   expect(describeResult(text)).toMatchObject({
-    warnings: [],
+    warnings: [
+      { message: expect.stringMatching(/^phase 2 .* 54.5 .* is 57.5 s, because the other ring/) },
+    ],
     signals: [{ cycleS: { before: 120 } }, {}],
   });
 });
