@@ -58,6 +58,8 @@ export const expectPromisedTolerance = async (count: number, seed: number): Prom
     (id) => !killed.includes(id) && town.node(id).getSnapshot('election')?.value === 'leader',
   );
   expect(leaders, `after the loss of ${killed.join(', ')}`).toHaveLength(1);
+  // A tolerance of 0 promises no commit, because every link of the leader may be broken already.
+  if (killed.length === 0) return;
   const leader = leaders[0] ?? '';
   const order = darkOrder(leader.replace('n', 'x'));
   expect(await town.submit(leader, order, 10_000)).toMatchObject(COMMITTED);
