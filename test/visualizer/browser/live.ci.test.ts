@@ -194,25 +194,28 @@ test('a link can be disconnected, delayed and restored, a link fault survives a 
   await page.keyboard.press('2');
   // A node suspects only a peer that has joined its view.
   await waitForViews(page, { n1: '2 / 2', n2: '2 / 2', n3: '2 / 2' });
-  await page.getByRole('button', { name: 'n2', exact: true }).click();
-  await page.getByRole('combobox', { name: 'Peer node' }).selectOption('n3');
+  // Any node may lead, and a node that is cut off from the leader would not follow it.
+  const [leader = ''] = await leaders(page);
+  const [follower = '', peer = ''] = ['n1', 'n2', 'n3'].filter((id) => id !== leader);
+  await page.getByRole('button', { name: follower, exact: true }).click();
+  await page.getByRole('combobox', { name: 'Peer node' }).selectOption(peer);
   const from = up.lines.length;
   await page.getByRole('button', { name: 'Disconnect', exact: true }).click();
   const isLinkTimeout = ({ reason }: { reason: string }, { node }: { node: string }) =>
-    node === 'n3' && reason.startsWith('no heartbeat');
+    node === peer && reason.startsWith('no heartbeat');
   await up.fact(
     'detector.suspected',
-    (event, line) => event.peer === 'n2' && isLinkTimeout(event, line),
+    (event, line) => event.peer === follower && isLinkTimeout(event, line),
     from,
   );
   await page.getByText('disconnected', { exact: true }).waitFor();
 
   await page.getByRole('button', { name: 'Kill', exact: true }).click();
-  await page.locator('tr[data-node=n2][data-role=down]').waitFor();
+  await page.locator(`tr[data-node=${follower}][data-role=down]`).waitFor();
   await page.getByRole('button', { name: 'Restart', exact: true }).click();
-  await page.locator('tr[data-node=n2][data-role=backup]').waitFor();
-  // The third node, n1, can still reach the restarted node.
-  await waitForViews(page, { n1: '2 / 2' });
+  await page.locator(`tr[data-node=${follower}][data-role=backup]`).waitFor();
+  // The leader can still reach the restarted node.
+  await waitForViews(page, { [leader]: '2 / 2' });
 
   await page.getByRole('button', { name: 'Delay by 300 ms' }).click();
   await page.getByRole('button', { name: 'Restore', exact: true }).click();
