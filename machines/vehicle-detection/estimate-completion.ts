@@ -70,7 +70,7 @@ export const completeEstimate = (
     unfed,
   });
   const { unseen } = completed;
-  const standing = updateStandingQueues(intersection, previous.standing, {
+  const standing = updateStandingQueues(previous.standing, {
     read,
     lamps,
     lanes: expected.lanes,

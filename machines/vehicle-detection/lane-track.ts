@@ -70,6 +70,8 @@ export interface LaneTrack {
   readonly yieldingS?: number;
   /** Time since the stop-line loop of a turn lane last showed that the lane had no queue. */
   readonly queuedS?: number;
+  /** Number of vehicles that the lane's advance loop has counted, with the decay of `turns`. */
+  readonly advanceCount?: number;
   /** Time for which a vehicle has been stopped on the advance loop, in seconds. */
   readonly fullS: number;
   /**

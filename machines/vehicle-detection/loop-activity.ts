@@ -40,6 +40,8 @@ export interface LoopLane {
   readonly approach: string;
   /** Undefined if the loop has failed or is silent. */
   readonly stopLine: LoopReading | undefined;
+  /** Undefined if the lane has none, or if it has failed or is silent. */
+  readonly advance: LoopReading | undefined;
   readonly departuresPerS: number;
   /** The lane's share of the count of its advance loop. */
   readonly arrivalsPerS: number;
@@ -84,6 +86,8 @@ export const listLoopLanes = (
     sum(loopsOf(lane), (one) =>
       one.place === place ? toPerS(countOf(one), activity) / one.lanes.length : 0,
     );
+  const findWorking = (place: LoopReading['place'], lane: string) =>
+    loopsOf(lane).find((one) => one.place === place && countOf(one) > SILENT_COUNT);
   const stopLines = loops.filter(({ place }) => place === 'stopLine');
   const failed = (frame.failed ?? []).filter((one) => !one.lanes.includes(one.sensor));
   const excluded = new Set([
@@ -101,9 +105,8 @@ export const listLoopLanes = (
       lane,
       groups,
       approach: lanesByIdOf(intersection).get(lane)?.approach ?? lane,
-      stopLine: loopsOf(lane).find(
-        (one) => one.place === 'stopLine' && countOf(one) > SILENT_COUNT,
-      ),
+      stopLine: findWorking('stopLine', lane),
+      advance: findWorking('advance', lane),
       departuresPerS: perLane('stopLine', lane),
       arrivalsPerS: perLane('advance', lane),
       fedDeparturesPerS: sum(fed ?? [lane], (one) => perLane('stopLine', one)) / (fed?.length ?? 1),

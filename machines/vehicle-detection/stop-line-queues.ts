@@ -7,7 +7,7 @@
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
-import { STOP_LINE_GAP, UNSEEN_QUEUE_MAX } from '../intersection-model/tuning.ts';
+import { BALANCE_MARGIN, STOP_LINE_GAP, UNSEEN_QUEUE_MAX } from '../intersection-model/tuning.ts';
 import { assignGroup, type LaneTrack } from './lane-track.ts';
 import { type LoopLane, lacksAdvanceLoop } from './loop-activity.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
@@ -38,7 +38,8 @@ export const advanceStopLineQueues = (
   lanes.flatMap((one) => {
     if (!one.stopLine || !lacksAdvanceLoop(one)) return [];
     const queue = previous.find(({ lane }) => lane === one.lane) ?? { lane: one.lane, ...EMPTY };
-    return followQueue(queue, one.stopLine, { ...step, perS: one.departuresPerS });
+    const perS = BALANCE_MARGIN * one.departuresPerS;
+    return followQueue(queue, one.stopLine, { ...step, perS });
   });
 
 const followQueue = (
@@ -55,19 +56,18 @@ const followQueue = (
   const waiting = Math.min(UNSEEN_QUEUE_MAX, Math.max(least, queue.vehicles) + perS * stepS);
   const vehicles = Math.max(0, waiting - passed);
   const isStopped = gapS === 0 && passed === 0;
-  return {
-    lane: queue.lane,
-    vehicles,
-    waitedS: ((queue.waitedS + (isStopped ? stepS : 0)) * vehicles) / waiting,
-    discharged: hasGreen ? queue.discharged + passed : 0,
-  };
+  const discharged = hasGreen ? queue.discharged + passed : 0;
+  // The first vehicle of a moving queue has waited for as long as those behind it took to arrive.
+  const joinedS = Math.max(1, vehicles, countFollowers({ discharged })) / perS;
+  const waitedS = isStopped ? queue.waitedS + stepS : Math.min(queue.waitedS, joinedS);
+  return { lane: queue.lane, vehicles, waitedS, discharged };
 };
 
 /**
  * A queue that discharges without a gap is assumed to last as long again. Otherwise a saturated lane
  * would never get more green than its measured flow needs, and that flow could never grow.
  */
-const countFollowers = ({ discharged }: StopLineQueue): number =>
+const countFollowers = ({ discharged }: Pick<StopLineQueue, 'discharged'>): number =>
   discharged === 0 ? 0 : Math.min(UNSEEN_QUEUE_MAX, discharged + 1);
 
 type Lanes = TrafficEstimate['lanes'];

@@ -41,6 +41,7 @@ import {
   updateLoopActivity,
 } from './loop-activity.ts';
 import { presumeFlows, restrictToArrow } from './presumed-flows.ts';
+import { addQueueBalances, advanceQueueBalances, type QueueBalance } from './queue-balance.ts';
 import {
   addStopLineQueues,
   advanceStopLineQueues,
@@ -60,6 +61,7 @@ export interface UnseenDemand {
   readonly activity: ApproachActivity;
   readonly loops: LoopActivity;
   readonly stopLines: readonly StopLineQueue[];
+  readonly balances: readonly QueueBalance[];
   /** The queues of vehicles that the tracker misses, and those behind silent sensors. */
   readonly missed: readonly UnseenQueue[];
   readonly blind: readonly UnseenQueue[];
@@ -75,6 +77,7 @@ export const initialUnseenDemand: UnseenDemand = {
   activity: initialApproachActivity,
   loops: initialLoopActivity,
   stopLines: [],
+  balances: [],
   missed: [],
   blind: [],
   turns: [],
@@ -117,7 +120,10 @@ export const estimateUnseenDemand = (
   const loops = updateLoopActivity(previous.loops, observation);
   const loopLanes = listLoopLanes(intersection, loops, observation);
   const stopLines = advanceStopLineQueues(previous.stopLines, loopLanes, step);
-  const detected = addStopLineQueues(observation.detected, stopLines, estimator.lanes);
+  const tracks = estimator.lanes;
+  const balances = advanceQueueBalances(previous.balances, loopLanes, { tracks, stepS });
+  const balanced = addQueueBalances(observation.detected, balances, tracks);
+  const detected = addStopLineQueues(balanced, stopLines, tracks);
 
   const hasCameras = read.sensing !== 'loops';
   const activity = hasCameras
@@ -167,6 +173,7 @@ export const estimateUnseenDemand = (
     activity: reportSilentApproaches(intersection, activity, { flows: blindFlows, recalled }),
     loops,
     stopLines,
+    balances,
     missed: missed.queues,
     blind: blind.queues,
     turns,

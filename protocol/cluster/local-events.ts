@@ -34,7 +34,7 @@ const expectedLanes = Type.Array(
     lane: text,
     /** The share of the link from a neighbouring intersection that the vehicles fill, up to 1. */
     storageRatio: Type.Optional(Type.Number()),
-    /** The time for which a queue has reached beyond the lane's loops. */
+    /** Deprecated and no longer set: the vehicles include those beyond the lane's loops. */
     queueAgeS: Type.Optional(Type.Number()),
     /** True if a vehicle has just left the lane. */
     isDischarging: Type.Optional(Type.Boolean()),

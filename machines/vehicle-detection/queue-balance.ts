@@ -1,0 +1,101 @@
+/**
+ * Estimates a queue that reaches beyond the advance loop, where no loop counts its arrivals. Pure
+ * helper functions for `unseen-demand.ts`.
+ *
+ * Such a queue is a balance: it starts from the last count, grows at the lane's measured flow, and
+ * shrinks with each departure. A gap at the loops ends it. A lane that gets too little green thus gains
+ * vehicles and weight in every cycle, until the planner gives it enough.
+ *
+ * A faulty loop cannot make the queue grow without limit. The balance adds at most `UNSEEN_QUEUE_MAX`
+ * vehicles to the counted ones, and its waits never count towards a signal group's long wait.
+ *
+ * Rejected alternatives, both for turn bays whose queue is shorter: the same balance, which had a
+ * larger error than their counts, and a Bayesian filter over the queue's length, which had no smaller one.
+ */
+import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
+import {
+  BALANCE_MARGIN,
+  LONG_QUEUE,
+  LOOP_FULL_S,
+  QUEUE_GAP_S,
+  STOP_LINE_GAP,
+  UNSEEN_QUEUE_MAX,
+  VEHICLE_SPACE_M,
+} from '../intersection-model/tuning.ts';
+import { assignGroup, type LaneTrack } from './lane-track.ts';
+import { type LoopLane, lacksAdvanceLoop } from './loop-activity.ts';
+import type { TrafficEstimate } from './traffic-estimate.ts';
+
+export interface QueueBalance {
+  readonly lane: string;
+  /** Number of queued vehicles, including the counted ones. It need not be whole. */
+  readonly vehicles: number;
+  readonly arrivalsPerS: number;
+  /** Time since the queue began. No vehicle has waited for longer. */
+  readonly ageS: number;
+}
+
+interface Step {
+  readonly tracks: readonly LaneTrack[];
+  readonly stepS: number;
+}
+
+/** Returns the balances after one sensor update. A lane whose loops count its queue has none. */
+export const advanceQueueBalances = (
+  previous: readonly QueueBalance[],
+  lanes: readonly LoopLane[],
+  { tracks, stepS }: Step,
+): QueueBalance[] =>
+  lanes.flatMap((one) => {
+    const { lane, stopLine, advance } = one;
+    const track = tracks.find((other) => other.lane === lane);
+    if (!track || !stopLine || !advance || lacksAdvanceLoop(one)) return [];
+    const before = previous.find((other) => other.lane === lane);
+    if (before ? hasEnded(track, stopLine, advance) : !reachesLoop(track, advance)) return [];
+    const { cars, isStopped } = track;
+    const arrivalsPerS = BALANCE_MARGIN * one.departuresPerS;
+    const balance = before ? before.vehicles + arrivalsPerS * stepS - stopLine.passed : cars.length;
+    const standing = isStopped ? cars.filter(({ waitedS }) => waitedS > 0).length : 0;
+    return {
+      lane,
+      vehicles: Math.min(cars.length + UNSEEN_QUEUE_MAX, Math.max(standing, balance)),
+      arrivalsPerS,
+      ageS: before ? before.ageS + stepS : (cars[0]?.waitedS ?? 0),
+    };
+  });
+
+/** A short loop can lie between two queued vehicles, so a count near the lane's room also suffices. */
+const reachesLoop = ({ cars, fullS, isStopped }: LaneTrack, { distanceM }: LoopReading): boolean =>
+  isStopped &&
+  (fullS >= LOOP_FULL_S || cars.length * VEHICLE_SPACE_M >= LONG_QUEUE.fromShare * distanceM);
+
+const hasEnded = (
+  { cars, isStopped }: LaneTrack,
+  stopLine: LoopReading,
+  advance: LoopReading,
+): boolean => {
+  const isEndCounted = advance.gapS > QUEUE_GAP_S && cars.length <= LONG_QUEUE.untilVehicles;
+  return isEndCounted || (!isStopped && stopLine.gapS > STOP_LINE_GAP.longS);
+};
+
+type Lanes = TrafficEstimate['lanes'];
+
+/** Lengthens each counted queue to its balance, whose vehicles have joined it at even intervals. */
+export const addQueueBalances = (
+  lanes: Lanes,
+  balances: readonly QueueBalance[],
+  tracks: readonly LaneTrack[],
+): Lanes =>
+  lanes.map((one) => {
+    const balance = balances.find(({ lane }) => lane === one.lane);
+    const track = tracks.find(({ lane }) => lane === one.lane);
+    if (!balance || !track) return one;
+    const count = Math.round(balance.vehicles);
+    const etaS = one.vehicles.at(-1)?.etaS ?? 0;
+    const queued = Array.from({ length: count }, (_, k) => {
+      const vehicle = one.vehicles[k] ?? { groups: [assignGroup(track, k)], etaS, waitedS: 0 };
+      const joinedS = Math.min(balance.ageS, (count - k - 0.5) / balance.arrivalsPerS);
+      return { ...vehicle, waitedS: Math.max(vehicle.waitedS, joinedS) };
+    });
+    return { ...one, vehicles: [...queued, ...one.vehicles.slice(count)] };
+  });
