@@ -129,19 +129,13 @@ test('an overdue turn gets its protected green, although a permissive one would 
   expect(planNextStage(createView(intersection, { b: 1, c: 9 }, { overdue: ['b'] }))?.id).toBe('b');
 });
 
-test.each([
-  ['it still discharges while another lane is blocked', { isDischarging: true }, ['a'], 0],
-  ['its queue is as old as the one at red', { queueAgeS: 100 }, [], 100],
-])('a lane keeps its green if %s', (_, measured, stuck, queueAgeS) => {
-  const view = createView(threeStages, { a: 6, b: 9 }, { stuck });
-  const planWith = (own: Partial<TrafficEstimate['lanes'][number]>) => {
-    const lanes = view.expected.lanes.map((one, k) => ({
-      ...one,
-      ...(k === 0 ? own : { queueAgeS }),
-    }));
+test('a lane keeps its green if it still discharges while another lane is blocked', () => {
+  const view = createView(threeStages, { a: 6, b: 9 }, { stuck: ['a'] });
+  const planWith = (isDischarging: boolean) => {
+    const lanes = view.expected.lanes.map((one, k) => (k === 0 ? { ...one, isDischarging } : one));
     return planNextStage({ ...view, expected: { ...view.expected, lanes } })?.id;
   };
-  expect([planWith({}), planWith(measured)]).toEqual(['b', undefined]);
+  expect([planWith(false), planWith(true)]).toEqual(['b', undefined]);
 });
 
 test('a turn that found no gap keeps its protected green until it has left', () => {

@@ -86,6 +86,14 @@ describe('with only a stop-line loop', () => {
     expect(plan()?.id).toBe('B');
   });
 
+  test('a queue that discharges without a gap keeps its wait, and a gap ends it', () => {
+    const waitOf = ({ expected }: Street) => expected.lanes[0]?.vehicles[0]?.waitedS;
+    const street = queued().run(30, A, (second) => [loop('a', stream(second, 2))]);
+    expect(waitOf(street)).toBeGreaterThan(15);
+    street.run(5, A, (second) => [loop('a', { ...EMPTY, gapS: second + 2 })]);
+    expect(waitOf(street.run(2, B, () => [loop('a', OCCUPIED)]))).toBeLessThanOrEqual(2);
+  });
+
   test('actuated control gets no estimated vehicles', () => {
     expect(queued({ ...junction, control: 'actuated' }).queueOn('a')).toBe(1);
   });
@@ -213,19 +221,3 @@ test.each([
     expect(street.expected.inside).toBe(inside);
   },
 );
-
-test.each([
-  ['its own approach', 'north', 120],
-  ['another approach', 'south', 20],
-])('a new queue beside an old one on %s (%s) has an age of %i s', (_, approach, ageS) => {
-  const lanes = [
-    { id: 'a', speedMps: 13.9, approach: 'north' },
-    { id: 'b', speedMps: 13.9, approach },
-  ];
-  const red: Lamps = { a: 'red', b: 'red' };
-  const street = new Street({ ...junction, lanes })
-    .run(100, red, () => [loop('a', OCCUPIED), loop('b', EMPTY)])
-    .run(20, red, () => [loop('a', OCCUPIED), loop('b', OCCUPIED)]);
-  const ages = street.expected.lanes.map(({ lane, queueAgeS }) => [lane, queueAgeS]);
-  expect(Object.fromEntries(ages)).toEqual({ a: 120, b: ageS });
-});

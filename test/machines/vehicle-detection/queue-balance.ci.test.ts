@@ -1,9 +1,13 @@
 /** Tests the estimate of a queue that reaches beyond its advance loop, and its limits when a loop fails. */
 import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
-import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
+import {
+  MAX_WAIT_AT_RED_S,
+  type TrafficEstimate,
+} from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import { MachineRunner } from '../machine-runner.ts';
 import { findViolations, SensedIntersection } from '../signal-control/sensed-intersection.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
@@ -32,9 +36,11 @@ const readLane = (lane: string, stopLine: Values, advance: Values): LoopReading[
 /** Returns a function that gives the estimate after one more second. */
 const startDetection = (intersection = junction) => {
   const runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+  let shown: Lamps = {};
   return (lamps: Lamps, readings: LoopReading[]): TrafficEstimate => {
     runner.pass(1000);
-    runner.send({ type: 'lamps.shown', lamps });
+    if (lamps !== shown) runner.send({ type: 'lamps.shown', lamps });
+    shown = lamps;
     runner.send({ type: 'sensors.read', sensing: 'loops', stepS: 1, readings });
     const last = runner.emitted.findLast(({ event }) => event.type === 'arrivals.expected')?.event;
     return last?.type === 'arrivals.expected' ? last : traffic([], []);
@@ -44,13 +50,14 @@ const startDetection = (intersection = junction) => {
 /** A lane that has had 900 vehicles an hour. The result runs it on, and returns its waits. */
 const startLane = (intersection = junction) => {
   const detect = startDetection(intersection);
-  const run = (seconds: number, a: Lamp, stopLine: Source, advance: Source) =>
-    Array.from({ length: seconds }, (_, second) =>
-      detect({ a, b: 'red' }, readLane('a', stopLine(second), advance(second))),
-    )
-      .at(-1)
-      ?.lanes[0]?.vehicles.map(({ waitedS }) => waitedS) ?? [];
-  run(240, 'green', every(4), every(4));
+  const run = (seconds: number, a: Lamp, stopLine: Source, advance: Source): number[] => {
+    const lamps: Lamps = { a, b: 'red' };
+    const estimates = Array.from({ length: seconds }, (_, second) =>
+      detect(lamps, readLane('a', stopLine(second), advance(second))),
+    );
+    return estimates.at(-1)?.lanes[0]?.vehicles.map(({ waitedS }) => waitedS) ?? [];
+  };
+  run(120, 'green', every(4), every(4));
   return run;
 };
 
@@ -109,19 +116,23 @@ test('a queue that ends before the advance loop is only counted', () => {
 
 const LOOPS = { working: undefined, stuck: covered, dead: free, chattering: every(1) };
 type LoopState = keyof typeof LOOPS;
-const STATES = Object.keys(LOOPS) as LoopState[];
-const FAULT_AT_S = 150;
+const FAULT_AT_S = 60;
+/** No maximum green protects the side street. */
+const unlimited: Intersection = {
+  ...junction,
+  groups: junction.groups.map((group) => ({ ...group, assumedMaxGreenS: group.maxGreenS })),
+};
 
 /**
  * Controls a saturated lane `a`, whose loops fail, and a side street `b` with a vehicle every 10 s.
  * Returns the longest wait on the side street.
  */
 const measureSideWaitS = (stopLine: LoopState, advance: LoopState): number => {
-  const signal = new SensedIntersection('adaptive');
-  const detect = startDetection();
+  const signal = new SensedIntersection('adaptive', unlimited);
+  const detect = startDetection(unlimited);
   const arrivalsS: number[] = [];
   let [longestS, departedS] = [0, 0];
-  signal.drive(750, (second) => {
+  signal.drive(450, (second) => {
     const lamps = signal.shown.at(-1)?.lamps ?? {};
     if (second % 10 === 0) arrivalsS.push(second + 5);
     const waitS = second - (arrivalsS[0] ?? Number.POSITIVE_INFINITY);
@@ -144,10 +155,17 @@ const measureSideWaitS = (stopLine: LoopState, advance: LoopState): number => {
   return longestS;
 };
 
-test.each(STATES.flatMap((stopLine) => STATES.map((advance) => [stopLine, advance] as const)))(
+test.each<[LoopState, LoopState]>([
+  ['stuck', 'working'],
+  ['dead', 'working'],
+  ['chattering', 'working'],
+  ['working', 'stuck'],
+  ['working', 'dead'],
+  ['working', 'chattering'],
+  ['chattering', 'stuck'],
+])(
   'a saturated lane with a %s stop-line loop and a %s advance loop does not starve a side street',
   (stopLine, advance) => {
-    const w = measureSideWaitS(stopLine, advance);
-    console.log('W', stopLine, advance, w);
+    expect(measureSideWaitS(stopLine, advance)).toBeLessThan(MAX_WAIT_AT_RED_S);
   },
 );

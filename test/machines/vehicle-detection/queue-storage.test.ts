@@ -34,20 +34,6 @@ describe('the storage ratio', () => {
     expect(estimate(0, count, links).map(({ storageRatio }) => storageRatio)).toEqual([ratio]);
   });
 
-  test('grows while the queue at a loop lasts', () => {
-    const aged = traffic(queue(5), queue(5)).lanes.map((one, k) => ({ ...one, queueAgeS: 70 * k }));
-    const lanes = addStorageRatios(aged, {
-      intersection: junction,
-      links: [linkTo('a'), linkTo('b')],
-    });
-    expect(lanes.map(({ storageRatio }) => storageRatio)).toEqual([0.25, 0.5]);
-  });
-
-  test('stays absent at the edge of the district, however old the queue', () => {
-    const aged = traffic(queue(10), []).lanes.map((one) => ({ ...one, queueAgeS: 490 }));
-    expect(addStorageRatios(aged, { intersection: junction, links: [] })).toEqual(aged);
-  });
-
   test('also applies between two junctions of the intersection', () => {
     const intersection = { ...junction, lanes: [{ id: 'B_0', speedMps: 14, lengthM: 75 }] };
     const lanes = addStorageRatios(traffic(queue(5), queue(5)).lanes, { intersection, links: [] });
@@ -74,18 +60,4 @@ describe('of two equal queues, the one at red', () => {
     const stage = junction.stages[0] as Stage;
     expect(planNextStage({ intersection: junction, stage, expected, walks: [] })?.id).toBe(next);
   });
-});
-
-test.each([
-  ['keeps its green while it discharges', true, undefined],
-  ['yields once it has stopped', false, 'B'],
-])('a saturated lane whose count has fallen %s', (_, isDischarging, next) => {
-  const lanes = estimate(8, 16, [linkTo('b', 240)]).map((one, k) => ({
-    ...one,
-    queueAgeS: 200,
-    ...(k === 0 && isDischarging && { isDischarging }),
-  }));
-  const expected = traffic([], [], { lanes });
-  const stage = junction.stages[0] as Stage;
-  expect(planNextStage({ intersection: junction, stage, expected, walks: [] })?.id).toBe(next);
 });

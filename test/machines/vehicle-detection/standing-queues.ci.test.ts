@@ -1,4 +1,4 @@
-/** Tests what vehicle detection measures of a queue: its age, its discharge, and what blocks it. */
+/** Tests what vehicle detection measures of a queue: its discharge, and what blocks it. */
 
 import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
@@ -57,29 +57,6 @@ const startDetection = (sensing: Sensing, intersection = junction) => {
     ).at(-1);
   };
 };
-
-test('the queue at a loop lasts across greens, until a gap ends it', () => {
-  const run = startDetection('loops');
-  const stand = () => run(20, {}, () => [loop('a', 0, 1)])?.lanes[0]?.queueAgeS;
-  expect(stand()).toBe(20);
-  run(10, { a: 'green' }, (second) => [loop('a', second % 2, 0.5)]);
-  expect(stand()).toBe(50);
-  run(6, { a: 'green' }, (second) => [loop('a', 0, 0, second)]);
-  expect(stand()).toBe(20);
-});
-
-test('with an advance loop, only a queue that reaches it has an age', () => {
-  const run = startDetection('loops');
-  const arrive = (count: number) => run(count, {}, () => [loop('a', 0, 1), advance(1, 0)]);
-  const stand = () => run(20, {}, () => [loop('a', 0, 1), advance(0, 9)])?.lanes[0];
-  arrive(3);
-  expect(stand()).not.toHaveProperty('queueAgeS');
-  arrive(5);
-  expect(stand()?.queueAgeS).toBeGreaterThan(20);
-  // The green ends without a gap at the stop line, but the end of the queue has been counted.
-  run(16, { a: 'green' }, (second) => [loop('a', second % 2, 0.5), advance(0, 9)]);
-  expect(stand()).not.toHaveProperty('queueAgeS');
-});
 
 test.each([
   ['all', 6, false],

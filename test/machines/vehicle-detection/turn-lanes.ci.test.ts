@@ -159,6 +159,51 @@ test('a queue on a shared advance loop is not added to a lane whose stop line is
   expect([countOn(expected, 'W_1'), countOn(expected, 'W_2')]).toEqual([0, 6]);
 });
 
+describe('a turn bay that shares its advance loop with a through lane', () => {
+  /** In a green, `count` vehicles pass the shared loop, and then leave from these lanes in turn. */
+  const pass = (count: number, lanes: readonly Lane[]): Second[] =>
+    Array.from({ length: count }, (_, k): Second[] => [
+      { left: 'green', come: ['W_2'] },
+      ...repeat(5, { left: 'green' }),
+      { left: 'green', leave: lanes.slice(k % lanes.length).slice(0, 1) },
+    ]).flat();
+  const stand = ['W_1', 'W_2'] as const;
+
+  test('gets its share of the loop’s count, although through traffic changes lanes', () => {
+    const learnt = pass(40, ['W_2', 'W_0', 'W_0', 'W_0']);
+    const queued = [...repeat(1, { stand }), ...repeat(12, { stand, come: ['W_2'] })];
+    expect(countOn(estimate(withArrow, [...learnt, ...queued], true), 'W_2')).toBe(1 + 3);
+  });
+
+  test('gets only its share of a queue that reaches the loop', () => {
+    const learnt = pass(40, ['W_2', 'W_1', 'W_1', 'W_1', 'W_1']);
+    const expected = estimate(withArrow, [...learnt, ...repeat(10, { stand, isFull: true })], true);
+    expect(stand.map((lane) => countOn(expected, lane))).toEqual([9, 2]);
+  });
+});
+
+test('a lane empties while it discharges, although a vehicle still stands on its advance loop', () => {
+  const full: Second = { stand: ['W_2'], isFull: true };
+  const departure: Second[] = [
+    { left: 'green', leave: ['W_2'], isFull: true },
+    { left: 'green', isFull: true },
+  ];
+  const seconds = [...repeat(10, full), ...departure, ...departure, ...departure];
+  expect(countOn(estimate(withArrow, seconds), 'W_2')).toBe(12 - 3);
+});
+
+test('the first turn keeps its wait if a vehicle of its lane leaves from another', () => {
+  const stand = ['W_2'] as const;
+  const seconds: Second[] = [
+    ...repeat(30, { stand }),
+    { stand, come: ['W_2'] },
+    ...repeat(7, { stand }),
+    { stand, leave: ['W_1'] },
+  ];
+  const { vehicles = [] } = estimate(withArrow, seconds).lanes.at(-1) ?? {};
+  expect(vehicles.map(({ waitedS }) => waitedS)).toEqual([39]);
+});
+
 test.each([
   [110, ['y']],
   [300, []],

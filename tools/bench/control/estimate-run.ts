@@ -1,0 +1,75 @@
+/** Runs a scenario under its own signal programs, and compares estimates from its loops with its vehicles. */
+import { createActor } from 'xstate';
+import { prepareDrive } from '../../../integrations/sumo/drive/drive-setup.ts';
+import { createLampReader } from '../../../integrations/sumo/drive/program-recording.ts';
+import { startScenario } from '../../../integrations/sumo/running-scenario.ts';
+import type { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
+import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { addEstimateErrors, createQueueObserver, type EstimateErrors } from './estimate-errors.ts';
+
+export interface Build {
+  readonly name: string;
+  readonly machine: typeof arrivalsMachine;
+  readonly errors: EstimateErrors;
+}
+
+/** Returns a function that gives a build's estimate for each sensor frame. */
+const startDetection = ({ machine }: Build, intersection: Intersection) => {
+  const stoppedClock = { setTimeout: () => 0, clearTimeout: () => {} };
+  const input = { id: intersection.id, intersection, links: [] };
+  const actor = createActor(machine, { input, clock: stoppedClock }).start();
+  let estimate: Pick<TrafficEstimate, 'lanes'> = { lanes: [] };
+  actor.on('arrivals.expected', (event) => {
+    estimate = event;
+  });
+  return (frame: SensorFrame, lamps: Lamps, at: number) => {
+    actor.send({ type: 'lamps.shown', lamps, at });
+    actor.send({ type: 'sensors.read', ...frame, at });
+    return estimate;
+  };
+};
+
+/** Adds the errors of one run to those of each build. */
+export const judgeEstimates = async (
+  file: string,
+  builds: readonly Build[],
+  { seed, durationS }: { readonly seed: number; readonly durationS: number },
+): Promise<void> => {
+  const { scenario, district } = await prepareDrive(file, { sensing: 'loops' }, () => {});
+  const { intersections } = district;
+  const sites = intersections.map((intersection) => ({
+    intersection,
+    observe: createQueueObserver(intersection),
+    detections: builds.map((build) => ({ build, detect: startDetection(build, intersection) })),
+  }));
+  const traffic = await startScenario({
+    scenario,
+    intersections,
+    sensing: 'loops',
+    sights: true,
+    environment: process.env,
+    args: ['--seed', `${seed}`],
+  });
+  const readChanges = createLampReader(traffic, intersections, scenario);
+  const shown = new Map<string, Lamps>();
+  try {
+    while (traffic.timeS < scenario.beginS + durationS) {
+      const { reads, sightings, timeS } = await traffic.step();
+      for (const [id, lamps] of await readChanges()) shown.set(id, lamps);
+      for (const { intersection, observe, detections } of sites) {
+        const [frame, lamps] = [reads.get(intersection.id), shown.get(intersection.id)];
+        if (!frame || !lamps) continue;
+        const queues = observe(sightings, timeS);
+        for (const { build, detect } of detections) {
+          const estimate = detect(frame, lamps, timeS * 1000);
+          addEstimateErrors(build.errors, intersection, { lamps, estimate, queues, frame });
+        }
+      }
+    }
+  } finally {
+    await traffic.close();
+  }
+};
