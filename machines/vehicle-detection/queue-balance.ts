@@ -3,8 +3,8 @@
  * helper functions for `unseen-demand.ts`.
  *
  * Such a queue is a balance: it starts from the last count, grows at the lane's measured flow, and
- * shrinks with each departure. A gap at the loops ends it. A lane that gets too little green thus gains
- * vehicles and weight in every cycle, until the planner gives it enough.
+ * shrinks with each departure. A gap on all parallel lanes ends it. A lane that gets too little green
+ * thus gains vehicles and weight in every cycle, until the planner gives it enough.
  *
  * A faulty loop cannot make the queue grow without limit. The balance adds at most `UNSEEN_QUEUE_MAX`
  * vehicles to the counted ones, and its waits never count towards a signal group's long wait.
@@ -35,6 +35,13 @@ export interface QueueBalance {
   readonly ageS: number;
 }
 
+/** A lane whose two loops work. */
+interface TrackedLane extends LoopLane {
+  readonly track: LaneTrack;
+  readonly stopLine: LoopReading;
+  readonly advance: LoopReading;
+}
+
 interface Step {
   readonly tracks: readonly LaneTrack[];
   readonly stepS: number;
@@ -45,13 +52,17 @@ export const advanceQueueBalances = (
   previous: readonly QueueBalance[],
   lanes: readonly LoopLane[],
   { tracks, stepS }: Step,
-): QueueBalance[] =>
-  lanes.flatMap((one) => {
+): QueueBalance[] => {
+  const tracked = lanes.flatMap((one): TrackedLane[] => {
     const { lane, stopLine, advance } = one;
     const track = tracks.find((other) => other.lane === lane);
-    if (!track || !stopLine || !advance || lacksAdvanceLoop(one)) return [];
+    return track && stopLine && advance ? [{ ...one, track, stopLine, advance }] : [];
+  });
+  return tracked.flatMap((one) => {
+    const { lane, track, stopLine } = one;
     const before = previous.find((other) => other.lane === lane);
-    if (before ? hasEnded(track, stopLine, advance) : !reachesLoop(track, advance)) return [];
+    const isBeyond = before ? !listParallelLanes(one, tracked).every(hasGap) : reachesLoop(one);
+    if (!isBeyond || lacksAdvanceLoop(one)) return [];
     const { cars, isStopped } = track;
     const arrivalsPerS = BALANCE_MARGIN * one.departuresPerS;
     const balance = before ? before.vehicles + arrivalsPerS * stepS - stopLine.passed : cars.length;
@@ -63,17 +74,24 @@ export const advanceQueueBalances = (
       ageS: before ? before.ageS + stepS : (cars[0]?.waitedS ?? 0),
     };
   });
+};
 
 /** A short loop can lie between two queued vehicles, so a count near the lane's room also suffices. */
-const reachesLoop = ({ cars, fullS, isStopped }: LaneTrack, { distanceM }: LoopReading): boolean =>
+const reachesLoop = ({ track: { cars, fullS, isStopped }, advance }: TrackedLane): boolean =>
   isStopped &&
-  (fullS >= LOOP_FULL_S || cars.length * VEHICLE_SPACE_M >= LONG_QUEUE.fromShare * distanceM);
+  (fullS >= LOOP_FULL_S ||
+    cars.length * VEHICLE_SPACE_M >= LONG_QUEUE.fromShare * advance.distanceM);
 
-const hasEnded = (
-  { cars, isStopped }: LaneTrack,
-  stopLine: LoopReading,
-  advance: LoopReading,
-): boolean => {
+/**
+ * Returns the lanes of the same approach and signal groups, including the lane itself. They share one
+ * queue beyond the loops. If they branch from a single lane, each has gaps while that queue continues.
+ */
+const listParallelLanes = (lane: TrackedLane, lanes: readonly TrackedLane[]): TrackedLane[] =>
+  lanes.filter(
+    ({ approach, groups }) => approach === lane.approach && `${groups}` === `${lane.groups}`,
+  );
+
+const hasGap = ({ track: { cars, isStopped }, stopLine, advance }: TrackedLane): boolean => {
   const isEndCounted = advance.gapS > QUEUE_GAP_S && cars.length <= LONG_QUEUE.untilVehicles;
   return isEndCounted || (!isStopped && stopLine.gapS > STOP_LINE_GAP.longS);
 };

@@ -114,6 +114,28 @@ test('a queue that ends before the advance loop is only counted', () => {
   expect(run(60, 'red', covered, free)).toHaveLength(4);
 });
 
+test.each([
+  ['outlasts a gap while a parallel lane still discharges', 'a', true],
+  ['ends with a gap, although the lane of another signal group still discharges', 'b', false],
+])('the balance of a lane %s', (_, group, isKept) => {
+  const lanes = ['a', 'beside'].map((id) => ({ id, speedMps: 14, approach: 'north' }));
+  const detect = startDetection({ ...junction, lanes });
+  const run = (seconds: number, lamp: Lamp, own: Source, beside = own) => {
+    const lamps: Lamps = { a: lamp, b: lamp };
+    return Array.from({ length: seconds }, (_, k) =>
+      detect(lamps, [
+        ...readLane('a', own(k), own(k)),
+        ...readLane('beside', beside(k), beside(k)).map((one) => ({ ...one, groups: [group] })),
+      ]),
+    ).at(-1);
+  };
+  run(60, 'green', every(4));
+  run(60, 'red', covered);
+  run(6, 'green', free, every(2));
+  const queue = run(5, 'red', covered)?.lanes[0]?.vehicles ?? [];
+  expect(queue.length > 20).toBe(isKept);
+});
+
 const LOOPS = { working: undefined, stuck: covered, dead: free, chattering: every(1) };
 type LoopState = keyof typeof LOOPS;
 const FAULT_AT_S = 60;
