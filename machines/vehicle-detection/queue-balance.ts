@@ -3,14 +3,15 @@
  * helper functions for `unseen-demand.ts`.
  *
  * Such a queue is a balance: it starts from the last count, grows at the lane's measured flow, and
- * shrinks with each departure. A gap on all parallel lanes ends it. A lane that gets too little green
- * thus gains vehicles and weight in every cycle, until the planner gives it enough.
+ * shrinks with each departure. A gap on all parallel lanes ends it. A lane that gets too little
+ * green thus gains vehicles and weight in every cycle, until the planner gives it enough.
  *
- * A faulty loop cannot make the queue grow without limit. The balance adds at most `UNSEEN_QUEUE_MAX`
- * vehicles to the counted ones, and its waits never count towards a signal group's long wait.
+ * A faulty loop cannot make the queue grow without limit. The balance adds at most
+ * `UNSEEN_QUEUE_MAX` vehicles to the counted ones, and its waits never make a signal group overdue.
  *
- * Rejected alternatives, both for turn bays whose queue is shorter: the same balance, which had a
- * larger error than their counts, and a Bayesian filter over the queue's length, which had no smaller one.
+ * Rejected alternatives: ending each lane's balance at its own gap, which added a quarter to the
+ * delay on Tempe's Baseline Road; the same balance for the shorter queues of turn bays, which had a
+ * larger error than their counts; and a Bayesian filter for those, whose error was no smaller.
  */
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import {
@@ -76,15 +77,15 @@ export const advanceQueueBalances = (
   });
 };
 
-/** A short loop can lie between two queued vehicles, so a count near the lane's room also suffices. */
+/** A short loop can lie between two queued vehicles, so a nearly full count also suffices. */
 const reachesLoop = ({ track: { cars, fullS, isStopped }, advance }: TrackedLane): boolean =>
   isStopped &&
   (fullS >= LOOP_FULL_S ||
     cars.length * VEHICLE_SPACE_M >= LONG_QUEUE.fromShare * advance.distanceM);
 
 /**
- * Returns the lanes of the same approach and signal groups, including the lane itself. They share one
- * queue beyond the loops. If they branch from a single lane, each has gaps while that queue continues.
+ * Returns the lanes of the same approach and signal groups, including the lane itself. They share
+ * one queue beyond the loops. If they branch from a single lane, each has gaps while it continues.
  */
 const listParallelLanes = (lane: TrackedLane, lanes: readonly TrackedLane[]): TrackedLane[] =>
   lanes.filter(

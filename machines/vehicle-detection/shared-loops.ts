@@ -2,9 +2,9 @@
  * Divides the vehicles of an advance loop that feeds several lanes. A pure helper function for
  * `loop-counts.ts`.
  *
- * Every vehicle of a turn bay has passed the loop before the bay, so the bay's share is its departures
- * divided by the loop's count. A through lane gets the rest. Its own departures are a poor guide,
- * because drivers change between through lanes after the loop.
+ * Every vehicle of a turn bay has passed the loop before the bay, so the bay's share is its
+ * departures divided by the loop's count. A through lane gets the rest. Its own departures are a
+ * poor guide, because drivers change between through lanes after the loop.
  */
 import { sumOf } from '../../protocol/arithmetic.ts';
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';

@@ -1,4 +1,4 @@
-/** Compares the estimate from loops with SUMO's vehicles, at a fixed-time signal near its capacity. */
+/** Compares the estimate from loops with SUMO's vehicles, at a busy fixed-time signal. */
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-/** Tests the estimate of a queue that reaches beyond its advance loop, and its limits when a loop fails. */
+/** Tests the estimate of a queue beyond its advance loop, and its limits when a loop fails. */
 import { describe, expect, test } from 'vitest';
 import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
 import {

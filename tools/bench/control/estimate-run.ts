@@ -1,4 +1,4 @@
-/** Runs a scenario under its own signal programs, and compares estimates from its loops with its vehicles. */
+/** Runs a scenario under its own programs, and compares the loops' estimates with its vehicles. */
 import { createActor } from 'xstate';
 import { prepareDrive } from '../../../integrations/sumo/drive/drive-setup.ts';
 import { createLampReader } from '../../../integrations/sumo/drive/program-recording.ts';
