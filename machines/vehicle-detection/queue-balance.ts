@@ -2,8 +2,8 @@
  * Estimates a queue that reaches beyond the advance loop, where no loop counts its arrivals. Pure
  * helper functions for `unseen-demand.ts`.
  *
- * Such a queue is a balance: it starts from the last count, grows at the lane's measured flow, and
- * shrinks with each departure. A gap on all parallel lanes ends it. A lane that gets too little
+ * Such a queue is a balance: it grows at the lane's measured flow, shrinks with each departure, and
+ * is never shorter than the count. A gap on all parallel lanes ends it. A lane that gets too little
  * green thus gains vehicles and weight in every cycle, until the planner gives it enough.
  *
  * A faulty loop cannot make the queue grow without limit. The balance adds at most
@@ -25,7 +25,7 @@ import {
 } from '../intersection-model/tuning.ts';
 import { assignGroup, type LaneTrack } from './lane-track.ts';
 import { type LoopLane, lacksAdvanceLoop } from './loop-activity.ts';
-import type { TrafficEstimate } from './traffic-estimate.ts';
+import { MAX_WAIT_AT_RED_S, type TrafficEstimate } from './traffic-estimate.ts';
 
 export interface QueueBalance {
   readonly lane: string;
@@ -34,6 +34,8 @@ export interface QueueBalance {
   readonly arrivalsPerS: number;
   /** Time since the queue began. No vehicle has waited for longer. */
   readonly ageS: number;
+  /** Number of vehicles that the advance loop has counted since the balance began. */
+  readonly arrived: number;
 }
 
 /** A lane whose two loops work. */
@@ -60,21 +62,36 @@ export const advanceQueueBalances = (
     return track && stopLine && advance ? [{ ...one, track, stopLine, advance }] : [];
   });
   return tracked.flatMap((one) => {
-    const { lane, track, stopLine } = one;
-    const before = previous.find((other) => other.lane === lane);
+    const before = previous.find(({ lane }) => lane === one.lane);
     const isBeyond = before ? !listParallelLanes(one, tracked).every(hasGap) : reachesLoop(one);
     if (!isBeyond || lacksAdvanceLoop(one)) return [];
-    const { cars, isStopped } = track;
-    const arrivalsPerS = BALANCE_MARGIN * one.departuresPerS;
-    const balance = before ? before.vehicles + arrivalsPerS * stepS - stopLine.passed : cars.length;
-    const standing = isStopped ? cars.filter(({ waitedS }) => waitedS > 0).length : 0;
-    return {
-      lane,
-      vehicles: Math.min(cars.length + UNSEEN_QUEUE_MAX, Math.max(standing, balance)),
-      arrivalsPerS,
-      ageS: before ? before.ageS + stepS : (cars[0]?.waitedS ?? 0),
-    };
+    return before ? advanceBalance(before, one, stepS) : startBalance(one);
   });
+};
+
+const startBalance = ({ lane, track: { cars }, departuresPerS }: TrackedLane): QueueBalance => ({
+  lane,
+  vehicles: cars.length,
+  arrivalsPerS: BALANCE_MARGIN * departuresPerS,
+  ageS: cars[0]?.waitedS ?? 0,
+  arrived: 0,
+});
+
+const advanceBalance = (
+  before: QueueBalance,
+  { lane, track, stopLine, departuresPerS }: TrackedLane,
+  stepS: number,
+): QueueBalance => {
+  const ageS = before.ageS + stepS;
+  const arrived = before.arrived + track.arrived;
+  // The lane's mean flow lags behind a surge, so the queue's own flow counts if it is higher.
+  // Vehicles pass a queued loop only during green, so that flow is a mean over at least one red.
+  const surgePerS = arrived / Math.max(MAX_WAIT_AT_RED_S, ageS);
+  const arrivalsPerS = Math.max(BALANCE_MARGIN * departuresPerS, surgePerS);
+  const balance = before.vehicles + arrivalsPerS * stepS - stopLine.passed;
+  const counted = track.cars.length;
+  const vehicles = Math.min(counted + UNSEEN_QUEUE_MAX, Math.max(counted, balance));
+  return { lane, vehicles, arrivalsPerS, ageS, arrived };
 };
 
 /** A short loop can lie between two queued vehicles, so a nearly full count also suffices. */

@@ -88,6 +88,18 @@ describe('a queue that reaches the advance loop', () => {
     expect(lengths[0]).toBeGreaterThan(10);
   });
 
+  test('does not shrink during a surge that the mean flow of its lane has not reached yet', () => {
+    const run = startLane();
+    run(1200, 'green', every(20), every(20));
+    run(20, 'red', covered, every(2));
+    const lengths = Array.from({ length: 6 }, () => {
+      run(20, 'green', every(2), every(2));
+      return run(20, 'red', covered, covered).length;
+    });
+    // Five vehicles arrive during each red.
+    expect(lengths.at(-1)).toBeGreaterThanOrEqual(15);
+  });
+
   test('has at most 20 vehicles beyond the counted ones', () => {
     expect(startQueue()(250, 'red', covered, covered)).toHaveLength(30);
   });
