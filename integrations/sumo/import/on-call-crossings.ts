@@ -11,6 +11,7 @@ import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { checkTimetable, RED_S_MIN } from '../../../protocol/district/timetable.ts';
 import { findParallelLinks } from '../programs/crossing-minimums.ts';
 import { readDualRing } from '../programs/dual-ring.ts';
+import { listRuns } from '../programs/phase-runs.ts';
 import type { SumoProgram } from '../programs/signal-programs.ts';
 import type { StatedCrossing } from '../programs/stated-times.ts';
 import { listOnCallCrossings } from '../programs/uncalled-crossings.ts';
@@ -42,7 +43,21 @@ export const addOnCallCrossings = (
       ? `has no room for crossing ${id} in its timetable, so it stays red under fixed-time control`
       : [];
   });
-  return { description, messages };
+  return { description, messages: [...warnAboutScatteredPhases(filed), ...messages] };
+};
+
+/** A mistyped index would remove the conflicts between the crossing and the greens of that phase. */
+const warnAboutScatteredPhases = (filed: SumoProgram): string[] => {
+  // The phases of a NEMA program do not run in the order of their indices.
+  if (filed.type === 'NEMA') return [];
+  return listOnCallCrossings(filed)
+    .filter(
+      ({ phases }) => listRuns([...filed.phases.keys()], (k) => phases.includes(k)).length > 1,
+    )
+    .map(
+      ({ id, phases }) =>
+        `lets crossing ${id} walk beside the traffic of phases ${phases.join(', ')}, which are not consecutive; check the phases in its parameter`,
+    );
 };
 
 const addCrossing = (

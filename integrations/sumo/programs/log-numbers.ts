@@ -25,12 +25,13 @@ export const parseLogNumbers = (
 ): LogNumbers | undefined => {
   const isInRange = (text: string, min: number, max: number) =>
     /^\d+$/.test(text) && Number(text) >= min && Number(text) <= max;
-  if (key === DEVICE_KEY) {
+  const isKey = (name: string) => key.trim().toLowerCase() === name.toLowerCase();
+  if (isKey(DEVICE_KEY)) {
     return isInRange(value.trim(), 1, INTERSECTION_NUMBER_MAX)
       ? { device: Number(value) }
       : fail(`${key} must be a number from 1 to ${INTERSECTION_NUMBER_MAX}`);
   }
-  if (key !== PHASES_KEY) return undefined;
+  if (!isKey(PHASES_KEY)) return undefined;
   const parts = value.trim().split(/\s+/);
   return parts.every((part) => isInRange(part, 0, NUMBER_MAX))
     ? { phases: parts.map(Number) }

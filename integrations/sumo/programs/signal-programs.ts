@@ -6,7 +6,7 @@ import { type Element, readNumberAttribute, readTextAttribute, splitList } from 
 import { type LogNumbers, parseLogNumbers } from './log-numbers.ts';
 import {
   addStatedTime,
-  STATED_PREFIX,
+  isStatedTimeKey,
   type StatedCrossing,
   type StatedTimes,
 } from './stated-times.ts';
@@ -172,7 +172,7 @@ export const programElements: Readonly<
       programs.splice(-1, 1, { ...program, numbers: { ...program.numbers, ...numbers } });
       return;
     }
-    if (program && key.startsWith(STATED_PREFIX)) {
+    if (program && isStatedTimeKey(key)) {
       const stated = addStatedTime(program.stated, { key, value }, fail);
       programs.splice(-1, 1, { ...program, stated });
       return;

@@ -27,7 +27,14 @@ export interface StatedTimes {
   readonly uncovered?: readonly StatedCrossing[];
 }
 
-export const STATED_PREFIX = 'greenwave.';
+const STATED_PREFIX = 'greenwave.';
+
+/**
+ * True if a parameter is meant to state a time, even if its key is misspelt. Like SUMO, the import
+ * ignores any other parameter, and would thus drop a crossing in silence.
+ */
+export const isStatedTimeKey = (key: string): boolean =>
+  /^\s*greenwave\.|crossingOnCall:/i.test(key);
 
 export const formatStatedTimes = (stated: StatedTimes = {}): [key: string, value: string][] => {
   const { minGreensS, intergreensS = {}, crossings = [] } = stated;
@@ -43,7 +50,7 @@ export const formatStatedTimes = (stated: StatedTimes = {}): [key: string, value
 
 const SECONDS_MAX = 660;
 
-/** Adds one parameter to the stated times. Calls `fail` if it is malformed. */
+/** Adds one parameter, whose key may have any letter case. Calls `fail` if it is malformed. */
 export const addStatedTime = (
   stated: StatedTimes | undefined,
   { key, value }: { readonly key: string; readonly value: string },
@@ -52,14 +59,14 @@ export const addStatedTime = (
   const timesS = value.trim().split(/\s+/).map(Number);
   if (value.trim() === '' || !timesS.every((s) => s >= 0 && s <= SECONDS_MAX))
     fail(`${key} must list times of 0 to ${SECONDS_MAX} s, separated by spaces`);
-  const name = key.slice(STATED_PREFIX.length);
-  if (name === 'minGreens') return { ...stated, minGreensS: timesS };
-  const [, link] = /^intergreens:(\d+)$/.exec(name) ?? [];
+  const [, name = ''] = /^\s*greenwave\.(.*)$/is.exec(key) ?? [];
+  if (/^minGreens$/i.test(name)) return { ...stated, minGreensS: timesS };
+  const [, link] = /^intergreens:(\d+)$/i.exec(name) ?? [];
   if (link) return { ...stated, intergreensS: { ...stated?.intergreensS, [Number(link)]: timesS } };
-  const [, onCall, phases, id] = /^crossing(OnCall)?:(\d+(?:,\d+)*):(.+)$/.exec(name) ?? [];
+  const [, onCall, phases, id] = /^crossing(OnCall)?:(\d+(?:, *\d+)*):(.+)$/i.exec(name) ?? [];
   if (!phases || !id)
     return fail(
-      `${key} is unknown; use minGreens, intergreens:LINK, crossing:PHASES:NAME or crossingOnCall:PHASES:NAME`,
+      `${key} is unknown; use minGreens, intergreens:LINK, crossing:PHASES:NAME or crossingOnCall:PHASES:NAME after “${STATED_PREFIX}”`,
     );
   if (timesS.length < 2) fail(`${key} must list the walk and the pedestrian clearance`);
   const [walkS = 0, clearanceS = 0, neededS = walkS + clearanceS, delayS] = timesS;

@@ -99,3 +99,45 @@ test('a long all-red after the parallel green does not become the buffer of a cr
   expect(district.intersections[0]?.groups.at(-1)).toMatchObject({ id: 'west', onCall: true });
   expect(district.intersections[0]?.groups.at(-1)?.redClearanceS).toBeLessThanOrEqual(10);
 });
+
+describe('a mark that was edited by hand', () => {
+  const importKey = async (key: string) => {
+    const xml = buildStreets('30 Gr, 3 yr, 8 rG, 3 ry', 'KEY').replace('greenwave.KEY:2:west', key);
+    return importNetwork(await readSumoNetwork([xml]), { name: 'town' });
+  };
+
+  test.each([
+    'Greenwave.crossingOnCall:2,3:west',
+    'greenwave.crossingoncall:2,3:west',
+    ' greenwave.crossingOnCall:2, 3:west',
+  ])('is read from “%s”', async (key) => {
+    expect(await importKey(key)).toEqual(await importKey('greenwave.crossingOnCall:2,3:west'));
+  });
+
+  test.each([
+    'greenwave.crosingOnCall:2:west',
+    'grenwave.crossingOnCall:2:west',
+    'crossingOnCall:2:west',
+  ])('is refused as “%s”', async (key) => {
+    await expect(importKey(key)).rejects.toThrow(`${key} is unknown`);
+  });
+
+  test.each([
+    ['0,2', true],
+    ['2,3', false],
+    ['3,0', false],
+  ])('with the phases %s is reported as not consecutive: %s', async (phases, isReported) => {
+    const { warnings } = await importKey(`greenwave.crossingOnCall:${phases}:west`);
+    expect(warnings.some(({ message }) => message.includes('not consecutive'))).toBe(isReported);
+  });
+});
+
+test('the key of the phase numbers may have any letter case too', async () => {
+  const readPrograms = async (key: string) => {
+    const xml = buildStreets('30 Gr, 3 yr, 8 rG, 3 ry', 'KEY').replace('greenwave.KEY:2:west', key);
+    return JSON.stringify(await readSumoNetwork([xml]), (_, value) =>
+      value instanceof Map ? [...value] : value,
+    );
+  };
+  expect(await readPrograms('Greenwave.phasenumbers')).toContain('"phases":[7,18]');
+});
