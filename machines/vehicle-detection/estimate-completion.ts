@@ -58,7 +58,7 @@ export const completeEstimate = (
     at,
   });
   const crossings = pedestrianLanes(read, estimator.groups);
-  const completed = estimateUnseenDemand(intersection, previous.unseen, {
+  const completed = estimateUnseenDemand(neighbourhood, previous.unseen, {
     read,
     lamps,
     estimator,

@@ -6,6 +6,8 @@
  * is never shorter than the count. A gap on all parallel lanes ends it. A lane that gets too little
  * green thus gains vehicles and weight in every cycle, until the planner gives it enough.
  *
+ * A queue ends at the signal upstream, which counts the vehicles behind its own stop line.
+ *
  * A faulty loop cannot make the queue grow without limit. The balance adds at most
  * `UNSEEN_QUEUE_MAX` vehicles to the counted ones, and its waits never make a signal group overdue.
  *
@@ -25,6 +27,8 @@ import {
 } from '../intersection-model/tuning.ts';
 import { assignGroup, type LaneTrack } from './lane-track.ts';
 import { type LoopLane, lacksAdvanceLoop } from './loop-activity.ts';
+import type { Neighbourhood } from './platoon-forecast.ts';
+import { findStorageM } from './queue-storage.ts';
 import { MAX_WAIT_AT_RED_S, type TrafficEstimate } from './traffic-estimate.ts';
 
 export interface QueueBalance {
@@ -46,6 +50,7 @@ interface TrackedLane extends LoopLane {
 }
 
 interface Step {
+  readonly neighbourhood: Neighbourhood;
   readonly tracks: readonly LaneTrack[];
   readonly stepS: number;
 }
@@ -54,18 +59,18 @@ interface Step {
 export const advanceQueueBalances = (
   previous: readonly QueueBalance[],
   lanes: readonly LoopLane[],
-  { tracks, stepS }: Step,
+  step: Step,
 ): QueueBalance[] => {
   const tracked = lanes.flatMap((one): TrackedLane[] => {
     const { lane, stopLine, advance } = one;
-    const track = tracks.find((other) => other.lane === lane);
+    const track = step.tracks.find((other) => other.lane === lane);
     return track && stopLine && advance ? [{ ...one, track, stopLine, advance }] : [];
   });
   return tracked.flatMap((one) => {
     const before = previous.find(({ lane }) => lane === one.lane);
     const isBeyond = before ? !listParallelLanes(one, tracked).every(hasGap) : reachesLoop(one);
     if (!isBeyond || lacksAdvanceLoop(one)) return [];
-    return before ? advanceBalance(before, one, stepS) : startBalance(one);
+    return before ? advanceBalance(before, one, step) : startBalance(one);
   });
 };
 
@@ -79,8 +84,8 @@ const startBalance = ({ lane, track: { cars }, departuresPerS }: TrackedLane): Q
 
 const advanceBalance = (
   before: QueueBalance,
-  { lane, track, stopLine, departuresPerS }: TrackedLane,
-  stepS: number,
+  { lane, groups, track, stopLine, departuresPerS }: TrackedLane,
+  { neighbourhood, stepS }: Step,
 ): QueueBalance => {
   const ageS = before.ageS + stepS;
   const arrived = before.arrived + track.arrived;
@@ -90,7 +95,8 @@ const advanceBalance = (
   const arrivalsPerS = Math.max(BALANCE_MARGIN * departuresPerS, surgePerS);
   const balance = before.vehicles + arrivalsPerS * stepS - stopLine.passed;
   const counted = track.cars.length;
-  const vehicles = Math.min(counted + UNSEEN_QUEUE_MAX, Math.max(counted, balance));
+  const room = (findStorageM(neighbourhood, { lane, groups }) ?? Infinity) / VEHICLE_SPACE_M;
+  const vehicles = Math.max(counted, Math.min(balance, room, counted + UNSEEN_QUEUE_MAX));
   return { lane, vehicles, arrivalsPerS, ageS, arrived };
 };
 

@@ -40,6 +40,7 @@ import {
   listLoopStreams,
   updateLoopActivity,
 } from './loop-activity.ts';
+import type { Neighbourhood } from './platoon-forecast.ts';
 import { presumeFlows, restrictToArrow } from './presumed-flows.ts';
 import { addQueueBalances, advanceQueueBalances, type QueueBalance } from './queue-balance.ts';
 import {
@@ -102,7 +103,7 @@ interface Observation extends LoopUpdate {
  * signal groups of the estimated vehicles inside the intersection, and those that need an arrow.
  */
 export const estimateUnseenDemand = (
-  intersection: Intersection,
+  neighbourhood: Neighbourhood,
   previous: UnseenDemand,
   observation: Observation,
 ): {
@@ -111,6 +112,7 @@ export const estimateUnseenDemand = (
   inside: string[];
   barred: string[];
 } => {
+  const { intersection } = neighbourhood;
   const { read, lamps, estimator, recalled, unfed } = observation;
   const { stepS } = read;
   const { control = 'adaptive' } = intersection;
@@ -121,7 +123,11 @@ export const estimateUnseenDemand = (
   const loopLanes = listLoopLanes(intersection, loops, observation);
   const stopLines = advanceStopLineQueues(previous.stopLines, loopLanes, step);
   const tracks = estimator.lanes;
-  const balances = advanceQueueBalances(previous.balances, loopLanes, { tracks, stepS });
+  const balances = advanceQueueBalances(previous.balances, loopLanes, {
+    neighbourhood,
+    tracks,
+    stepS,
+  });
   const balanced = addQueueBalances(observation.detected, balances, tracks);
   const detected = addStopLineQueues(balanced, stopLines, tracks);
 

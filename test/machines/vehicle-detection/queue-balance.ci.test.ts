@@ -7,7 +7,7 @@ import {
 } from '../../../machines/vehicle-detection/traffic-estimate.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { MachineRunner } from '../machine-runner.ts';
 import { findViolations, SensedIntersection } from '../signal-control/sensed-intersection.ts';
 import { junction, traffic } from '../signal-control/traffic-estimates.ts';
@@ -34,8 +34,8 @@ const readLane = (lane: string, stopLine: Values, advance: Values): LoopReading[
 };
 
 /** Returns a function that gives the estimate after one more second. */
-const startDetection = (intersection = junction) => {
-  const runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links: [] });
+const startDetection = (intersection = junction, links: Link[] = []) => {
+  const runner = new MachineRunner(arrivalsMachine, { id: 'n1', intersection, links });
   let shown: Lamps = {};
   return (lamps: Lamps, readings: LoopReading[]): TrafficEstimate => {
     runner.pass(1000);
@@ -48,8 +48,8 @@ const startDetection = (intersection = junction) => {
 };
 
 /** A lane that has had 900 vehicles an hour. The result runs it on, and returns its waits. */
-const startLane = (intersection = junction) => {
-  const detect = startDetection(intersection);
+const startLane = (intersection = junction, links: Link[] = []) => {
+  const detect = startDetection(intersection, links);
   const run = (seconds: number, a: Lamp, stopLine: Source, advance: Source): number[] => {
     const lamps: Lamps = { a, b: 'red' };
     const estimates = Array.from({ length: seconds }, (_, second) =>
@@ -62,8 +62,8 @@ const startLane = (intersection = junction) => {
 };
 
 describe('a queue that reaches the advance loop', () => {
-  const startQueue = (intersection = junction) => {
-    const run = startLane(intersection);
+  const startQueue = (intersection = junction, links: Link[] = []) => {
+    const run = startLane(intersection, links);
     run(40, 'red', covered, every(4));
     return run;
   };
@@ -102,6 +102,15 @@ describe('a queue that reaches the advance loop', () => {
 
   test('has at most 20 vehicles beyond the counted ones', () => {
     expect(startQueue()(250, 'red', covered, covered)).toHaveLength(30);
+  });
+
+  test.each([
+    ['is no longer than the link from the signal upstream', 140, 'a', 16],
+    ['keeps its counted vehicles if that link seems too short for them', 40, 'a', 10],
+    ['is not limited by the link of another approach', 140, 'b', 30],
+  ])('%s', (_, lengthM, group, count) => {
+    const link = { from: 'upstream', to: junction.id, lengthM, speedMps: 14, toGroups: [group] };
+    expect(startQueue(junction, [link])(250, 'red', covered, covered)).toHaveLength(count);
   });
 
   test.each([
