@@ -156,13 +156,9 @@ test('the published results meet every target', () => {
 });
 
 test('the published results have every network, control and seed', () => {
-  // The corridors of 0.8.0 were measured without `vehicles`.
-  const lacksVehicles = conditionsOf(readResults(), 'corridors').version === '0.8.0';
   const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
     one.networks.flatMap(({ name }) =>
-      Object.keys(one.controls)
-        .filter((control) => !(lacksVehicles && control === 'vehicles'))
-        .map((control) => `${table} ${name} ${control} ${one.seedCount}`),
+      Object.keys(one.controls).map((control) => `${table} ${name} ${control} ${one.seedCount}`),
     ),
   );
   const retimed = RETIMED_CORRIDORS.map(({ name }) => `synchro-retiming ${name} Existing 5`);
