@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, onTestFinished, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { hasSumo } from '../../integrations/sumo/io/executables.ts';
 import { arrivalsMachine } from '../../machines/vehicle-detection/arrivals.ts';
 import type { EstimateErrors } from '../../tools/bench/control/estimate-errors.ts';
@@ -21,20 +21,28 @@ const TOWN = {
 
 warnIfSumoMissing('the test of the estimate’s accuracy');
 
-test.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))(
-  'the estimate from loops follows the queues of turn bays, and those beyond the advance loop',
-  { timeout: 120_000 },
-  async () => {
-    const folder = mkdtempSync(join(tmpdir(), 'greenwave-estimate-'));
-    onTestFinished(() => removeFolder(folder));
-    const errors: EstimateErrors = {};
-    const builds = [{ name: 'this', machine: arrivalsMachine, errors }];
-    await judgeEstimates(writeTown(folder, 'town', TOWN), builds, { seed: 1, durationS: 480 });
-    const relativeErrorOf = (kind: string) => {
-      const { queueError = Number.NaN, queue = 0 } = errors[`${kind}|Any`] ?? {};
-      return queueError / queue;
-    };
-    expect(relativeErrorOf('All turn bays')).toBeLessThan(0.32);
-    expect(relativeErrorOf('Whole approach, queue beyond its loop')).toBeLessThan(0.14);
-  },
-);
+/** Returns the error of one kind of queue as a share of its length, over some seeds. */
+const measureRelativeError = async (kind: string, seedCount: number): Promise<number> => {
+  const folder = mkdtempSync(join(tmpdir(), 'greenwave-estimate-'));
+  onTestFinished(() => removeFolder(folder));
+  const file = writeTown(folder, 'town', TOWN);
+  const errors: EstimateErrors = {};
+  const builds = [{ name: 'this', machine: arrivalsMachine, errors }];
+  for (let seed = 1; seed <= seedCount; seed++)
+    await judgeEstimates(file, builds, { seed, durationS: 480 });
+  const { queueError = Number.NaN, queue = 0 } = errors[`${kind}|Any`] ?? {};
+  return queueError / queue;
+};
+
+describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('the loops’ estimate', () => {
+  test('follows the queues of turn bays', async () => {
+    expect(await measureRelativeError('All turn bays', 1)).toBeLessThan(0.32);
+  });
+
+  // Single seeds range from 0.07 to 0.17. Without a balance, the mean is 0.18.
+  test('follows the queues beyond the advance loop', async () => {
+    expect(await measureRelativeError('Whole approach, queue beyond its loop', 8)).toBeLessThan(
+      0.14,
+    );
+  });
+});
