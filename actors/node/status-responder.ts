@@ -3,6 +3,7 @@
  * forecasts. The responder is not a state machine, because no control decision depends on it.
  */
 
+import type { Context as Election } from '../../machines/consensus/election-setup.ts';
 import type { Replica } from '../../machines/consensus/replica-state.ts';
 import {
   type Subscriber,
@@ -92,10 +93,12 @@ export const createStatusResponder = (
     const isVoter = quorum?.voters.some(({ node }) => node === id);
     return quorum && (isVoter || !isLeaderLive) ? { quorum } : undefined;
   };
-  /** The leader reports all overrides, including those whose node is absent. */
+  /** Reports all overrides, including those whose node is absent. A follower leaves this to its leader. */
   const getCommittedOrders = () => {
     const replica = wiring.stateOf('replica')?.context as Replica | undefined;
-    const orders = replica?.leader === id ? replica.state.orders : undefined;
+    // The replica remembers a lost leader until the next term.
+    const election = wiring.stateOf('election')?.context as Election | undefined;
+    const orders = (election?.leader ?? id) === id ? replica?.state.orders : undefined;
     return orders && { committedOrders: orders.slice(0, REPORTED_ORDERS_MAX) };
   };
   const getPlanning = () => {

@@ -144,7 +144,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
         'Whether the node would follow `orders` again after a power cut. Absent without a data directory.',
       startup: 'The start-up status of the node, such as `verified` or `damagedStore`.',
       committedOrders:
-        'All operator overrides in the replicated state. Only the leader includes them, in response to an announcement.',
+        'All operator overrides in the replicated state. The leader, or a node that knows of none, includes them in response to an announcement.',
       calls:
         'The calls over the network at the node’s intersection. The leader includes those of the whole district.',
       schedule:

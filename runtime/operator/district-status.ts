@@ -129,7 +129,7 @@ export const computeStatus = (
     alarms: mergeAlarms(
       reports.flatMap(({ from: node, alarms }) => alarms.map((alarm) => ({ ...alarm, node }))),
     ),
-    orders: collectOrders(reports),
+    orders: collectOrders(reports, listStaleNodes(nodes)),
     calls: listCalls(reports),
     obstacles: [...new Set(reports.map(({ district }) => district))].flatMap((name) =>
       listObstacles(
@@ -293,16 +293,27 @@ const collectForecasts = (
     .sort((a, b) => (a.node < b.node ? -1 : 1));
 };
 
+/** Lists the nodes that have no leader, and a shorter log than another node of their cluster. */
+const listStaleNodes = (nodes: readonly NodeStatus[]): string[] =>
+  nodes
+    .filter(({ leader }) => leader === null)
+    .filter(({ group, commit }) => nodes.some((one) => one.group === group && one.commit > commit))
+    .map(({ node }) => node);
+
 /**
  * Returns the active operator overrides without duplicates. All nodes of a shared intersection
- * report the same overrides.
+ * report the same overrides. The log of a stale node may hold overrides that have been cancelled.
  */
-const collectOrders = (reports: readonly InboundMessageOf<'node.alarms'>[]): ReportedOrder[] => {
+const collectOrders = (
+  reports: readonly InboundMessageOf<'node.alarms'>[],
+  staleNodes: readonly string[],
+): ReportedOrder[] => {
   const keyOf = ({ intersection, order, of, untilMs, requestId }: Order) =>
     JSON.stringify([intersection, order, of, untilMs, requestId]);
   const reported = reports.flatMap(({ orders = [] }) => orders);
   const byKey = new Map<string, ReportedOrder>(reported.map((order) => [keyOf(order), order]));
-  for (const order of reports.flatMap(({ committedOrders = [] }) => committedOrders)) {
+  const current = reports.filter(({ from }) => !staleNodes.includes(from));
+  for (const order of current.flatMap(({ committedOrders = [] }) => committedOrders)) {
     if (!byKey.has(keyOf(order))) byKey.set(keyOf(order), { ...order, isPending: true });
   }
   for (const { orders = [], alarms } of reports) {

@@ -245,10 +245,11 @@ export class OperatorService {
         // A local client gets the committed overrides from the leader, to find the pending ones.
         const committedOrders = observer.state().orders?.slice(0, REPORTED_ORDERS_MAX);
         const messages = this.#events.latestMessages(kinds, realClock.now());
-        const first = messages.find(({ type }) => type === 'node.alarms');
+        const reports = messages.filter(({ type }) => type === 'node.alarms');
+        const carrier = reports.find(({ from }) => from === leader) ?? reports[0];
         return {
           messages: messages.map((message) =>
-            message === first && committedOrders ? { ...message, committedOrders } : message,
+            message === carrier && committedOrders ? { ...message, committedOrders } : message,
           ),
         };
       }
