@@ -24,6 +24,9 @@ export interface AlarmTrackerOptions {
   readonly onChange: (change: AlarmChange) => void;
 }
 
+const truncateReason = (reason: string): string =>
+  reason.length > REASON_CHARS_MAX ? `${reason.slice(0, REASON_CHARS_MAX - 1)}…` : reason;
+
 export class AlarmTracker {
   readonly #options: AlarmTrackerOptions;
   #alarms: readonly DistrictAlarm[] = [];
@@ -56,7 +59,7 @@ export class AlarmTracker {
     const active = this.#alarms.find((one) => one.alarm === alarm && one.about === about);
     if (active ? reason === undefined : this.#alarms.length >= ALARMS_MAX) return;
     const fields = {
-      ...(reason !== undefined && { reason: reason.slice(0, REASON_CHARS_MAX) }),
+      ...(reason !== undefined && { reason: truncateReason(reason) }),
       ...cause,
     };
     if (active && isSameCause(active, fields)) {

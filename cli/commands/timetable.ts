@@ -54,7 +54,7 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
       {
         does: 'Show the timetable',
         run: 'greenwave timetable',
-        prints: 'The hours in the district file apply.…',
+        prints: 'The hours in the leader’s district file apply.…',
       },
       {
         does: 'Enable automatic plan selection all day, then revert to the schedule in the district file',

@@ -52,9 +52,10 @@ const formatSchedule = (state: State, district: District): string => {
   ];
   const table = formatTable(['days', 'from', 'plan'], rows);
   if (state.timetable) return table;
-  if (timetable) return `The timetable in the district file applies.\n${table}`;
-  const heading = 'The hours in the district file apply.';
+  if (timetable)
+    return `The timetable in the leader’s district file applies. This host’s file has:\n${table}`;
+  const heading = 'The hours in the leader’s district file apply.';
   return rows.length > 0
-    ? `${heading}\n${table}`
-    : `${heading} No plan has scheduled hours, so the leader selects the plan.`;
+    ? `${heading} This host’s file has:\n${table}`
+    : `${heading} This host’s file has none, which lets the leader select the plan.`;
 };

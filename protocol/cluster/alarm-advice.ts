@@ -41,7 +41,7 @@ export const alarmAdvice = {
     const clear = { name: 'clear', operands: [id], isAtCabinet: true } as const;
     return {
       signals: 'Its signals show their fault display',
-      remedy: `Inspect the signals, and then run ${suggestCommand(clear)} at the cabinet`,
+      remedy: `Repair the cause, and inspect the signals. If they stay latched, run ${suggestCommand(clear)} at the cabinet`,
       commands: [clear],
     };
   },

@@ -8,6 +8,7 @@ import {
   applyAlarmChange,
   createCause,
   type DistrictAlarm,
+  REASON_CHARS_MAX,
 } from '../../../protocol/alarms.ts';
 
 const createTracker = () => {
@@ -38,6 +39,12 @@ test('an acknowledgement is retained until the alarm is cleared', () => {
   alarms.end('nodeLost', 'n2');
   alarms.raise('nodeLost', 'r', 'n2');
   expect(alarms.standing().find(({ alarm }) => alarm === 'nodeLost')).not.toHaveProperty('by');
+});
+
+test('a reason that is too long for a message shows that it was cut', () => {
+  const { alarms } = createTracker();
+  alarms.raise('leaderless', 'x'.repeat(REASON_CHARS_MAX + 1));
+  expect(alarms.standing()[0]?.reason).toBe(`${'x'.repeat(REASON_CHARS_MAX - 1)}…`);
 });
 
 test.each([
