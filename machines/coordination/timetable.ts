@@ -60,13 +60,15 @@ export interface Context extends TimetableInput {
   readonly hasLocalTime: boolean;
 }
 
-export type Events = FactOf<
-  | 'timebase.changed'
-  | 'clock.told'
-  | 'replica.committed'
-  | 'replica.restored'
-  | 'enrolment.replanned'
->;
+export type Events =
+  | FactOf<
+      | 'timebase.changed'
+      | 'clock.told'
+      | 'replica.committed'
+      | 'replica.restored'
+      | 'enrolment.replanned'
+    >
+  | { readonly type: 'timetable.repeat' };
 
 /** A node that the log does not describe, such as a new one, plans as if it were the only member. */
 const findOwnState = ({ id, intersection, state }: Context): State => {
@@ -122,7 +124,8 @@ export const timetableMachine = setup({
   actions: {
     /**
      * A newly committed plan replaces the choice. A snapshot with the old plan does not, so the
-     * choice is repeated for the machines that have taken that plan from it.
+     * choice is repeated for the machines that have taken that plan from it. A delay of zero puts
+     * that after the entries that are already queued on the bus, which may replace the choice.
      */
     applyEntry: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
@@ -135,7 +138,10 @@ export const timetableMachine = setup({
         : current.command.kind === 'plan.adopt';
       const choice = isNew ? null : context.choice;
       enqueue.assign({ state, choice });
-      if (choice && isSnapshot) enqueue.emit({ type: 'timetable.selected', plan: choice });
+      if (choice && isSnapshot) enqueue.raise({ type: 'timetable.repeat' }, { delay: 0 });
+    }),
+    repeatChoice: enqueueActions(({ context: { choice }, enqueue }) => {
+      if (choice) enqueue.emit({ type: 'timetable.selected', plan: choice });
     }),
     recordTimeBase: assign(({ event }) => {
       assertEvent(event, 'timebase.changed');
@@ -170,6 +176,10 @@ export const timetableMachine = setup({
     'replica.restored': {
       description: 'Restores the state from a snapshot.',
       actions: 'applyEntry',
+    },
+    'timetable.repeat': {
+      description: 'Repeats the choice after a snapshot, unless a committed plan has replaced it.',
+      actions: 'repeatChoice',
     },
     'enrolment.replanned': {
       description: 'Stores the changed plans of the district file.',

@@ -153,6 +153,7 @@ const usual = {
   'timebase.changed': {
     type: 'timebase.changed', source: 'carried', local: { aheadMs: 0, zoneMs: 0 },
   },
+  'timetable.repeat': { type: 'timetable.repeat' },
 };
 const events = {
   ...usual,
@@ -176,6 +177,7 @@ given('a node', `
   starts in leaderless.waiting
     choice = null; count = 0; hasLocalTime = false
     leaderless of leaderless.waiting in 60000 ms
+  timetable.repeat → stays
   enrolment.replanned → stays
     filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
       fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
@@ -262,10 +264,11 @@ given('a node; wait; timebase.changed', `
 
 given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no today, no wallMs, no yester', `
   in leaderless.running
-  replica.committed → stays; state.plan.id = plan; choice = null
-  replica.restored → stays
+  timetable.repeat → stays
     says timetable.selected {plan: {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS:
       10, splits: [{stage: P, splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}}
+  replica.committed → stays; state.plan.id = plan; choice = null
+  replica.restored → stays; raises timetable.repeat after 0 ms
 `);
 
 given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no today, no wallMs, no yester; timebase.changed, source leader', `

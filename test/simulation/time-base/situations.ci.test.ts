@@ -120,6 +120,28 @@ test("restarted cabinets keep their choice while a new leader's log is replayed"
   expect([street.adopted.at(-1), street.moves]).toEqual(['rush', []]);
 });
 
+test.for([
+  ['gives up its choice for a plan that it has missed', true],
+  ['keeps its choice if it has missed no plan', false],
+] as const)('a cabinet that has restarted while cut off %s', async ([, hasMissed]) => {
+  const { simulation, follower, leader, runUntil } = await startStreet();
+  const id = follower();
+  const others = simulation.ids.filter((other) => other !== id);
+  simulation.partition([[id], others]);
+  simulation.kill(id);
+  simulation.restart(id);
+  // The others take it for three hours earlier, and so see no reason for a new plan.
+  for (const other of others) simulation.setWall(other, -3 * HOUR_MS);
+  if (hasMissed) simulation.node(leader()).propose({ kind: 'plan.adopt', plan: usual });
+  await runUntil(6);
+  const readPlan = () => simulation.node(id).getSnapshot('phases')?.context.plan?.id;
+  expect(readPlan()).toBe('rush.t0.1');
+  simulation.heal();
+  await simulation.runFor(30_000);
+  expect(simulation.node(id).observed.replica()?.commit).toBeGreaterThan(0);
+  expect(readPlan()).toBe(hasMissed ? usual.id : 'rush.t0.1');
+});
+
 test("a cabinet keeps an operator's plan", async () => {
   const street = await startStreet();
   street.simulation.node(street.leader()).propose({ kind: 'plan.adopt', plan: usual });
