@@ -26,8 +26,8 @@ test.each([
   {
     fault: 'a preemption ends early',
     file: 'machines/intersection-model/active-calls.ts',
-    replace: 'fromMs + forS * 1000',
-    by: 'fromMs + forS * 500',
+    replace: 'ownMs + forS * 1000',
+    by: 'ownMs + forS * 500',
     failure: /a held green.*signals.preempted$/s,
   },
 ])('a path fails if $fault', async ({ failure, ...sabotage }) => {
