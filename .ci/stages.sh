@@ -66,10 +66,28 @@ install_container() {
   fi
 }
 
+# Simulations need a quarter less processor time on Node.js 26 than on Node.js 20. If the host has an
+# older Node.js and micromamba, this installs conda-forge's build for `use_faster_node`.
+install_faster_node() {
+  local prefix=$PWD/.ci/tools/node
+  if [ "$(node -p 'parseInt(process.versions.node)')" -ge 24 ] || [ -x "$prefix/bin/node" ]; then
+    return
+  fi
+  micromamba create --quiet --yes --prefix "$prefix" --channel conda-forge nodejs=26 ||
+    echo "Node.js 26 was not installed. Tests in virtual time will use $(node --version)."
+}
+
+# Makes the rest of a stage use that Node.js, if it is installed.
+use_faster_node() {
+  PATH="$PWD/.ci/tools/node/bin:$PATH"
+  echo "Node.js $(node --version)"
+}
+
 # Installs and builds this checkout and earlier releases, while Debian's packages are downloaded.
 install_all() {
   install_programs &
   local programs=$!
+  install_faster_node
   npm ci
   node dist/tools/releases/build-releases.js "$@"
   wait "$programs"
