@@ -39,6 +39,7 @@ const LEADERLESS_MS = 60_000;
 const REVIEW_INTERVAL_MS = 10_000;
 /** Covers the first review of a leader, which is a minute after its election. */
 const HANDOVER_MS = 70_000;
+const REPEAT_TIMER_ID = 'timetable:repeat';
 
 export interface TimetableInput {
   readonly id: string;
@@ -60,15 +61,14 @@ export interface Context extends TimetableInput {
   readonly hasLocalTime: boolean;
 }
 
-export type Events =
-  | FactOf<
-      | 'timebase.changed'
-      | 'clock.told'
-      | 'replica.committed'
-      | 'replica.restored'
-      | 'enrolment.replanned'
-    >
-  | { readonly type: 'timetable.repeat' };
+export type Events = FactOf<
+  | 'timebase.changed'
+  | 'clock.told'
+  | 'clock.due'
+  | 'replica.committed'
+  | 'replica.restored'
+  | 'enrolment.replanned'
+>;
 
 /** A node that the log does not describe, such as a new one, plans as if it were the only member. */
 const findOwnState = ({ id, intersection, state }: Context): State => {
@@ -124,8 +124,8 @@ export const timetableMachine = setup({
   actions: {
     /**
      * A newly committed plan replaces the choice. A snapshot with the old plan does not, so the
-     * choice is repeated for the machines that have taken that plan from it. A delay of zero puts
-     * that after the entries that are already queued on the bus, which may replace the choice.
+     * choice is repeated for the machines that have taken that plan from it. A timer puts that
+     * after the entries that are already queued on the bus, which may replace the choice.
      */
     applyEntry: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, ['replica.committed', 'replica.restored']);
@@ -138,7 +138,8 @@ export const timetableMachine = setup({
         : current.command.kind === 'plan.adopt';
       const choice = isNew ? null : context.choice;
       enqueue.assign({ state, choice });
-      if (choice && isSnapshot) enqueue.raise({ type: 'timetable.repeat' }, { delay: 0 });
+      if (choice && isSnapshot)
+        enqueue.emit({ type: 'clock.wake', id: REPEAT_TIMER_ID, atMs: event.at });
     }),
     repeatChoice: enqueueActions(({ context: { choice }, enqueue }) => {
       if (choice) enqueue.emit({ type: 'timetable.selected', plan: choice });
@@ -177,7 +178,7 @@ export const timetableMachine = setup({
       description: 'Restores the state from a snapshot.',
       actions: 'applyEntry',
     },
-    'timetable.repeat': {
+    'clock.due': {
       description: 'Repeats the choice after a snapshot, unless a committed plan has replaced it.',
       actions: 'repeatChoice',
     },

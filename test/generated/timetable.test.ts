@@ -128,6 +128,7 @@ const starts = {
 
 /** Events by name. In a table, `wait` fires the next timer and `stall N` pauses for N ms. */
 const usual = {
+  'clock.due': { type: 'clock.due', id: 'timetable:repeat', atMs: 0 },
   'clock.told': {
     type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'], wallMs: 0, isUnconfirmed: true,
   },
@@ -153,7 +154,6 @@ const usual = {
   'timebase.changed': {
     type: 'timebase.changed', source: 'carried', local: { aheadMs: 0, zoneMs: 0 },
   },
-  'timetable.repeat': { type: 'timetable.repeat' },
 };
 const events = {
   ...usual,
@@ -177,7 +177,7 @@ given('a node', `
   starts in leaderless.waiting
     choice = null; count = 0; hasLocalTime = false
     leaderless of leaderless.waiting in 60000 ms
-  timetable.repeat → stays
+  clock.due → stays
   enrolment.replanned → stays
     filed = [{id: x, cycleS: 6, intersections: [{id: x, cycleS: 6, free: true, coordinated: [x],
       fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}], hours: {from: a, to: x,
@@ -264,11 +264,11 @@ given('a node; wait; timebase.changed', `
 
 given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no today, no wallMs, no yester', `
   in leaderless.running
-  timetable.repeat → stays
+  clock.due → stays
     says timetable.selected {plan: {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS:
       10, splits: [{stage: P, splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}}
   replica.committed → stays; state.plan.id = plan; choice = null
-  replica.restored → stays; raises timetable.repeat after 0 ms
+  replica.restored → stays; says clock.wake {id: timetable:repeat, atMs: 60000}
 `);
 
 given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no today, no wallMs, no yester; timebase.changed, source leader', `

@@ -46,7 +46,7 @@ export const timetable: EventDomain = {
     'a node of a shared intersection': { ...node, intersection: sharedIntersection },
   },
   leaves: events.map(({ type }) => type),
-  values: { 'clock.told minute': [480, 720] },
+  values: { 'clock.told minute': [480, 720], 'clock.due id': ['timetable:repeat'] },
   events,
   openings: [choosing, [...choosing, receive(led), wait]],
 };
