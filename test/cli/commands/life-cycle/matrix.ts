@@ -54,7 +54,7 @@ export const FAULTS = {
   },
   // The rest of the district cannot tell this from a frozen node.
   cutOff: {
-    cause: /cannot reach n\d of x\d.*network first/s,
+    cause: /cannot reach n\d of x\d.*(network first|check the network and its host)/s,
     inject: ({ town, k }) => town.network.partition([[`n${k}`]]),
     repair: ({ town }) => town.network.partition([]),
   },
