@@ -22,6 +22,7 @@ import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
 import { reorderArguments } from './options/argument-order.ts';
 import { EXIT_CODE_DESCRIPTIONS, readHelpWidth } from './options/documented-command.ts';
+import { rejectOmittedName } from './options/omitted-name.ts';
 import { warnOfRepeatedOptions } from './options/repeated-options.ts';
 import { rejectWorkbooks } from './options/workbook-arguments.ts';
 
@@ -80,7 +81,10 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
       program.addCommand(command.helpGroup(`${group}:`));
     }
   }
-  return program.hook('preAction', (_, command) => rejectWorkbooks(command)).exitOverride();
+  return program
+    .hook('preAction', (_, command) => rejectWorkbooks(command))
+    .hook('preAction', (_, command) => rejectOmittedName(command))
+    .exitOverride();
 };
 
 /**

@@ -21,6 +21,7 @@ import {
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
+import { rejectFileAsName } from '../options/omitted-name.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';
 import { operatorOptions, parseShortDuration } from '../options/options.ts';
 import {
@@ -149,6 +150,7 @@ const parseRouteArguments = (args: readonly string[], { route }: Options) => {
       'specify an intersection and a signal group, optionally followed by the district file',
     );
   }
+  if (file === undefined) rejectFileAsName('group', group);
   return { route: [{ intersection, group }], file };
 };
 

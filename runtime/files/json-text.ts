@@ -97,6 +97,9 @@ const parseStrictJson = (
   }
 };
 
+/** Synchro, SUMO and OpenStreetMap files, for which a JSON syntax error would mislead. */
+const IMPORTED_EXTENSION = /\.(csv|osm|sumocfg|xml)$/i;
+
 /** Parses the text into a syntax tree. Throws an `OperatorError` for the first syntax error. */
 const parseValidTree = (file: string, text: string, kind: string): Node => {
   const errors: ParseError[] = [];
@@ -105,6 +108,10 @@ const parseValidTree = (file: string, text: string, kind: string): Node => {
   const [first] = errors;
   if (text.trim() === '' || !first)
     throw new OperatorError(`${file} is not a ${kind} file: it is empty`);
+  if (IMPORTED_EXTENSION.test(file)) {
+    const remedy = kind === 'district' ? '; `greenwave import` creates one' : '';
+    throw new OperatorError(`${file} is not a ${kind} file, which is JSON${remedy}`);
+  }
   const position = formatPosition(file, indexLines(text).positionOf(first.offset));
   throw new OperatorError(`${position} is not valid JSON: ${describeSyntaxError(first, text)}`);
 };

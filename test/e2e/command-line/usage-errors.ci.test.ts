@@ -18,6 +18,7 @@ const writeFile = (name: string, text: string): void =>
   writeFileSync(join(sandbox.folder, name), text);
 writeFile('town.json', JSON.stringify(crossroads(2, discoveryPort(3), 'mistaken')));
 writeFile('town.net.xml', '<net/>');
+writeFile('UTDF.CSV', '[Network]\nNetwork Settings\n');
 writeFile('copied.json', '```json\n{}\n```\n');
 mkdirSync(join(sandbox.folder, 'folder'));
 createKeys(join(sandbox.folder, 'town.key'), true);
@@ -30,6 +31,14 @@ test.each([
     'copied.json:1:1 is not valid JSON: the file contains Markdown code fences; remove the lines that begin with ```',
   ],
   ['clear town.json x1', 'Did you mean greenwave clear x1 town.json?'],
+  ['up UTDF.CSV', 'UTDF.CSV is not a district file, which is JSON; `greenwave import` creates one'],
+  ['plan town.net.xml town.json', 'town.net.xml is not a plan file, which is JSON\n'],
+  ['preempt x1 town.json', 'missing <group>; specify it before the district file town.json'],
+  ['priority x1 town.json', 'missing <group>; specify it before the district file town.json'],
+  ['clear town.json', 'missing <intersection>; specify it before the district file town.json'],
+  ['retire town.json', 'missing <ids>; specify it before the district file town.json'],
+  ['acknowledge town.json', 'missing <about>; specify it before the district file town.json'],
+  ['call x1 none.json', 'has no intersection x1'],
   ['plan none.json town.json', 'none.json does not exist\n'],
   ['plan town.json', 'town.json is a district file without plans'],
   ['call x9 walk town.json', 'town.json has no intersection x9; available intersections: x1, x2'],
