@@ -293,7 +293,7 @@ const collectForecasts = (
     .sort((a, b) => (a.node < b.node ? -1 : 1));
 };
 
-/** Lists the nodes that have no leader, and a shorter log than another node of their cluster. */
+/** Lists the nodes that have no leader, and a lower commit index than another node of their cluster. */
 const listStaleNodes = (nodes: readonly NodeStatus[]): string[] =>
   nodes
     .filter(({ leader }) => leader === null)

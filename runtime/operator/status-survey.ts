@@ -8,6 +8,7 @@ import type { Message, Only } from '../../protocol/cluster/event.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
+import type { Port } from '../../transport/transport.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { onStopSignal } from '../io/process-io.ts';
 import {
@@ -45,11 +46,28 @@ export interface SurveyOptions extends KeyOptions, NetworkOptions {
 }
 
 /**
- * Starts listening. The caller sends the request and closes the port. The request makes all nodes
- * announce themselves. It comes from an `observer`, so that they do not add it to their member lists.
+ * Creates the request that makes all nodes announce themselves to `port`. It comes from an
+ * `observer`, so that they do not add it to their member lists.
  */
+export const createSurveyRequest = (
+  { name, timing, discovery }: District,
+  port: Port,
+): Only<Message, 'membership.announce'> => ({
+  type: 'membership.announce',
+  district: name,
+  ...port.address,
+  store: `status-${process.pid}`,
+  phase: 'observer',
+  asks: true,
+  versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
+  contract: contractDigest({ timing, discovery }),
+  term: 0,
+  alarms: true,
+});
+
+/** Starts listening. The caller sends the request and closes the port. */
 export const openSurvey = async (district: District, options: KeyOptions & NetworkOptions) => {
-  const { name, timing, discovery } = district;
+  const { name, discovery } = district;
   const { interface: address, peers } = options;
   const keyring = loadKeyring(name, address, options);
   const listener = new StatusListener(name, keyring);
@@ -57,19 +75,7 @@ export const openSurvey = async (district: District, options: KeyOptions & Netwo
   const port = await transport.open(listener).catch((error: Error) => {
     throw new OperatorError(error.message);
   });
-  const request: Only<Message, 'membership.announce'> = {
-    type: 'membership.announce',
-    district: name,
-    ...port.address,
-    store: `status-${process.pid}`,
-    phase: 'observer',
-    asks: true,
-    versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
-    contract: contractDigest({ timing, discovery }),
-    term: 0,
-    alarms: true,
-  };
-  return { listener, port, keyring, request };
+  return { listener, port, keyring, request: createSurveyRequest(district, port) };
 };
 
 /**

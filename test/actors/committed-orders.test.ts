@@ -1,29 +1,16 @@
 /** Tests which node's log `status` believes about the orders of intersections that it cannot reach. */
 import { expect, test } from 'vitest';
-import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
-import { contractDigest } from '../../protocol/district/timing.ts';
 import { computeStatus } from '../../runtime/operator/district-status.ts';
 import { StatusListener } from '../../runtime/operator/status-listener.ts';
+import { createSurveyRequest } from '../../runtime/operator/status-survey.ts';
 import { startDistrict } from './fault-tolerance.ts';
 import { COMMITTED, darkOrder, type FaultyDistrict } from './faulty-district.ts';
 
 /** Asks as `greenwave status` does, with an announcement. */
 const readOrders = async (town: FaultyDistrict) => {
-  const { name, timing, discovery } = town.district;
-  const listener = new StatusListener(name, undefined);
+  const listener = new StatusListener(town.district.name, undefined);
   const port = await town.network.transport('status').open(listener);
-  listener.sendRequest(port, {
-    type: 'membership.announce',
-    district: name,
-    ...port.address,
-    store: 'status',
-    phase: 'observer',
-    asks: true,
-    versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
-    contract: contractDigest({ timing, discovery }),
-    term: 0,
-    alarms: true,
-  });
+  listener.sendRequest(port, createSurveyRequest(town.district, port));
   await town.advance(3_000);
   return computeStatus(listener.received, town.district).orders;
 };

@@ -10,7 +10,6 @@ import { TokenBucket } from '../../../actors/wire/rate-limit.ts';
 import { formatAuthor } from '../../../protocol/cluster/audit.ts';
 import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
-import { REPORTED_ORDERS_MAX } from '../../../protocol/cluster/messages.ts';
 import { Type } from '../../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../../protocol/schema-check.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
@@ -34,6 +33,7 @@ import {
 } from '../queries.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
 import { CommandExecutor, type CommandReply } from './command-executor.ts';
+import { addCommittedOrders } from './committed-orders.ts';
 
 /** Long-poll timeout, and the maximum number of concurrent long polls. */
 const LONG_POLL_TIMEOUT_MS = 1_000;
@@ -242,16 +242,8 @@ export class OperatorService {
           'node.alarms',
           'node.forecast',
         ] as const;
-        // A local client gets the committed overrides from the leader, to find the pending ones.
-        const committedOrders = observer.state().orders?.slice(0, REPORTED_ORDERS_MAX);
         const messages = this.#events.latestMessages(kinds, realClock.now());
-        const reports = messages.filter(({ type }) => type === 'node.alarms');
-        const carrier = reports.find(({ from }) => from === leader) ?? reports[0];
-        return {
-          messages: messages.map((message) =>
-            message === carrier && committedOrders ? { ...message, committedOrders } : message,
-          ),
-        };
+        return { messages: addCommittedOrders(messages, observer.state().orders, leader) };
       }
       case 'number': {
         const nonce = this.#authoriser.issueNonce(realClock.now());
