@@ -23,6 +23,12 @@ const ROOT = new URL('../..', import.meta.url).pathname;
  */
 const PACKED_BYTES_MAX = 8_500_000;
 
+/**
+ * Only ends a test that hangs. The example's signals need 24 s to reach their second stage, and
+ * about 45 s if a busy host pauses the node or the lamp driver.
+ */
+const WAIT_MS = 120_000;
+
 /** A busy host may pause any program, and a member then says so. */
 const PAUSE_WARNING = /^the process of \S+ was paused for .*\n/gm;
 
@@ -177,7 +183,7 @@ const start = (program: string, home: string, ...args: string[]) => {
     output: () => printed.replace(PAUSE_WARNING, ''),
     wasPaused: () => printed.search(PAUSE_WARNING) >= 0,
     signal: (name: NodeJS.Signals) => child.kill(name),
-    waitForOutput: (text: string) => vi.waitFor(() => expect(printed).toContain(text), 30_000),
+    waitForOutput: (text: string) => vi.waitFor(() => expect(printed).toContain(text), WAIT_MS),
     stop: () => {
       child.kill('SIGTERM');
       return ended;
@@ -250,7 +256,7 @@ test("the README's job moves when its leader is frozen, stopped and killed", asy
       const working = among.filter(({ isWorking }) => isWorking());
       return working.length === 1 && performance.now() > seen.atMs + 3_000 && working[0];
     };
-    return vi.waitUntil(findSettled, 120_000);
+    return vi.waitUntil(findSettled, WAIT_MS);
   };
   const without = (...gone: typeof all) => all.filter((one) => !gone.includes(one));
 
