@@ -26,7 +26,7 @@ import {
   findCorridors,
 } from '../../visualizer/model/time-space/corridor.ts';
 import { computeBands } from '../../visualizer/model/time-space/green-band.ts';
-import type { Polylines } from '../../visualizer/model/time-space/trajectories.ts';
+import type { Polylines } from '../../visualizer/model/time-space/vehicle-line.ts';
 import {
   appendPoint,
   type Point,

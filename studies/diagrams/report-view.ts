@@ -2,8 +2,8 @@
 import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { type Head, layOutIntersections } from '../../simulation/traffic/intersection-layout.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
-import { type Head, layOutIntersections } from '../../visualizer/model/geometry.ts';
 import type { Corridor, CorridorDirection } from '../../visualizer/model/time-space/corridor.ts';
 import { selectCorridor, type TimeSpaceView } from './diagrams.ts';
 

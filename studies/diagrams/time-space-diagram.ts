@@ -7,7 +7,7 @@
 
 import type { LampInterval, TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import type { Corridor, CorridorDirection } from '../../visualizer/model/time-space/corridor.ts';
-import type { Polylines } from '../../visualizer/model/time-space/trajectories.ts';
+import type { Polylines } from '../../visualizer/model/time-space/vehicle-line.ts';
 import {
   box,
   createScale,

@@ -4,8 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { layOutIntersections } from '../../../simulation/traffic/intersection-layout.ts';
 import type { Streets } from '../../../visualizer/model/district-view.ts';
-import { layOutIntersections, toPane } from '../../../visualizer/model/geometry.ts';
+import { toPane } from '../../../visualizer/model/geometry.ts';
 import { createDemoDistrict } from '../../../visualizer/sources/districts.ts';
 import {
   fitCamera,

@@ -4,8 +4,9 @@
  * treated as a separate approach.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { layOutIntersections } from '../../../simulation/traffic/intersection-layout.ts';
 import type { Streets } from '../district-view.ts';
-import { direction, layOutIntersections, type Vector } from '../geometry.ts';
+import { direction, type Vector } from '../geometry.ts';
 import type { TrafficView } from '../traffic-view.ts';
 
 /**

@@ -4,8 +4,8 @@
  */
 import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
-import type { Streets } from '../district-view.ts';
-import { direction, layOutIntersections, type Vector } from '../geometry.ts';
+import { direction, type Vector } from '../../../simulation/traffic/approaches.ts';
+import { layOutIntersections } from '../../../simulation/traffic/intersection-layout.ts';
 
 /**
  * A street counts as straight if its direction changes by no more than a threshold angle. This is
@@ -50,7 +50,13 @@ export interface Corridor {
  * Returns the corridors of a district, sorted by number of intersections and then by length, both
  * descending.
  */
-export const findCorridors = ({ intersections, links }: Streets): Corridor[] => {
+export const findCorridors = ({
+  intersections,
+  links,
+}: {
+  readonly intersections: readonly Intersection[];
+  readonly links: readonly Link[];
+}): Corridor[] => {
   const byId = new Map(intersections.map((one) => [one.id, one]));
   const graph: StreetGraph = { byId, links: indexLinks(byId, links) };
   const found = new Map<string, string[]>();

@@ -8,10 +8,7 @@ import type { History } from '../history.ts';
 import { IncrementalReader } from '../incremental-reader.ts';
 import type { TrafficView } from '../traffic-view.ts';
 import type { Corridor } from './corridor.ts';
-import { appendPoint, type Point, TRAJECTORY_TIMEOUT_MS } from './vehicle-line.ts';
-
-/** One polyline for each vehicle trajectory. */
-export type Polylines = readonly (readonly Point[])[];
+import { appendPoint, type Point, type Polylines, TRAJECTORY_TIMEOUT_MS } from './vehicle-line.ts';
 
 /** Position of a lane in the time-space diagram. */
 interface LanePosition {

@@ -6,6 +6,9 @@ export interface Point {
   readonly m: number;
 }
 
+/** One polyline for each vehicle trajectory. */
+export type Polylines = readonly (readonly Point[])[];
+
 /**
  * If a vehicle's position has not been reported for this long, its next position starts a new
  * trajectory.
