@@ -6,7 +6,7 @@
  * The commands are CommonJS, which Node.js loads about 100 ms faster than ES modules. That saving is
  * noticeable because `greenwave up` starts eight processes.
  */
-import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { defineConfig, type InputOptions, type Plugin } from 'rolldown';
 import {
@@ -38,9 +38,14 @@ for (const folder of ['dist/bin', PACKAGES_FOLDER])
   rmSync(folder, { recursive: true, force: true });
 redirectImports();
 
-// Scripts that import a built checkout by path use the entry file of earlier releases.
-mkdirSync('dist/library', { recursive: true });
-writeFileSync('dist/library/greenwave.js', "export * from '../index.js';\n");
+// The two principal entry points keep their paths, because scripts import a built checkout by path.
+const reExport = (file: string, entryPoint: string) =>
+  writeFileSync(`dist/${file}`, `export * from './library/${entryPoint}.js';\n`);
+reExport('index.js', 'greenwave');
+if (existsSync('dist/library/greenwave.d.ts')) {
+  reExport('index.d.ts', 'greenwave');
+  reExport('cluster.d.ts', 'cluster');
+}
 
 /** Imports the separately built file `target` instead of bundling the source file `source`. */
 const builtSeparately = (source: string, target: string): Plugin => ({
@@ -81,14 +86,14 @@ export default defineConfig([
   },
   // In a browser, `greenwave/compiled` needs no second copy of XState.
   {
-    input: 'simulation/stepper/index.ts',
+    input: 'library/compiled.ts',
     external: PACKAGE,
     checks,
     output: { file: 'dist/compiled.js', comments },
   },
   {
     ...common,
-    input: 'cluster.ts',
+    input: 'library/cluster.ts',
     // The error classes stay those of the main entry point, so that `instanceof` works with either.
     // Only a lamp driver loads `intersection-file`.
     plugins: [

@@ -61,7 +61,8 @@ const NEEDS = [
     need: 'programs',
     paths: [
       'test/{programs,e2e/command-line}/**',
-      'test/{integrations/sumo,studies}/**/*-process.*test.ts',
+      'test/formats/sumo/**/*-process.*test.ts',
+      'test/studies/!(external-controller)/**/*-process.*test.ts',
     ],
     options: { maxWorkers: 2 },
   },
@@ -104,7 +105,10 @@ const NEEDS = [
 const usesOldestXState = process.env['XSTATE'] === 'oldest';
 const alias = [
   // Resolves the `greenwave` import in examples/project without installing the package.
-  { find: 'greenwave', replacement: fileURLToPath(new URL('index.ts', import.meta.url)) },
+  {
+    find: 'greenwave',
+    replacement: fileURLToPath(new URL('library/greenwave.ts', import.meta.url)),
+  },
   ...(usesOldestXState ? [{ find: /^xstate(?=$|\/package)/, replacement: 'xstate-oldest' }] : []),
 ];
 

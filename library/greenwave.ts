@@ -8,147 +8,147 @@
  * and `runNode` throw `ConfigError` for invalid options. Functions that read files or acquire host
  * resources (a store or a socket) throw `OperatorError`.
  *
- * Only the exports of this file and of the other entry points in `package.json` are stable API.
+ * Only the exports of this file and of the other entry points in `../package.json` are stable API.
  */
 
 /// <reference types="node" preserve="true" />
 
 // Run a node with the host's clock, network and disk, or with custom I/O.
 
-export type { Clock, Suspension, WatchSuspension } from './actors/bus/clock.ts';
-export { realClock } from './actors/bus/clock.ts';
-export type { LampHandlers, LampPort, OpenLamps } from './actors/io/lamps.ts';
-export type { OpenSensors, SensorListener, SensorPort } from './actors/io/sensors.ts';
-export type { Batch, Store } from './actors/io/storage.ts';
-export { volatileStore } from './actors/io/storage.ts';
+export type { Clock, Suspension, WatchSuspension } from '../actors/bus/clock.ts';
+export { realClock } from '../actors/bus/clock.ts';
+export type { LampHandlers, LampPort, OpenLamps } from '../actors/io/lamps.ts';
+export type { OpenSensors, SensorListener, SensorPort } from '../actors/io/sensors.ts';
+export type { Batch, Store } from '../actors/io/storage.ts';
+export { volatileStore } from '../actors/io/storage.ts';
 export type {
   GreenwaveNode,
   NodeOptions,
   Reading,
   SurveyOptions,
-} from './actors/node/node-types.ts';
-export type { Answer } from './actors/requests/request-client.ts';
-export type { JoinClusterOptions } from './runtime/cluster-member/join-cluster.ts';
-export { joinCluster } from './runtime/cluster-member/join-cluster.ts';
-export { createNode } from './runtime/create-node.ts';
-export { readDistrict } from './runtime/files/district-file.ts';
-export { OperatorError } from './runtime/files/operator-error.ts';
-export type { ExitReason, RunNodeOptions, RunningNode } from './runtime/host/run-node.ts';
-export { runNode } from './runtime/host/run-node.ts';
-export { newIncarnation, newStoreId } from './runtime/store/level-store.ts';
-export { openLevelStore } from './runtime/store/store-opening.ts';
+} from '../actors/node/node-types.ts';
+export type { Answer } from '../actors/requests/request-client.ts';
+export type { JoinClusterOptions } from '../runtime/cluster-member/join-cluster.ts';
+export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
+export { createNode } from '../runtime/create-node.ts';
+export { readDistrict } from '../runtime/files/district-file.ts';
+export { OperatorError } from '../runtime/files/operator-error.ts';
+export type { ExitReason, RunNodeOptions, RunningNode } from '../runtime/host/run-node.ts';
+export { runNode } from '../runtime/host/run-node.ts';
+export { newIncarnation, newStoreId } from '../runtime/store/level-store.ts';
+export { openLevelStore } from '../runtime/store/store-opening.ts';
 
 // The lamp driver and custom lamp hardware.
 
-export type { Bulb, Bulbs, ExtraBulb, Switch } from './cabinet/hardware/bulbs.ts';
-export { allBulbsOfHead, bulbsOfHead, switchesFor } from './cabinet/hardware/bulbs.ts';
-export { fileHardware } from './cabinet/hardware/file-hardware.ts';
-export type { Hardware } from './cabinet/hardware/hardware.ts';
-export { memoryHardware } from './cabinet/hardware/hardware.ts';
-export { checkHardware } from './cabinet/hardware/lamp-test.ts';
-export { CabinetError, cabinetSocket, sensorSocket } from './cabinet/host/address.ts';
-export type { SocketAddress } from './cabinet/host/local-socket.ts';
-export type { Report } from './cabinet/server.ts';
-export { printLine } from './runtime/io/live-output.ts';
-export type { LampDriverAddress } from './runtime/lamp-driver/lamp-driver-client.ts';
-export { lampsAt } from './runtime/lamp-driver/lamp-driver-client.ts';
-export type { LampsOptions, RunningLamps, Shown } from './runtime/lamp-driver/run-lamp-driver.ts';
-export { runLamps } from './runtime/lamp-driver/run-lamp-driver.ts';
+export type { Bulb, Bulbs, ExtraBulb, Switch } from '../cabinet/hardware/bulbs.ts';
+export { allBulbsOfHead, bulbsOfHead, switchesFor } from '../cabinet/hardware/bulbs.ts';
+export { fileHardware } from '../cabinet/hardware/file-hardware.ts';
+export type { Hardware } from '../cabinet/hardware/hardware.ts';
+export { memoryHardware } from '../cabinet/hardware/hardware.ts';
+export { checkHardware } from '../cabinet/hardware/lamp-test.ts';
+export { CabinetError, cabinetSocket, sensorSocket } from '../cabinet/host/address.ts';
+export type { SocketAddress } from '../cabinet/host/local-socket.ts';
+export type { Report } from '../cabinet/server.ts';
+export { printLine } from '../runtime/io/live-output.ts';
+export type { LampDriverAddress } from '../runtime/lamp-driver/lamp-driver-client.ts';
+export { lampsAt } from '../runtime/lamp-driver/lamp-driver-client.ts';
+export type { LampsOptions, RunningLamps, Shown } from '../runtime/lamp-driver/run-lamp-driver.ts';
+export { runLamps } from '../runtime/lamp-driver/run-lamp-driver.ts';
 
 // Simulation.
 
-export type { DistrictOptions } from './simulation/district/generated-district.ts';
-export { createDistrict } from './simulation/district/generated-district.ts';
-export type { SimulatedNode } from './simulation/district/simulated-node.ts';
-export type { Simulation, SimulationOptions } from './simulation/district/simulation.ts';
-export { createSimulation } from './simulation/district/simulation.ts';
-export type { FaultLevel } from './simulation/scenarios/fault-schedule.ts';
-export type { Outcome, SimulateOptions } from './simulation/scenarios/run-seed.ts';
-export { simulate } from './simulation/scenarios/run-seed.ts';
+export type { DistrictOptions } from '../simulation/district/generated-district.ts';
+export { createDistrict } from '../simulation/district/generated-district.ts';
+export type { SimulatedNode } from '../simulation/district/simulated-node.ts';
+export type { Simulation, SimulationOptions } from '../simulation/district/simulation.ts';
+export { createSimulation } from '../simulation/district/simulation.ts';
+export type { FaultLevel } from '../simulation/scenarios/fault-schedule.ts';
+export type { Outcome, SimulateOptions } from '../simulation/scenarios/run-seed.ts';
+export { simulate } from '../simulation/scenarios/run-seed.ts';
 
 // Compiles any XState machine into a faster transition function.
 
-export { compiled, interpreted } from './simulation/stepper/compiled-machine.ts';
+export { compiled, interpreted } from '../xstate-tools/compiler/compiled-machine.ts';
 
 // The state machines of a node, and their supervisor.
 
-export { contractMachine } from './machines/consensus/contract.ts';
-export { electionMachine } from './machines/consensus/election.ts';
-export { electorateMachine } from './machines/consensus/electorate.ts';
-export { leaseMachine } from './machines/consensus/lease.ts';
-export { progressMachine } from './machines/consensus/progress.ts';
-export { replicaMachine } from './machines/consensus/replica.ts';
-export { timekeeperMachine } from './machines/consensus/timekeeper.ts';
-export { coordinationMachine } from './machines/coordination/coordination.ts';
-export { timetableMachine } from './machines/coordination/timetable.ts';
-export { descriptionMachine } from './machines/description/description.ts';
-export { enrolmentMachine } from './machines/description/enrolment.ts';
-export { reloadMachine } from './machines/description/reload.ts';
-export { startupMachine } from './machines/description/startup.ts';
-export { fallbackMachine } from './machines/fallback/fallback.ts';
-export { incarnationsMachine } from './machines/incarnations.ts';
-export { keysMachine } from './machines/keys/keys.ts';
-export { departureMachine } from './machines/member-lifecycle/departure.ts';
-export { rejoinMachine } from './machines/member-lifecycle/rejoin.ts';
-export { detectorMachine } from './machines/membership/detector.ts';
-export { genesisMachine } from './machines/membership/genesis.ts';
-export { membershipMachine } from './machines/membership/membership.ts';
-export { mergeMachine } from './machines/merge/merge.ts';
-export type { NodeInput } from './machines/node.ts';
-export { concerns as machines, nodeMachine } from './machines/node.ts';
-export { callsMachine } from './machines/orders/calls.ts';
-export { ordersMachine } from './machines/orders/orders.ts';
-export { demandMachine } from './machines/shared-intersection/demand.ts';
-export { holderMachine } from './machines/shared-intersection/holder.ts';
-export { scheduleMachine } from './machines/shared-intersection/schedule.ts';
-export { witnessMachine } from './machines/shared-intersection/witness.ts';
-export { modeMachine } from './machines/signal-control/mode.ts';
-export { phasesMachine } from './machines/signal-control/phases.ts';
-export { timebaseMachine } from './machines/time-base/timebase.ts';
-export { arrivalsMachine } from './machines/vehicle-detection/arrivals.ts';
+export { contractMachine } from '../machines/cluster/consensus/contract.ts';
+export { electionMachine } from '../machines/cluster/consensus/election.ts';
+export { electorateMachine } from '../machines/cluster/consensus/electorate.ts';
+export { leaseMachine } from '../machines/cluster/consensus/lease.ts';
+export { progressMachine } from '../machines/cluster/consensus/progress.ts';
+export { replicaMachine } from '../machines/cluster/consensus/replica.ts';
+export { timekeeperMachine } from '../machines/cluster/consensus/timekeeper.ts';
+export { keysMachine } from '../machines/cluster/keys/keys.ts';
+export { departureMachine } from '../machines/cluster/member-lifecycle/departure.ts';
+export { rejoinMachine } from '../machines/cluster/member-lifecycle/rejoin.ts';
+export { detectorMachine } from '../machines/cluster/membership/detector.ts';
+export { genesisMachine } from '../machines/cluster/membership/genesis.ts';
+export { membershipMachine } from '../machines/cluster/membership/membership.ts';
+export { mergeMachine } from '../machines/cluster/merge/merge.ts';
+export { descriptionMachine } from '../machines/district/description/description.ts';
+export { enrolmentMachine } from '../machines/district/description/enrolment.ts';
+export { reloadMachine } from '../machines/district/description/reload.ts';
+export { startupMachine } from '../machines/district/description/startup.ts';
+export { callsMachine } from '../machines/district/orders/calls.ts';
+export { ordersMachine } from '../machines/district/orders/orders.ts';
+export { timebaseMachine } from '../machines/district/time-base/timebase.ts';
+export { incarnationsMachine } from '../machines/incarnations.ts';
+export type { NodeInput } from '../machines/node.ts';
+export { concerns as machines, nodeMachine } from '../machines/node.ts';
+export { coordinationMachine } from '../machines/signals/coordination/coordination.ts';
+export { timetableMachine } from '../machines/signals/coordination/timetable.ts';
+export { fallbackMachine } from '../machines/signals/fallback/fallback.ts';
+export { demandMachine } from '../machines/signals/shared-intersection/demand.ts';
+export { holderMachine } from '../machines/signals/shared-intersection/holder.ts';
+export { scheduleMachine } from '../machines/signals/shared-intersection/schedule.ts';
+export { witnessMachine } from '../machines/signals/shared-intersection/witness.ts';
+export { modeMachine } from '../machines/signals/signal-control/mode.ts';
+export { phasesMachine } from '../machines/signals/signal-control/phases.ts';
+export { arrivalsMachine } from '../machines/signals/vehicle-detection/arrivals.ts';
 export type {
   Bridge,
   DriverSchedule,
   FallbackCycle,
-} from './protocol/cabinet/lamp-driver-lines.ts';
+} from '../protocol/cabinet/lamp-driver-lines.ts';
 
 // Protocol types, validation and the lamp safety checker.
 
-export type { Problem } from './protocol/assert.ts';
-export { ConfigError } from './protocol/assert.ts';
-export type { Lamp, Lamps } from './protocol/cabinet/lamp.ts';
+export type { Problem } from '../protocol/assert.ts';
+export { ConfigError } from '../protocol/assert.ts';
+export type { Lamp, Lamps } from '../protocol/cabinet/lamp.ts';
 export type {
   LampObservation,
   SafetyChecker,
   SafetyResult,
   SafetyViolation,
-} from './protocol/cabinet/lamp-safety-checker.ts';
-export { createSafetyChecker } from './protocol/cabinet/lamp-safety-checker.ts';
-export type { SensorFrame } from './protocol/cabinet/sensor-readings.ts';
-export type { BusEvent, Emitted, Fact, Message } from './protocol/cluster/event.ts';
-export type { Command, State } from './protocol/cluster/log-commands.ts';
-export { checkDistrict } from './protocol/district/check-district.ts';
-export { checkPlan } from './protocol/district/check-intersection.ts';
+} from '../protocol/cabinet/lamp-safety-checker.ts';
+export { createSafetyChecker } from '../protocol/cabinet/lamp-safety-checker.ts';
+export type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
+export type { BusEvent, Emitted, Fact, Message } from '../protocol/cluster/event.ts';
+export type { Command, State } from '../protocol/cluster/log-commands.ts';
+export { checkDistrict } from '../protocol/district/check-district.ts';
+export { checkPlan } from '../protocol/district/check-intersection.ts';
 export type {
   DistrictFile,
   Group,
   Intersection,
   Link,
   Stage,
-} from './protocol/district/district.ts';
-export type { Plan } from './protocol/district/plan.ts';
-export { intersectionOf } from './protocol/district/queries.ts';
-export type { District } from './protocol/district/resolved-district.ts';
-export type { Discovery, Timing } from './protocol/district/timing.ts';
-export { discoveryDefault, lan } from './protocol/district/timing.ts';
-export type { JournalLine } from './protocol/journal/journal.ts';
-export type { ExpectedChange, GroupForecast } from './protocol/signal-forecast.ts';
+} from '../protocol/district/district.ts';
+export type { Plan } from '../protocol/district/plan.ts';
+export { intersectionOf } from '../protocol/district/queries.ts';
+export type { District } from '../protocol/district/resolved-district.ts';
+export type { Discovery, Timing } from '../protocol/district/timing.ts';
+export { discoveryDefault, lan } from '../protocol/district/timing.ts';
+export type { JournalLine } from '../protocol/journal/journal.ts';
+export type { ExpectedChange, GroupForecast } from '../protocol/signal-forecast.ts';
 
 // Transports.
 
-export type { UdpTcpOptions } from './transport/sockets/udp-tcp.ts';
-export { udpTcp } from './transport/sockets/udp-tcp.ts';
-export type { Address, Handlers, Loss, Origin, Port, Transport } from './transport/transport.ts';
+export type { UdpTcpOptions } from '../transport/sockets/udp-tcp.ts';
+export { udpTcp } from '../transport/sockets/udp-tcp.ts';
+export type { Address, Handlers, Loss, Origin, Port, Transport } from '../transport/transport.ts';
 
 // Deprecated aliases.
 

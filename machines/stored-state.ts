@@ -2,13 +2,13 @@
 
 import type { Voter } from '../protocol/cluster/log-commands.ts';
 import type { ContractState } from '../protocol/cluster/timing-change.ts';
-import type { StoredLog } from './consensus/replica-state.ts';
-import type { StartupRecord } from './description/startup-status.ts';
+import type { StoredLog } from './cluster/consensus/replica-state.ts';
+import type { StoredBallot } from './cluster/membership/genesis-ballot.ts';
+import type { Carried } from './cluster/merge/carried.ts';
+import type { StartupRecord } from './district/description/startup-status.ts';
+import type { StoredCountdowns } from './district/orders/countdowns.ts';
+import type { StoredOrders } from './district/orders/stored-orders.ts';
 import type { Followed } from './followed-commands.ts';
-import type { StoredBallot } from './membership/genesis-ballot.ts';
-import type { Carried } from './merge/carried.ts';
-import type { StoredCountdowns } from './orders/countdowns.ts';
-import type { StoredOrders } from './orders/stored-orders.ts';
 
 /** All state that must survive a node restart. */
 export interface Stored extends StartupRecord {

@@ -26,7 +26,7 @@ export interface AlarmDefinition {
    */
   readonly lifetime: 'incarnation' | 'process' | { readonly quietMs: number };
   /**
-   * The only watcher in `machines/alarms` that may raise and end the alarm, or `host` if no watcher
+   * The only watcher in `machines/district/alarms` that may raise and end the alarm, or `host` if no watcher
    * does. The process reports through `node.alarms` what its node cannot observe, such as a file.
    */
   readonly owner: string;

@@ -4,7 +4,7 @@
  * the address appears.
  */
 import type { Store } from '../actors/io/storage.ts';
-import { recoverDescription } from '../machines/description/description-choice.ts';
+import { recoverDescription } from '../machines/district/description/description-choice.ts';
 import { intersectionOf, nodesOf } from '../protocol/district/queries.ts';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { formatAddresses, isAssigned } from '../transport/host-addresses.ts';

@@ -5,7 +5,7 @@
  */
 import { vi } from 'vitest';
 
-vi.mock(import('../simulation/stepper/compiled-machine.ts'), async (importOriginal) => ({
+vi.mock(import('../xstate-tools/compiler/compiled-machine.ts'), async (importOriginal) => ({
   ...(await importOriginal()),
   compiled: <Machine>(machine: Machine): Machine => machine,
 }));

@@ -13,6 +13,8 @@ interface Layer {
 }
 
 const core = ['protocol', 'machines', 'transport', 'cabinet', 'actors'];
+const nodes = [...core, 'runtime', 'simulation'];
+const features = [...nodes, 'xstate-tools', 'formats', 'gateways', 'studies', 'visualizer'];
 
 export const LAYERS: Record<string, Layer> = {
   protocol: { imports: [], packages: /^typebox(\/|$)/ },
@@ -25,36 +27,41 @@ export const LAYERS: Record<string, Layer> = {
     packages: /^xstate$/,
   },
   runtime: { imports: core },
-  simulation: { imports: core, packages: /^(xstate(\/.*)?|typebox(\/.*)?)$/ },
-  integrations: { imports: [...core, 'runtime', 'simulation'] },
-  visualizer: { imports: [...core, 'runtime', 'simulation', 'integrations', 'districts'] },
-  studies: { imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer'] },
-  cli: { imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer', 'studies'] },
-  tools: {
-    imports: [...core, 'runtime', 'simulation', 'integrations', 'visualizer', 'studies', 'cli'],
-    ports: ['index.ts'],
+  'xstate-tools': { imports: ['protocol', 'machines', 'runtime'] },
+  simulation: {
+    imports: core,
+    ports: ['xstate-tools/compiler/compiled-copies.ts'],
+    packages: /^(xstate(\/.*)?|typebox(\/.*)?)$/,
   },
+  formats: { imports: nodes },
+  gateways: { imports: [...nodes, 'formats'] },
+  studies: { imports: [...nodes, 'formats'], ports: ['gateways/city/split/split-city.ts'] },
+  visualizer: { imports: [...nodes, 'xstate-tools', 'formats', 'gateways', 'districts'] },
+  library: { imports: [...nodes, 'xstate-tools', 'formats', 'studies'] },
+  cli: { imports: features },
+  tools: { imports: [...features, 'library', 'cli'] },
 };
 
-/** The folders and files of other integrations that an integration may import. Default: none. */
-export const INTEGRATION_IMPORTS: Record<string, readonly string[]> = {
-  // Lists the gateways' machines.
-  inspector: ['nats/', 'ntcip/', 'rsmp/'],
-  // Records event logs. The virtual controller takes traffic from SUMO and timing from Synchro.
-  ntcip: ['event-log/', 'sumo/', 'synchro/'],
-  // A run writes event logs, hosts controllers and splits cities. NEMA exports read Synchro files.
-  sumo: ['event-log/', 'external-controller/', 'nats/split/', 'synchro/'],
-  synchro: ['intersection-design/national-flash.ts'],
+/** The folders and files of its siblings that a format or a gateway may import. Default: none. */
+export const SIBLING_IMPORTS: Record<string, readonly string[]> = {
+  // NEMA exports read Synchro files.
+  'formats/sumo': ['formats/import/', 'formats/synchro/'],
+  'formats/synchro': ['formats/import/', 'formats/intersection-design/national-flash.ts'],
+  'formats/intersection-design': ['formats/import/'],
+  'gateways/ntcip': ['gateways/event-recorder/'],
 };
+
+/** The parts of `xstate-tools/` that also run in a browser. */
+export const PORTABLE_XSTATE_TOOLS = /^xstate-tools\/(?!test-generator\/command\/)/;
 
 /** The machines of the cluster layer, which must not depend on the traffic application. */
 export const CLUSTER_MACHINES = [
-  'machines/membership/membership.ts',
-  'machines/membership/detector.ts',
-  'machines/membership/genesis.ts',
-  'machines/consensus/election.ts',
-  'machines/consensus/progress.ts',
-  'machines/keys/keys.ts',
+  'machines/cluster/membership/membership.ts',
+  'machines/cluster/membership/detector.ts',
+  'machines/cluster/membership/genesis.ts',
+  'machines/cluster/consensus/election.ts',
+  'machines/cluster/consensus/progress.ts',
+  'machines/cluster/keys/keys.ts',
 ];
 
 /** These files declare all events, log commands and permissions, including those about traffic. */
@@ -71,4 +78,4 @@ export const EVENT_SCHEMAS = [
  * holds the cluster's timeouts.
  */
 export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|consensus|keys|membership)\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|messages|reason-codes|requests|timing-change))\.ts$)/;
+  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|messages|reason-codes|requests|timing-change))\.ts$)/;

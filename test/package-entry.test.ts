@@ -3,15 +3,15 @@
  * that every export has a doc comment.
  */
 import { readFileSync, statSync } from 'node:fs';
-import { join, normalize } from 'node:path';
+import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import * as library from '../index.ts';
+import * as library from '../library/greenwave.ts';
 import { concerns } from '../machines/node.ts';
 import { createNode } from '../runtime/create-node.ts';
 import { createSimulation } from '../simulation/district/simulation.ts';
 import { ROOT } from './source-text.ts';
 
-const source = readFileSync(join(ROOT, 'index.ts'), 'utf8');
+const source = readFileSync(join(ROOT, 'library/greenwave.ts'), 'utf8');
 const exported = [...source.matchAll(/export (?:type )?\{([^}]+)\} from '([^']+)'/g)].flatMap(
   ([, names = '', from = '']) =>
     names
@@ -19,7 +19,7 @@ const exported = [...source.matchAll(/export (?:type )?\{([^}]+)\} from '([^']+)
       // For a renamed export (`declared as exported`), use the declared name.
       .map((name) => name.trim().replace(/ as \w+$/, ''))
       .filter((name) => name !== '')
-      .map((name) => ({ name, file: normalize(from) })),
+      .map((name) => ({ name, file: join('library', from) })),
 );
 
 describe('the package', () => {

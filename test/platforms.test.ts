@@ -9,8 +9,8 @@ import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { replacePrivateFilesSync } from '../cabinet/host/durable-file.ts';
 import { toEndpoint } from '../cabinet/host/local-socket.ts';
 import { stopChild } from '../cli/up/child-process.ts';
-import { findSumo } from '../integrations/sumo/io/executables.ts';
-import { WarningCollector } from '../integrations/sumo/warnings.ts';
+import { findSumo } from '../formats/sumo/io/executables.ts';
+import { WarningCollector } from '../formats/sumo/warnings.ts';
 import {
   killShellCommand,
   quoteForShell,

@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { startVitest } from 'vitest/node';
 import { selectChangedTests } from './changed-tests.ts';
 import { LAYERS } from './layers.ts';
-import { ROOT, readFolder, readSource } from './source-text.ts';
+import { ROOT, readFolder } from './source-text.ts';
 
 const [revision = 'HEAD'] = process.argv.slice(2);
 const listFiles = (...args: string[]) => {
@@ -22,10 +22,7 @@ const changed = [
   ...listFiles('diff', '-z', '--name-only', '--no-renames', revision, '--'),
   ...listFiles('ls-files', '-z', '--others', '--exclude-standard'),
 ];
-const sources = [
-  ...[...Object.keys(LAYERS), 'test'].flatMap(readFolder),
-  ...['index.ts', 'cluster.ts', 'deprecated.ts'].map((path) => readSource(path, '')),
-];
+const sources = [...Object.keys(LAYERS), 'test'].flatMap(readFolder);
 const tests = selectChangedTests(sources, changed);
 console.log(`Changed files since ${revision}: ${changed.length}. Tests reached: ${tests.length}.`);
 if (tests.length > 0) await startVitest('test', tests, { run: true, project: ['quick:*'] });

@@ -15,8 +15,9 @@ import {
   CLUSTER_IMPORTS,
   CLUSTER_MACHINES,
   EVENT_SCHEMAS,
-  INTEGRATION_IMPORTS,
   LAYERS,
+  PORTABLE_XSTATE_TOOLS,
+  SIBLING_IMPORTS,
 } from './layers.ts';
 import { importsOf, ROOT, readFolder, readSource, type Source } from './source-text.ts';
 
@@ -88,9 +89,7 @@ const tests = readFolder('test');
 const all = [...sources, ...tests];
 const within = (...names: string[]) => sources.filter(({ folder }) => names.includes(folder));
 
-/** Returns true if a file is a subpath entry point of the package, such as `greenwave/sumo`. */
-const isEntryPoint = (path: string): boolean =>
-  /^(integrations\/[^/]+|simulation\/stepper)\/index\.ts$/.test(path);
+const portableTools = sources.filter(({ path }) => PORTABLE_XSTATE_TOOLS.test(path));
 
 const imports = sources.flatMap((source) =>
   importsOf(source).map((one) => ({ ...one, folder: source.folder })),
@@ -123,23 +122,34 @@ describe('the layers', () => {
     expect([...reached].filter((file) => !CLUSTER_IMPORTS.test(file))).toEqual([]);
   });
 
-  test('keep simulations, studies and integrations out of `greenwave/cluster`', () => {
-    const folders = importsOf(readSource('cluster.ts', '')).map(({ to }) => to.split('/')[0]);
+  test('keep simulations, studies and gateways out of `greenwave/cluster`', () => {
+    const folders = importsOf(readSource('library/cluster.ts', '')).map(
+      ({ to }) => to.split('/')[0],
+    );
     expect(new Set(folders)).toEqual(new Set(['protocol', 'runtime']));
   });
 
-  test('have exactly the declared imports between integrations', () => {
+  test('have exactly the declared imports between formats, and between gateways', () => {
     const found = imports.flatMap(({ folder, from, to }) => {
-      if (folder !== 'integrations' || !to.startsWith('integrations/')) return [];
-      const [, name = ''] = from.split('/');
-      const path = to.slice('integrations/'.length);
-      const allowed = INTEGRATION_IMPORTS[name]?.find((prefix) => path.startsWith(prefix));
-      return path.startsWith(`${name}/`) ? [] : [`${name} imports ${allowed ?? path}`];
+      if (!['formats', 'gateways'].includes(folder) || !to.startsWith(`${folder}/`)) return [];
+      const name = from.split('/', 2).join('/');
+      const allowed = SIBLING_IMPORTS[name]?.find((prefix) => to.startsWith(prefix));
+      return to.startsWith(`${name}/`) ? [] : [`${name} imports ${allowed ?? to}`];
     });
-    const declared = Object.entries(INTEGRATION_IMPORTS).flatMap(([name, prefixes]) =>
+    const declared = Object.entries(SIBLING_IMPORTS).flatMap(([name, prefixes]) =>
       prefixes.map((prefix) => `${name} imports ${prefix}`),
     );
     expect(new Set(found)).toEqual(new Set(declared));
+  });
+
+  test('keep the compiler and the search of the test generator free of the host', () => {
+    const forbidden = portableTools
+      .flatMap(importsOf)
+      .filter(({ to, isLocal }) =>
+        isLocal ? to.startsWith('runtime/') : !/^(xstate|typebox)(\/|$)/.test(to),
+      );
+    expect(portableTools.length).toBeGreaterThan(40);
+    expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
   test('that run in a browser import only their listed packages and no Node.js modules', () => {
@@ -150,13 +160,13 @@ describe('the layers', () => {
   });
 
   test('of the web UI import only the listed packages and no Node.js modules', () => {
-    // `server/` serves the web UI, so it runs in Node.js.
-    const runsInNode = (path: string) => path.startsWith('visualizer/server/');
+    // These folders hold servers, so they run in Node.js.
+    const runsInNode = (path: string) => /^visualizer\/(server|inspector)\//.test(path);
     const packages =
       /^(preact(\/hooks)?|@preact\/signals|xstate|elkjs\/.*|d3-(scale|selection|zoom))$/;
     // The page imports files with these parts of the runtime, which must not need Node.js.
     const isPortable = (path: string) =>
-      /^runtime\/(files\/(district-text|json-text|operator-error)|import\/imported-district)\.ts$/.test(
+      /^(runtime\/files\/(district-text|json-text|operator-error)|formats\/import\/imported-district)\.ts$/.test(
         path,
       );
     const inBrowser = imports.filter(
@@ -165,7 +175,7 @@ describe('the layers', () => {
     expect(inBrowser.length).toBeGreaterThan(100);
     const forbidden = inBrowser.filter(({ to, isLocal }) =>
       isLocal
-        ? runsInNode(to) || (to.startsWith('runtime/') && !isPortable(to))
+        ? runsInNode(to) || (/^(runtime|formats\/import)\//.test(to) && !isPortable(to))
         : !packages.test(to),
     );
     const unportable = imports.filter(({ from, to }) => isPortable(from) && to.startsWith('node:'));
@@ -191,11 +201,6 @@ describe('the layers', () => {
     expect(findImportCycle()).toEqual([]);
   });
 
-  test('do not import the entry points of integrations, which are for users of the package', () => {
-    const found = imports.filter(({ to }) => isEntryPoint(to));
-    expect(found.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
-  });
-
   test('have no import cycles between directories, even through type imports', () => {
     // A file in `compatibility/` counts as a part of each file that imports it.
     const isCompatibility = (path: string) => path.includes('/compatibility/');
@@ -213,8 +218,6 @@ describe('the layers', () => {
       });
     const links = new Map<string, Set<string>>();
     for (const { from, to, isLocal } of inlined) {
-      // No source file imports an entry point, so an entry point cannot be part of a cycle.
-      if (isEntryPoint(from)) continue;
       const [here, there] = [dirname(from), dirname(to)];
       if (isLocal && here !== there) links.set(here, (links.get(here) ?? new Set()).add(there));
     }
@@ -248,7 +251,7 @@ describe('the layers', () => {
     );
     // The header of mode.ts gives the reason for this exception.
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([
-      'machines/signal-control/phases-mode.ts imports machines/signal-control/mode.ts',
+      'machines/signals/signal-control/phases-mode.ts imports machines/signals/signal-control/mode.ts',
     ]);
   });
 });
@@ -322,13 +325,13 @@ describe('pure code', () => {
     expect(found.map(({ path }) => path)).toEqual(['machines/node.ts']);
   });
 
-  test('in actors and simulation reads the time only from the injected clock', () => {
-    const found = within('actors', 'simulation').filter(
+  test('in actors, simulation and XState tools reads the time only from the injected clock', () => {
+    const found = [...within('actors', 'simulation'), ...portableTools].filter(
       ({ code, path }) =>
         /\bprocess\./.test(code) ||
         // The test generator replaces `Math.random` while a user's machine runs.
-        (path !== 'simulation/test-generator/fake-globals.ts' && /\bMath\.random/.test(code)) ||
-        (path !== 'simulation/stepper/console-warning.ts' && /\bconsole\./.test(code)) ||
+        (path !== 'xstate-tools/test-generator/fake-globals.ts' && /\bMath\.random/.test(code)) ||
+        (path !== 'xstate-tools/compiler/console-warning.ts' && /\bconsole\./.test(code)) ||
         (path !== 'actors/bus/clock.ts' &&
           /(?<![\w.])(performance\.|setTimeout\(|new Date\b)/.test(code)),
     );
@@ -356,7 +359,6 @@ describe('every file', () => {
 
   test('has a kebab-case name that is not generic', () => {
     const misnamed = all.filter(({ path }) => {
-      if (isEntryPoint(path)) return false;
       const name = basename(path).replace(/((\.ci|\.sweep)?\.test)?\.tsx?$/, '');
       return (
         !/^[a-z0-9]+(-[a-z0-9]+)*$/.test(name) ||

@@ -1,6 +1,6 @@
 /**
- * Runs the watchers of `machines/alarms`: it keeps their states, owns their timers, and applies their
- * changes to the node's list of alarms. It makes no decision of its own.
+ * Runs the watchers of `machines/district/alarms`: it keeps their states, owns their timers, and
+ * applies their changes to the node's list of alarms. It makes no decision of its own.
  */
 import {
   type AnyWatcher,
@@ -9,8 +9,8 @@ import {
   type Observation,
   stepWatcher,
   type WatchedEvent,
-} from '../../machines/alarms/watcher.ts';
-import { watchers } from '../../machines/alarms/watchers.ts';
+} from '../../machines/district/alarms/watcher.ts';
+import { watchers } from '../../machines/district/alarms/watchers.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
 import { createCause } from '../../protocol/alarms.ts';
 import { appendTo } from '../../protocol/collections.ts';

@@ -1,8 +1,8 @@
 /**
  * Answers the machines' requests for the time of day. It reads the host's clock and time zone rules,
- * which machines cannot, and leaves the choice of a time to `machines/time-base/timebase.ts`.
+ * which machines cannot, and leaves the choice of a time to `machines/district/time-base/timebase.ts`.
  */
-import { utcAheadOf } from '../../machines/time-base/local-time.ts';
+import { utcAheadOf } from '../../machines/district/time-base/local-time.ts';
 import type { BusEvent, Fact, FactOf } from '../../protocol/cluster/event.ts';
 import {
   CLOCK_TOLERANCE_MS,

@@ -1,5 +1,5 @@
 /**
- * Collects the hosts' clocks for the vote on majority time (`machines/time-base/majority-time.ts`),
+ * Collects the hosts' clocks for the vote on majority time (`machines/district/time-base/majority-time.ts`),
  * and keeps its result. It is no statechart, because the network actor reads it for single messages.
  */
 import {
@@ -9,7 +9,7 @@ import {
   type MajorityTime,
   readMajorityTime,
   voteOnMajorityTime,
-} from '../../machines/time-base/majority-time.ts';
+} from '../../machines/district/time-base/majority-time.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Clock } from './clock.ts';
 

@@ -1,6 +1,7 @@
 /** Connects the watchers of alarms to a node's bus, and gives them their view of the node. */
-import type { NodeView } from '../../machines/alarms/watcher.ts';
-import type { Context as Membership } from '../../machines/membership/membership.ts';
+
+import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
+import type { NodeView } from '../../machines/district/alarms/watcher.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { AlarmRunner } from '../alarms/alarm-runner.ts';

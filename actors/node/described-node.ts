@@ -4,28 +4,28 @@
  */
 
 import type { ActorRefFrom } from 'xstate';
-import { lastIndexOf, lastTermOf } from '../../machines/consensus/log.ts';
-import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
-import type { descriptionMachine } from '../../machines/description/description.ts';
+import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
+import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
+import { pendingCarried } from '../../machines/cluster/merge/carried.ts';
+import type { descriptionMachine } from '../../machines/district/description/description.ts';
 import {
   type AgreedDescription,
   bindingOf,
   recoverDescription,
   selectDescription,
-} from '../../machines/description/description-choice.ts';
+} from '../../machines/district/description/description-choice.ts';
 import {
   type StartupSnapshot,
   statusOf,
   storeStatusOf,
-} from '../../machines/description/startup.ts';
+} from '../../machines/district/description/startup.ts';
 import {
   buildRollCallAnswer,
   buildStartupAnswer,
-} from '../../machines/description/startup-answer.ts';
-import { hasLog } from '../../machines/description/startup-status.ts';
-import { pendingCarried } from '../../machines/merge/carried.ts';
-import { saveCountdowns } from '../../machines/orders/countdowns.ts';
-import type { Context as Orders } from '../../machines/orders/orders.ts';
+} from '../../machines/district/description/startup-answer.ts';
+import { hasLog } from '../../machines/district/description/startup-status.ts';
+import { saveCountdowns } from '../../machines/district/orders/countdowns.ts';
+import type { Context as Orders } from '../../machines/district/orders/orders.ts';
 import { assert } from '../../protocol/assert.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';

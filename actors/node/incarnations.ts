@@ -3,7 +3,7 @@
  * simulation. The caller provides the disk: it repairs and opens the stores.
  */
 import { type Actor, createActor } from 'xstate';
-import type { AgreedDescription } from '../../machines/description/description-choice.ts';
+import type { AgreedDescription } from '../../machines/district/description/description-choice.ts';
 import {
   type IncarnationsEvent,
   incarnationsMachine,

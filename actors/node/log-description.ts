@@ -1,9 +1,9 @@
 /**
  * The members of an application's cluster describe their log when they announce themselves and when
- * they leave. From that, the others tell whether their cluster is dead (`machines/member-lifecycle/rejoin.ts`).
+ * they leave. From that, the others tell whether their cluster is dead (`machines/cluster/member-lifecycle/rejoin.ts`).
  */
-import { lastIndexOf, lastTermOf } from '../../machines/consensus/log.ts';
-import { type Replica, votersOf } from '../../machines/consensus/replica-state.ts';
+import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
+import { type Replica, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import type { Store } from '../io/storage.ts';
 

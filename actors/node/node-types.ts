@@ -4,9 +4,9 @@ import type { AnyActorLogic, AnyActorRef, InspectionEvent, SnapshotFrom } from '
 import type {
   AgreedDescription,
   DescriptionChoice,
-} from '../../machines/description/description-choice.ts';
+} from '../../machines/district/description/description-choice.ts';
 import type { concerns } from '../../machines/node.ts';
-import type { Forecast } from '../../machines/vehicle-detection/platoon-forecast.ts';
+import type { Forecast } from '../../machines/signals/vehicle-detection/platoon-forecast.ts';
 import type { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { NodeFeature } from '../../protocol/cluster/features.ts';
 import type { DescriptionStatus } from '../../protocol/cluster/intersection-change.ts';

@@ -3,11 +3,14 @@
  * storage, lamps, sensors, network) and the event bus that connects them.
  */
 import { type Actor, createActor } from 'xstate';
-import { lastIndexOf } from '../../machines/consensus/log.ts';
-import { type Replica, tentativeState } from '../../machines/consensus/replica-state.ts';
+import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
+import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Context as Merge } from '../../machines/cluster/merge/merge.ts';
 import { assertDeliveryOrder } from '../../machines/delivery-order.ts';
-import { type StartupSnapshot, storeStatusOf } from '../../machines/description/startup.ts';
-import type { Context as Merge } from '../../machines/merge/merge.ts';
+import {
+  type StartupSnapshot,
+  storeStatusOf,
+} from '../../machines/district/description/startup.ts';
 import {
   concerns,
   isApplicationMember,

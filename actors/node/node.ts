@@ -2,7 +2,7 @@
  * Assembles a node from its parts. The same code runs on a real host, in simulation and in the
  * browser, because the caller provides all I/O: transport, clock, store, lamps and sensors.
  */
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { concerns, type NodeMachines } from '../../machines/node.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
 import { ALL } from '../../protocol/cluster/requests.ts';

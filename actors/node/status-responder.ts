@@ -3,13 +3,13 @@
  * forecasts. The responder is not a state machine, because no control decision depends on it.
  */
 
-import type { Context as Election } from '../../machines/consensus/election-setup.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Context as Election } from '../../machines/cluster/consensus/election-setup.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import {
   type Subscriber,
   withSubscriber,
-} from '../../machines/signal-control/status-subscribers.ts';
-import type { Context as Arrivals } from '../../machines/vehicle-detection/arrivals.ts';
+} from '../../machines/signals/signal-control/status-subscribers.ts';
+import type { Context as Arrivals } from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { REPORTED_ORDERS_MAX } from '../../protocol/cluster/messages.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';

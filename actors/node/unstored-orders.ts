@@ -4,21 +4,21 @@
  * store may lack a flash or dark order that a crew relies on.
  *
  * The overrides are stored with the log position at which they were in force, and the log replaces
- * them when it gets there (`machines/orders/stored-orders.ts`). No entry is added, so Raft's state
+ * them when it gets there (`machines/district/orders/stored-orders.ts`). No entry is added, so Raft's state
  * comes only from the disk. An override from another cluster than the store's has no such position,
  * and nothing could ever end it. The node then keeps running as it is.
  */
-import { termAt } from '../../machines/consensus/log.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
-import type { Context as Startup } from '../../machines/description/startup-state.ts';
+import { termAt } from '../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import { findOrdersAhead } from '../../machines/cluster/merge/carried.ts';
+import type { Context as Startup } from '../../machines/district/description/startup-state.ts';
+import { saveCountdowns } from '../../machines/district/orders/countdowns.ts';
+import type { Context as Orders } from '../../machines/district/orders/orders.ts';
+import { pendingAdded, recoverOrders } from '../../machines/district/orders/stored-orders.ts';
+import type { LogPosition } from '../../machines/district/replicated-state/log-replay.ts';
+import { identifyOrder } from '../../machines/district/replicated-state/order-values.ts';
+import { withSuspended } from '../../machines/district/replicated-state/orders.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
-import { findOrdersAhead } from '../../machines/merge/carried.ts';
-import { saveCountdowns } from '../../machines/orders/countdowns.ts';
-import type { Context as Orders } from '../../machines/orders/orders.ts';
-import { pendingAdded, recoverOrders } from '../../machines/orders/stored-orders.ts';
-import type { LogPosition } from '../../machines/replicated-state/log-replay.ts';
-import { identifyOrder } from '../../machines/replicated-state/order-values.ts';
-import { withSuspended } from '../../machines/replicated-state/orders.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import type { Batch, Store } from '../io/storage.ts';
 import type { GreenwaveNode } from './node-types.ts';

@@ -3,10 +3,10 @@
  * frames themselves are too large to journal. Nothing here affects the lamps.
  */
 
-import { isCallActive } from '../../machines/intersection-model/active-calls.ts';
-import type { Context as Phases } from '../../machines/signal-control/phases.ts';
-import { listHolds } from '../../machines/signal-control/phases-reasons.ts';
-import { crossingSensor } from '../../machines/vehicle-detection/sensor-diagnostics.ts';
+import { isCallActive } from '../../machines/signals/intersection-model/active-calls.ts';
+import type { Context as Phases } from '../../machines/signals/signal-control/phases.ts';
+import { listHolds } from '../../machines/signals/signal-control/phases-reasons.ts';
+import { crossingSensor } from '../../machines/signals/vehicle-detection/sensor-diagnostics.ts';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Reading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';

@@ -1,15 +1,15 @@
 /** Reports the calls that a node counts down. */
-import type { Replica } from '../../machines/consensus/replica-state.ts';
-import type { Context as Calls } from '../../machines/orders/calls.ts';
-import { computeLeftMs } from '../../machines/orders/countdowns.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Context as Calls } from '../../machines/district/orders/calls.ts';
+import { computeLeftMs } from '../../machines/district/orders/countdowns.ts';
 import {
   type CountedCall,
   findPeriod,
   isPreemption,
   kindOf,
-} from '../../machines/orders/counted-calls.ts';
-import { rightOf } from '../../machines/replicated-state/right-of-way.ts';
-import type { Context as Phases } from '../../machines/signal-control/phases-context.ts';
+} from '../../machines/district/orders/counted-calls.ts';
+import { rightOf } from '../../machines/district/replicated-state/right-of-way.ts';
+import type { Context as Phases } from '../../machines/signals/signal-control/phases-context.ts';
 import type { CallStatus } from '../../protocol/cluster/calls.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';
 

@@ -8,7 +8,7 @@
 import {
   type Subscriber,
   withSubscriber,
-} from '../../machines/signal-control/status-subscribers.ts';
+} from '../../machines/signals/signal-control/status-subscribers.ts';
 import type { Clock } from '../bus/clock.ts';
 
 /** Event types that invalidate the previous forecast. */

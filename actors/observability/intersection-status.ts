@@ -1,8 +1,8 @@
 /**
  * Tracks the overrides, lamp states and control mode of a node's intersection, for status reports.
  */
-import { INITIAL_REPORT } from '../../machines/signal-control/mode.ts';
-import type { SensorState } from '../../machines/vehicle-detection/sensor-diagnostics.ts';
+import { INITIAL_REPORT } from '../../machines/signals/signal-control/mode.ts';
+import type { SensorState } from '../../machines/signals/vehicle-detection/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { REPORTED_SENSORS_MAX, SENSOR_CHARS_MAX } from '../../protocol/cluster/messages.ts';

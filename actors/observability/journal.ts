@@ -4,7 +4,7 @@
  * events per transition.
  */
 import type { AnyActorRef } from 'xstate';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import {
   type Fact,
   type FactOf,

@@ -5,20 +5,20 @@
  * The log does not say whether the plan, transit priority or the waiting limit timed a stage, so all
  * three are the rule `schedule`. Every end is a force-off, because there is no vehicle detection.
  */
-import { findFlashOrder } from '../../machines/replicated-state/flash-intervals.ts';
-import { isEmptyInterval, rightOf } from '../../machines/replicated-state/right-of-way.ts';
-import { tailMs } from '../../machines/shared-intersection/grant.ts';
+import { findFlashOrder } from '../../machines/district/replicated-state/flash-intervals.ts';
+import { isEmptyInterval, rightOf } from '../../machines/district/replicated-state/right-of-way.ts';
+import { tailMs } from '../../machines/signals/shared-intersection/grant.ts';
 import {
   matchesInterval,
   ownGroupsOf,
   toLocalSpan,
-} from '../../machines/shared-intersection/granted-greens.ts';
-import type { Context as Leaseholder } from '../../machines/shared-intersection/holder.ts';
+} from '../../machines/signals/shared-intersection/granted-greens.ts';
+import type { Context as Leaseholder } from '../../machines/signals/shared-intersection/holder.ts';
 import {
   listPreemptionCalls,
   selectPreemption,
-} from '../../machines/shared-intersection/preemptions.ts';
-import { findStageOrderRequest } from '../../machines/shared-intersection/requests.ts';
+} from '../../machines/signals/shared-intersection/preemptions.ts';
+import { findStageOrderRequest } from '../../machines/signals/shared-intersection/requests.ts';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Interval } from '../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';

@@ -1,6 +1,6 @@
 /** Describes the end of a node's log for the journal, with the operators' uncommitted commands. */
-import { lastIndexOf } from '../../machines/consensus/log.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import {
   type Command,

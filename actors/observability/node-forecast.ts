@@ -1,18 +1,21 @@
 /** Forecasts a node's signals from the state of its machines. */
 
-import type { Context as Coordination } from '../../machines/coordination/coordination.ts';
-import type { Context as Leaseholder } from '../../machines/shared-intersection/holder.ts';
-import { controllerStateOf, type Context as Phases } from '../../machines/signal-control/phases.ts';
-import { findPlan } from '../../machines/signal-control/stages/splits.ts';
+import type { Context as Coordination } from '../../machines/signals/coordination/coordination.ts';
+import type { Context as Leaseholder } from '../../machines/signals/shared-intersection/holder.ts';
+import {
+  controllerStateOf,
+  type Context as Phases,
+} from '../../machines/signals/signal-control/phases.ts';
+import { findPlan } from '../../machines/signals/signal-control/stages/splits.ts';
 import {
   forecastGrantedChanges,
   forecastGrantedStates,
-} from '../../machines/signal-forecast/granted-changes.ts';
+} from '../../machines/signals/signal-forecast/granted-changes.ts';
 import {
   forecastSignals,
   toRelativeChanges,
-} from '../../machines/signal-forecast/signal-forecast.ts';
-import { forecastStates } from '../../machines/signal-forecast/state-forecast.ts';
+} from '../../machines/signals/signal-forecast/signal-forecast.ts';
+import { forecastStates } from '../../machines/signals/signal-forecast/state-forecast.ts';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { StateForecast } from '../../protocol/cabinet/state-forecast.ts';
 import { isShared } from '../../protocol/district/queries.ts';

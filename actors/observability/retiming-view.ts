@@ -1,5 +1,5 @@
 /** Reads from a leader's machines which intersections it does not retime, for status and studies. */
-import { listRetimingExclusions } from '../../machines/coordination/plan-selection.ts';
+import { listRetimingExclusions } from '../../machines/signals/coordination/plan-selection.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';
 

@@ -1,10 +1,14 @@
 /** Reads the roster and the live nodes from a node's machines, for alarms and status reports. */
 
-import type { RosterView } from '../../machines/alarms/watcher.ts';
+import type { Context as Electorate } from '../../machines/cluster/consensus/electorate.ts';
+import {
+  type Replica,
+  tentativeState,
+  votersOf,
+} from '../../machines/cluster/consensus/replica-state.ts';
+import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import type { Context as Electorate } from '../../machines/consensus/electorate.ts';
-import { type Replica, tentativeState, votersOf } from '../../machines/consensus/replica-state.ts';
-import type { Context as Membership } from '../../machines/membership/membership.ts';
+import type { RosterView } from '../../machines/district/alarms/watcher.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { listOutdatedMembers } from '../../protocol/cluster/roster.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';

@@ -1,5 +1,5 @@
 /** Reads the preemption that a node's stage controller serves, for the reports to operators. */
-import type { Context as Phases } from '../../machines/signal-control/phases.ts';
+import type { Context as Phases } from '../../machines/signals/signal-control/phases.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';
 
 export const readServedPreemption = (

@@ -1,6 +1,7 @@
 /** Reads from a node's machines where its time of day comes from, for status and gateways. */
-import type { Context as Timetable } from '../../machines/coordination/timetable.ts';
-import type { Context as Timebase } from '../../machines/time-base/timebase.ts';
+
+import type { Context as Timebase } from '../../machines/district/time-base/timebase.ts';
+import type { Context as Timetable } from '../../machines/signals/coordination/timetable.ts';
 import { listLacking } from '../../protocol/cluster/features.ts';
 import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';

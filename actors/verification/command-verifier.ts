@@ -20,16 +20,16 @@
  * times, so their states would differ.
  */
 
-import type { Findings } from '../../machines/alarms/watcher.ts';
-import { replayLog } from '../../machines/consensus/stored-log.ts';
-import type { AgreedDescription } from '../../machines/description/description-choice.ts';
+import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
+import { findOrdersAhead } from '../../machines/cluster/merge/carried.ts';
+import type { Findings } from '../../machines/district/alarms/watcher.ts';
+import type { AgreedDescription } from '../../machines/district/description/description-choice.ts';
+import { type Backlog, isStillInForce } from '../../machines/district/orders/missed-orders.ts';
+import type { StoredOrders } from '../../machines/district/orders/stored-orders.ts';
+import { isSuperseded } from '../../machines/district/replicated-state/log-replay.ts';
+import { isLampOrder, withOrders } from '../../machines/district/replicated-state/orders.ts';
+import type { Snapshot } from '../../machines/district/replicated-state/snapshot.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
-import { findOrdersAhead } from '../../machines/merge/carried.ts';
-import { type Backlog, isStillInForce } from '../../machines/orders/missed-orders.ts';
-import type { StoredOrders } from '../../machines/orders/stored-orders.ts';
-import { isSuperseded } from '../../machines/replicated-state/log-replay.ts';
-import { isLampOrder, withOrders } from '../../machines/replicated-state/orders.ts';
-import type { Snapshot } from '../../machines/replicated-state/snapshot.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import type { BusEvent, Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import { type Command, commandSchema, type State } from '../../protocol/cluster/log-commands.ts';

@@ -7,13 +7,13 @@ import {
   bindingOf,
   findAssignment,
   isConfirmedIn,
-} from '../../machines/description/description-choice.ts';
-import type { Followed, FollowedDescription } from '../../machines/followed-commands.ts';
+} from '../../machines/district/description/description-choice.ts';
 import {
   endDispute,
   isUndecided,
   keptDescriptionOf,
-} from '../../machines/replicated-state/merges.ts';
+} from '../../machines/district/replicated-state/merges.ts';
+import type { Followed, FollowedDescription } from '../../machines/followed-commands.ts';
 import { hasSameNodes } from '../../protocol/change/wiring.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Command, Member, State, Voter } from '../../protocol/cluster/log-commands.ts';

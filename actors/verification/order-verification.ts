@@ -1,13 +1,18 @@
 /** Decides which orders a cabinet follows. Pure helper functions for `command-verifier.ts`. */
-import type { Followed, FollowedOrder } from '../../machines/followed-commands.ts';
+
 import {
   identifyOrder,
   selectOrder,
   stopsSignals,
   toOrder,
-} from '../../machines/replicated-state/order-values.ts';
-import { isLampOrder, replaces, withSuspended } from '../../machines/replicated-state/orders.ts';
-import { hasEnded, toValues } from '../../machines/replicated-state/register-values.ts';
+} from '../../machines/district/replicated-state/order-values.ts';
+import {
+  isLampOrder,
+  replaces,
+  withSuspended,
+} from '../../machines/district/replicated-state/orders.ts';
+import { hasEnded, toValues } from '../../machines/district/replicated-state/register-values.ts';
+import type { Followed, FollowedOrder } from '../../machines/followed-commands.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, targetsOf } from '../../protocol/cluster/orders.ts';
 import { digestOf } from '../../protocol/digest.ts';

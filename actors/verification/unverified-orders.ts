@@ -6,9 +6,10 @@
  * cannot verify. A cabinet without one cannot tell a forged order from one that it followed before
  * it lost its store, and whose key has been revoked since.
  */
+
+import { digestOrder } from '../../machines/district/orders/missed-orders.ts';
+import { isLampOrder } from '../../machines/district/replicated-state/orders.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
-import { digestOrder } from '../../machines/orders/missed-orders.ts';
-import { isLampOrder } from '../../machines/replicated-state/orders.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';
 
 /** Maximum number of unverified orders that a cabinet remembers. */

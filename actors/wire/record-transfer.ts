@@ -1,5 +1,5 @@
 /**
- * Moves key records between two processes. `machines/keys/keys.ts` decides when. Each side lists
+ * Moves key records between two processes. `machines/cluster/keys/keys.ts` decides when. Each side lists
  * the records that it has, and the other sends the rest.
  */
 import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';

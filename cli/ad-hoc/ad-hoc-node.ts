@@ -34,7 +34,7 @@ interface OutputOptions {
   readonly crashes?: string;
 }
 
-/** The wording is part of the protocol (`machines/description/enrolment.ts`). */
+/** The wording is part of the protocol (`machines/district/description/enrolment.ts`). */
 const isRetiredRejection = (reason: string) => /^district\.admit: \S+ was retired/.test(reason);
 
 const isHidden = (line: JournalLine): boolean => {

@@ -1,6 +1,6 @@
 /** Formats what an ad hoc node knows about its cluster. */
 import pc from 'picocolors';
-import type { ClusterView } from '../../machines/member-lifecycle/departure.ts';
+import type { ClusterView } from '../../machines/cluster/member-lifecycle/departure.ts';
 import { countToleratedFailures, type VoterStatus } from '../../protocol/quorum-status.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 

@@ -3,7 +3,7 @@
  * alarm is active records the operator's name until the alarm clears.
  */
 
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { formatNames } from '../../protocol/alarm-rows.ts';
 import { toAuditName } from '../../protocol/cluster/audit.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';

@@ -5,17 +5,20 @@
  */
 
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import { BASELINE_CONTROLS, isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
-import type { DetectionSpec } from '../../integrations/sumo/detection/detection-spec.ts';
-import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { DRIVE_CONTROLS } from '../../integrations/sumo/drive/request-options.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
-import { findScenarios, generateScenarios } from '../../studies/benchmark/scenario-files.ts';
 import { computeMeans } from '../../studies/comparison/means.ts';
 import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
 import type { AnyControl } from '../../studies/comparison/study-run.ts';
+import type { DetectionSpec } from '../../studies/drive/detection/detection-spec.ts';
+import { DRIVE_DEFAULTS } from '../../studies/drive/drive-options.ts';
+import { DRIVE_CONTROLS } from '../../studies/drive/request-options.ts';
+import {
+  BASELINE_CONTROLS,
+  isBaselineControl,
+} from '../../studies/drive/simulator/baseline-programs.ts';
+import { findScenarios, generateScenarios } from '../../studies/random-towns/scenario-files.ts';
 import { runReportedStudy } from '../../studies/runner/reported-study.ts';
 import type { Configuration } from '../../studies/runner/run-study.ts';
 import { formatStudyTables } from '../../studies/runner/study-table.ts';

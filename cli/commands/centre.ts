@@ -5,11 +5,11 @@
  */
 
 import pc from 'picocolors';
-import { CityState } from '../../integrations/nats/centre/city-state.ts';
-import { CityStream } from '../../integrations/nats/centre/city-stream.ts';
-import { readPlacesFile } from '../../integrations/nats/centre/places-file.ts';
-import { type CentreLine, runCentre } from '../../integrations/nats/centre/run-centre.ts';
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import { CityState } from '../../gateways/city/centre/city-state.ts';
+import { CityStream } from '../../gateways/city/centre/city-stream.ts';
+import { readPlacesFile } from '../../gateways/city/centre/places-file.ts';
+import { type CentreLine, runCentre } from '../../gateways/city/centre/run-centre.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';

@@ -5,9 +5,9 @@
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { InvalidArgumentError } from 'commander';
-import { type Corridor, listMembers } from '../../integrations/nats/setup/city-members.ts';
-import { writeCityConfig } from '../../integrations/nats/setup/config-folder.ts';
-import { type CityPlan, listHubOptions } from '../../integrations/nats/setup/server-config.ts';
+import { type Corridor, listMembers } from '../../gateways/city/setup/city-members.ts';
+import { writeCityConfig } from '../../gateways/city/setup/config-folder.ts';
+import { type CityPlan, listHubOptions } from '../../gateways/city/setup/server-config.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';

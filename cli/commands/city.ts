@@ -6,11 +6,11 @@
  */
 
 import pc from 'picocolors';
-import { eventLogFolder } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
-import { CabinetLogReader } from '../../integrations/event-log/files/cabinet-log-reader.ts';
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
-import { BOUND_MS_MAX } from '../../integrations/nats/corridor/time-reference.ts';
-import { runGateway } from '../../integrations/nats/gateway/run-gateway.ts';
+import { CabinetLogReader } from '../../formats/event-log/files/cabinet-log-reader.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
+import { BOUND_MS_MAX } from '../../gateways/city/corridor/time-reference.ts';
+import { runGateway } from '../../gateways/city/gateway/run-gateway.ts';
+import { eventLogFolder } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';

@@ -1,8 +1,8 @@
 /** `greenwave definition`: prints a machine in the form that Stately's editor imports. */
 
-import { machinesByName } from '../../integrations/inspector/machines.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
+import { machinesByName } from '../../visualizer/inspector/machines.ts';
 import {
   formatDefinition,
   toDefinition,

@@ -5,21 +5,13 @@
  */
 import { basename } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
-import {
-  DRIVE_DEFAULTS,
-  type DriveOptions,
-  SEED_MAX,
-} from '../../integrations/sumo/drive/drive-options.ts';
-import { type DriveSetup, drive } from '../../integrations/sumo/drive/drive-run.ts';
-import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
-import { DRIVE_CONTROLS } from '../../integrations/sumo/drive/request-options.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
+import type { ImportWarning } from '../../formats/import/import-result.ts';
+import { formatImportWarnings } from '../../formats/import/import-warnings.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { formatSumoWarning } from '../../formats/sumo/warnings.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import type { ImportWarning } from '../../runtime/import/import-result.ts';
-import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
@@ -32,6 +24,10 @@ import {
   drawDiagrams,
   selectCorridor,
 } from '../../studies/diagrams/diagrams.ts';
+import { DRIVE_DEFAULTS, type DriveOptions, SEED_MAX } from '../../studies/drive/drive-options.ts';
+import { type DriveSetup, drive } from '../../studies/drive/drive-run.ts';
+import { prepareDrive } from '../../studies/drive/drive-setup.ts';
+import { DRIVE_CONTROLS } from '../../studies/drive/request-options.ts';
 import { runDriveStudy } from '../../studies/runner/drive-study.ts';
 import {
   asFiledOption,

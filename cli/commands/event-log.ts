@@ -6,16 +6,13 @@
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { Option } from 'commander';
-import { eventLogFolder } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
-import { writeEconolite } from '../../integrations/event-log/cabinet/econolite-files.ts';
-import {
-  type CabinetLog,
-  openCabinetLog,
-} from '../../integrations/event-log/cabinet/read-cabinet-log.ts';
-import { serveEventLog } from '../../integrations/event-log/cabinet/serve-event-log.ts';
-import { parseTimestamp } from '../../integrations/event-log/formats/timestamp-text.ts';
-import { CSV_HEADER, formatEventsCsv } from '../../integrations/event-log/writing/csv-text.ts';
-import { formatDetectorsCsv } from '../../integrations/event-log/writing/detectors-text.ts';
+import { parseTimestamp } from '../../formats/event-log/formats/timestamp-text.ts';
+import { CSV_HEADER, formatEventsCsv } from '../../formats/event-log/writing/csv-text.ts';
+import { formatDetectorsCsv } from '../../formats/event-log/writing/detectors-text.ts';
+import { eventLogFolder } from '../../gateways/event-recorder/cabinet-recorders.ts';
+import { writeEconolite } from '../../gateways/event-recorder/econolite-files.ts';
+import { type CabinetLog, openCabinetLog } from '../../gateways/event-recorder/read-cabinet-log.ts';
+import { serveEventLog } from '../../gateways/event-recorder/serve-event-log.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';

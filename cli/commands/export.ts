@@ -3,15 +3,15 @@
  * format has its own option and its own module.
  */
 import { Option } from 'commander';
-import { exportGeojson } from '../../integrations/geojson/export-geojson.ts';
-import { exportSumo } from '../../integrations/sumo/export/export-sumo.ts';
+import { exportGeojson } from '../../formats/geojson/export-geojson.ts';
+import type { Warning } from '../../formats/import/imported-district.ts';
+import { exportSumo } from '../../formats/sumo/export/export-sumo.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import type { Warning } from '../../runtime/import/imported-district.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -67,15 +67,15 @@ export const exportCommand: DocumentedCommand = new DocumentedCommand('export')
     examples: [
       {
         does: 'Export the signal programs of a district for a SUMO network',
-        run: `greenwave import test/integrations/sumo/two-lights.net.xml -o two-lights.json
-greenwave export two-lights.json --sumo test/integrations/sumo/two-lights.net.xml -o programs.add.xml`,
+        run: `greenwave import test/formats/sumo/two-lights.net.xml -o two-lights.json
+greenwave export two-lights.json --sumo test/formats/sumo/two-lights.net.xml -o programs.add.xml`,
         prints: `…
 two-lights: 2 programs, 0 warnings, written to programs.add.xml`,
       },
       {
         does: 'Export actuated SUMO programs that match the controllers in a Synchro file',
-        run: `greenwave import test/integrations/synchro/main-street.csv -o main-street.json
-greenwave export main-street.json --sumo test/integrations/sumo/export/main-street.net.xml --nema test/integrations/synchro/main-street.csv -o nema.add.xml`,
+        run: `greenwave import test/formats/synchro/main-street.csv -o main-street.json
+greenwave export main-street.json --sumo test/formats/sumo/export/main-street.net.xml --nema test/formats/synchro/main-street.csv -o nema.add.xml`,
         prints: `…
 main-street: 2 programs, 0 warnings, written to nema.add.xml`,
       },

@@ -3,16 +3,16 @@
  * each statechart. Accepts Greenwave's own machines and machines exported by any module.
  */
 
-import { createProgressPrinter } from '../../integrations/generated-tests/progress.ts';
-import {
-  generateTests,
-  isCoverageComplete,
-} from '../../integrations/generated-tests/test-files.ts';
 import { assertUpToDate, writeFiles } from '../../runtime/files/generated-files.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
+import { createProgressPrinter } from '../../xstate-tools/test-generator/command/progress.ts';
+import {
+  generateTests,
+  isCoverageComplete,
+} from '../../xstate-tools/test-generator/command/test-files.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
 import { formatCoverageTable, toCoverageLines } from '../output/coverage-text.ts';

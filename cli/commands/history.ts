@@ -1,6 +1,6 @@
 /** `greenwave history`: lists the most recent operator commands and who gave them. */
 
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';

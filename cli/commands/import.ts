@@ -5,18 +5,20 @@
  */
 
 import { Option } from 'commander';
+import { type ImportResult, isCity, toImportWarning } from '../../formats/import/import-result.ts';
+import { addMainStreetPriority } from '../../formats/import/main-street-priority.ts';
 import {
   IMPORT_RANGES,
   importSumo,
   type SumoImportOptions,
-} from '../../integrations/sumo/import/import-sumo.ts';
+} from '../../formats/sumo/import/import-sumo.ts';
 import {
   assertPlanOptions,
   importSynchro,
   isUtdfFile,
   notUtdfError,
   type SynchroImportOptions,
-} from '../../integrations/synchro/import/import-synchro.ts';
+} from '../../formats/synchro/import/import-synchro.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import {
   DRIVING_SIDES,
@@ -35,8 +37,6 @@ import {
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
-import { type ImportResult, isCity, toImportWarning } from '../../runtime/import/import-result.ts';
-import { addMainStreetPriority } from '../../runtime/import/main-street-priority.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
 import {
   mainStreetPriorityOption,
@@ -127,7 +127,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
     examples: [
       {
         does: 'Import a network of two intersections',
-        run: 'greenwave import test/integrations/sumo/two-lights.net.xml -o two-lights.json',
+        run: 'greenwave import test/formats/sumo/two-lights.net.xml -o two-lights.json',
         prints: `…
 two-lights: 2 intersections, 2 links, 1 warning, written to two-lights.json`,
       },

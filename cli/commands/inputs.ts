@@ -1,8 +1,8 @@
 /** `greenwave inputs`: connects detectors, push buttons and preemption contacts to a node. */
 import { Option } from 'commander';
 import { sensorSocket } from '../../cabinet/host/address.ts';
-import { runInputs } from '../../integrations/inputs/run-inputs.ts';
-import { readWiring } from '../../integrations/inputs/wiring/read-wiring.ts';
+import { runInputs } from '../../gateways/inputs/run-inputs.ts';
+import { readWiring } from '../../gateways/inputs/wiring/read-wiring.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';

@@ -4,14 +4,14 @@
  */
 
 import { Option } from 'commander';
-import type { Selection } from '../../integrations/inspector/local-nodes.ts';
-import { HOSTED_INSPECTOR } from '../../integrations/inspector/page.ts';
-import type { InspectorEvent } from '../../integrations/inspector/server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { listFeedSockets } from '../../runtime/live-feed/feed-address.ts';
+import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
+import { HOSTED_INSPECTOR } from '../../visualizer/inspector/page.ts';
+import type { InspectorEvent } from '../../visualizer/inspector/server.ts';
 import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { assertMachines, machinesOption, nodesOption } from '../options/inspector-selection.ts';

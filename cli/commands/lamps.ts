@@ -8,10 +8,7 @@
 import { Option } from 'commander';
 import pc from 'picocolors';
 import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
-import {
-  eventLogFolder,
-  recordLamps,
-} from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
+import { eventLogFolder, recordLamps } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';

@@ -5,16 +5,16 @@
  */
 import { setFlagsFromString } from 'node:v8';
 import { InvalidArgumentError, Option } from 'commander';
+import { parseDuration } from '../../protocol/time-span.ts';
+import { printError } from '../../runtime/io/live-output.ts';
+import { createPrinter } from '../../runtime/io/process-io.ts';
 import {
   BIN_MINUTES,
   BIN_MINUTES_DEFAULT,
   computeMeasureBatches,
   MEASURE_NAMES,
-} from '../../integrations/event-log/measures/compute-measures.ts';
-import type { MeasureInfo, MeasureName } from '../../integrations/event-log/measures/measure.ts';
-import { parseDuration } from '../../protocol/time-span.ts';
-import { printError } from '../../runtime/io/live-output.ts';
-import { createPrinter } from '../../runtime/io/process-io.ts';
+} from '../../studies/measures/compute-measures.ts';
+import type { MeasureInfo, MeasureName } from '../../studies/measures/measure.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   createBufferedWriter,

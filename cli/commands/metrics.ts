@@ -4,7 +4,7 @@
  * port or wait for a scraper.
  */
 
-import { serveMetrics } from '../../integrations/prometheus/metrics-server.ts';
+import { serveMetrics } from '../../gateways/prometheus/metrics-server.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';

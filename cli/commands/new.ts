@@ -4,9 +4,9 @@
  */
 import { existsSync } from 'node:fs';
 import { Option } from 'commander';
-import type { Description } from '../../integrations/intersection-design/description.ts';
-import { designIntersection, type Names } from '../../integrations/intersection-design/design.ts';
-import { LAYOUTS } from '../../integrations/intersection-design/site.ts';
+import type { Description } from '../../formats/intersection-design/description.ts';
+import { designIntersection, type Names } from '../../formats/intersection-design/design.ts';
+import { LAYOUTS } from '../../formats/intersection-design/site.ts';
 import { relativeSchemaPath, withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';

@@ -4,10 +4,7 @@ import { Option } from 'commander';
 import pc from 'picocolors';
 import type { Store } from '../../actors/io/storage.ts';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
-import {
-  eventLogFolder,
-  recordNode,
-} from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
+import { eventLogFolder, recordNode } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import type { LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf, isShared, nodesOf } from '../../protocol/district/queries.ts';

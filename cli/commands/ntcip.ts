@@ -2,19 +2,19 @@
 import { existsSync } from 'node:fs';
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { eventLogFolder } from '../../integrations/event-log/cabinet/cabinet-recorders.ts';
-import type { Configuration } from '../../integrations/ntcip/controller/configuration.ts';
-import { createPhaseMap, findMismatches } from '../../integrations/ntcip/controller/phase-map.ts';
+import { eventLogFolder } from '../../gateways/event-recorder/cabinet-recorders.ts';
+import type { Configuration } from '../../gateways/ntcip/controller/configuration.ts';
+import { createPhaseMap, findMismatches } from '../../gateways/ntcip/controller/phase-map.ts';
 import {
   type CredentialOptions,
   formatEndpoint,
   parseEndpoint,
   readCredentials,
-} from '../../integrations/ntcip/controller/snmp-settings.ts';
-import { type Contact, contactController } from '../../integrations/ntcip/first-contact.ts';
-import { buildTimingDistrict } from '../../integrations/ntcip/monitoring/timing-district.ts';
-import { runNtcip } from '../../integrations/ntcip/run-ntcip.ts';
-import { findSteeringProblems } from '../../integrations/ntcip/steering-check.ts';
+} from '../../gateways/ntcip/controller/snmp-settings.ts';
+import { type Contact, contactController } from '../../gateways/ntcip/first-contact.ts';
+import { buildTimingDistrict } from '../../gateways/ntcip/monitoring/timing-district.ts';
+import { runNtcip } from '../../gateways/ntcip/run-ntcip.ts';
+import { findSteeringProblems } from '../../gateways/ntcip/steering-check.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';

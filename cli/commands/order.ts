@@ -3,7 +3,7 @@
  * control, fixed-time control, and forced sensors and inputs.
  */
 
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { listCalls } from '../../protocol/cluster/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle } from '../../protocol/obstacle.ts';

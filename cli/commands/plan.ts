@@ -4,9 +4,9 @@
  * it. With `--automatic`, returns the district to automatic plan selection.
  */
 
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
-import type { PlanChanges } from '../../machines/coordination/plan-changes.ts';
-import { deriveFrom } from '../../machines/replicated-state/derived-commands.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
+import { deriveFrom } from '../../machines/district/replicated-state/derived-commands.ts';
+import type { PlanChanges } from '../../machines/signals/coordination/plan-changes.ts';
 import { problemsError, readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';

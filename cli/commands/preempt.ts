@@ -4,7 +4,7 @@
  * the cabinet's preemption input, which does not require consensus.
  */
 
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';

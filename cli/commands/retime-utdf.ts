@@ -1,16 +1,21 @@
 /** The part of `greenwave retime` that starts from a Synchro file. */
 import { statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
-import { formatMinute } from '../../integrations/synchro/counts/peak-hour.ts';
+import {
+  defaultDistrictName,
+  isCity,
+  withImportErrors,
+} from '../../formats/import/import-result.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
+import { formatMinute } from '../../formats/synchro/counts/peak-hour.ts';
 import {
   readSynchroInput,
   type SynchroInputOptions,
   withStudyErrors,
-} from '../../integrations/synchro/synchro-input.ts';
-import { SynchroError } from '../../integrations/synchro/utdf/tables.ts';
-import { encodeLike } from '../../integrations/synchro/utdf/utdf-text.ts';
-import { writeVolumes } from '../../integrations/synchro/volume-writer.ts';
+} from '../../formats/synchro/synchro-input.ts';
+import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
+import { encodeLike } from '../../formats/synchro/utdf/utdf-text.ts';
+import { writeVolumes } from '../../formats/synchro/volume-writer.ts';
 import {
   relativeSchemaPath,
   withWriteErrors,
@@ -19,23 +24,18 @@ import {
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import {
-  defaultDistrictName,
-  isCity,
-  withImportErrors,
-} from '../../runtime/import/import-result.ts';
-import { buildAnalysisSheet } from '../../studies/capacity/output/analysis-sheet.ts';
-import { renderUtdfReport } from '../../studies/capacity/output/report.ts';
-import { buildControllerSheet } from '../../studies/capacity/output/sheets.ts';
-import { summariseUtdfRetiming } from '../../studies/capacity/output/summary.ts';
-import { type RetimingOptions, retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
+import { buildAnalysisSheet } from '../../studies/retime-synchro/output/analysis-sheet.ts';
+import { renderUtdfReport } from '../../studies/retime-synchro/output/report.ts';
+import { buildControllerSheet } from '../../studies/retime-synchro/output/sheets.ts';
+import { summariseUtdfRetiming } from '../../studies/retime-synchro/output/summary.ts';
+import { type RetimingOptions, retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
 import {
   type Timings,
   type VerificationOptions,
   verifyInSumo,
-} from '../../studies/corridor/verification.ts';
-import { describeVerification } from '../../studies/corridor/verification-text.ts';
-import type { CycleRange } from '../../studies/retime/timing.ts';
+} from '../../studies/scenario/verification.ts';
+import { describeVerification } from '../../studies/scenario/verification-text.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import { printOutput } from '../output/result.ts';
 import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';

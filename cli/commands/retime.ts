@@ -6,12 +6,12 @@
 import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
-import { isVolumeFile } from '../../integrations/synchro/counts/volume-file.ts';
-import { isUtdfFile } from '../../integrations/synchro/import/import-synchro.ts';
+import { defaultDistrictName, isCity } from '../../formats/import/import-result.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
+import { isVolumeFile } from '../../formats/synchro/counts/volume-file.ts';
+import { isUtdfFile } from '../../formats/synchro/import/import-synchro.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import {
@@ -23,11 +23,10 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { readFirstChunk } from '../../runtime/files/text-stream.ts';
-import { defaultDistrictName, isCity } from '../../runtime/import/import-result.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
-import { CYCLE_S_MAX } from '../../studies/capacity/search/cycle-search.ts';
+import { DRIVE_DEFAULTS } from '../../studies/drive/drive-options.ts';
 import { writeReport } from '../../studies/report/report.ts';
 import { buildRetimingStudy, DIAGRAM_RUNS } from '../../studies/report/retime-report.ts';
 import {
@@ -35,9 +34,10 @@ import {
   type RetimeProgress,
   type Retiming,
   retime,
-} from '../../studies/retime/retime.ts';
-import type { CycleRange } from '../../studies/retime/timing.ts';
-import { buildTimingSheet } from '../../studies/retime/timing-sheet.ts';
+} from '../../studies/retime-sumo/retime.ts';
+import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
+import { buildTimingSheet } from '../../studies/retime-sumo/timing-sheet.ts';
+import { CYCLE_S_MAX } from '../../studies/retime-synchro/search/cycle-search.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
 import {

@@ -4,7 +4,7 @@
  */
 
 import { createInterface } from 'node:readline';
-import { serveSupervisor } from '../../integrations/rsmp/supervisor-server.ts';
+import { serveSupervisor } from '../../gateways/rsmp/supervisor-server.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';

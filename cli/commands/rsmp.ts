@@ -6,16 +6,16 @@
 
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { commands } from '../../integrations/rsmp/exchange-list/commands.ts';
-import { statuses } from '../../integrations/rsmp/exchange-list/statuses.ts';
-import { runRsmpGateway } from '../../integrations/rsmp/gateway/run-gateway.ts';
-import { SITE_PATTERN } from '../../integrations/rsmp/gateway/site-names.ts';
+import { commands } from '../../gateways/rsmp/exchange-list/commands.ts';
+import { statuses } from '../../gateways/rsmp/exchange-list/statuses.ts';
+import { runRsmpGateway } from '../../gateways/rsmp/gateway/run-gateway.ts';
+import { SITE_PATTERN } from '../../gateways/rsmp/gateway/site-names.ts';
 import {
   READ_ONLY_REASON,
   resolveSiteSettings,
   type SiteEvent,
   type SiteOptions,
-} from '../../integrations/rsmp/gateway/site-settings.ts';
+} from '../../gateways/rsmp/gateway/site-settings.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { createLivePrinter, printError } from '../../runtime/io/live-output.ts';

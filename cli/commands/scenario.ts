@@ -1,19 +1,20 @@
 /** `greenwave scenario UTDF.csv`: builds a SUMO scenario from the signals of a Synchro file. */
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { assertNoStreetMap } from '../../integrations/sumo/scenario.ts';
-import { describePeakHour } from '../../integrations/synchro/counts/peak-hour.ts';
+
+import { defaultDistrictName, toImportWarning } from '../../formats/import/import-result.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { assertNoStreetMap } from '../../formats/sumo/scenario.ts';
+import { describePeakHour } from '../../formats/synchro/counts/peak-hour.ts';
 import {
   readSynchroInput,
   type SynchroInputOptions,
   withStudyErrors,
-} from '../../integrations/synchro/synchro-input.ts';
+} from '../../formats/synchro/synchro-input.ts';
 import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import { defaultDistrictName, toImportWarning } from '../../runtime/import/import-result.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
-import { describeUndetectedLanes } from '../../studies/corridor/detector-links.ts';
-import { buildScenario, writeScenario } from '../../studies/corridor/scenario.ts';
+import { describeUndetectedLanes } from '../../studies/scenario/detector-links.ts';
+import { buildScenario, writeScenario } from '../../studies/scenario/scenario.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
 import { printOutput } from '../output/result.ts';

@@ -6,7 +6,7 @@
 
 import { Option } from 'commander';
 import pc from 'picocolors';
-import { simulateCity } from '../../integrations/nats/scenarios/simulate-city.ts';
+import { simulateCity } from '../../gateways/city/scenarios/simulate-city.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';

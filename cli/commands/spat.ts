@@ -1,9 +1,9 @@
 /** `greenwave spat`: sends signal phase and timing messages to roadside units. */
 import { Option } from 'commander';
-import { DEFAULT_CLOCK_CHECK } from '../../integrations/spat/clock-monitor.ts';
-import { FORMATS } from '../../integrations/spat/formats.ts';
-import type { Condition } from '../../integrations/spat/spat-builder.ts';
-import { type SenderEvent, sendSpat } from '../../integrations/spat/spat-sender.ts';
+import { DEFAULT_CLOCK_CHECK } from '../../gateways/spat/clock-monitor.ts';
+import { FORMATS } from '../../gateways/spat/formats.ts';
+import type { Condition } from '../../gateways/spat/spat-builder.ts';
+import { type SenderEvent, sendSpat } from '../../gateways/spat/spat-sender.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';

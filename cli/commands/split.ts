@@ -2,8 +2,8 @@
  * `greenwave split CITY.json -o FOLDER`: splits a city into districts that each fit in one network
  * segment. Nothing is written unless all districts are valid.
  */
-import { writeDistrictFiles } from '../../integrations/nats/split/district-files.ts';
-import { splitCity } from '../../integrations/nats/split/split-city.ts';
+import { writeDistrictFiles } from '../../gateways/city/split/district-files.ts';
+import { splitCity } from '../../gateways/city/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { readCity } from '../../runtime/files/city-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';

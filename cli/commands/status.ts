@@ -5,7 +5,7 @@
  */
 
 import pc from 'picocolors';
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
 import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
@@ -141,7 +141,7 @@ const survey = async (
   const { nats } = options;
   if (nats === undefined) return surveyNodes(district, { ...options, forMs: options.for * 1000 });
   const { fetchRemoteNodeStatus: nodesOver } = await import(
-    '../../integrations/nats/client/remote-access.ts'
+    '../../gateways/city/client/remote-access.ts'
   );
   const known = new ReceivedStatuses();
   for (const message of await nodesOver(district, { ...options, nats })) known.record(message);

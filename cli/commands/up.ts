@@ -5,7 +5,6 @@
  */
 
 import { Option } from 'commander';
-import type { Selection } from '../../integrations/inspector/local-nodes.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -15,6 +14,7 @@ import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import { checkStoreLocation } from '../../runtime/store/store-location.ts';
 import { validateLocalAddress } from '../../transport/host-addresses.ts';
+import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { machinesOption, nodesOption } from '../options/inspector-selection.ts';
 import {

@@ -2,28 +2,28 @@
 import { createInterface } from 'node:readline';
 import { Option } from 'commander';
 import snmp from 'net-snmp';
-import * as codes from '../../integrations/event-log/event-codes.ts';
+import * as codes from '../../formats/event-log/event-codes.ts';
+import { withImportErrors } from '../../formats/import/import-result.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
+import { readUtdfText } from '../../formats/synchro/utdf/utdf-text.ts';
 import {
   CONSOLE_HELP,
   executeLine,
-} from '../../integrations/ntcip/virtual-controller/cabinet-console.ts';
-import { VirtualController } from '../../integrations/ntcip/virtual-controller/controller.ts';
+} from '../../gateways/ntcip/virtual-controller/cabinet-console.ts';
+import { VirtualController } from '../../gateways/ntcip/virtual-controller/controller.ts';
 import {
   type ControllerDatabase,
   defaultDatabase,
-} from '../../integrations/ntcip/virtual-controller/database.ts';
-import type { Quirks } from '../../integrations/ntcip/virtual-controller/quirks.ts';
+} from '../../gateways/ntcip/virtual-controller/database.ts';
+import type { Quirks } from '../../gateways/ntcip/virtual-controller/quirks.ts';
 import {
   type RunOptions,
   runController,
-} from '../../integrations/ntcip/virtual-controller/run-controller.ts';
-import { readUtdfIntersection } from '../../integrations/ntcip/virtual-controller/utdf-database.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { SynchroError } from '../../integrations/synchro/utdf/tables.ts';
-import { readUtdfText } from '../../integrations/synchro/utdf/utdf-text.ts';
+} from '../../gateways/ntcip/virtual-controller/run-controller.ts';
+import { readUtdfIntersection } from '../../gateways/ntcip/virtual-controller/utdf-database.ts';
 import { readInputFile } from '../../runtime/files/file-content.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { withImportErrors } from '../../runtime/import/import-result.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter, waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';

@@ -5,7 +5,7 @@
 
 import { userInfo } from 'node:os';
 import { Option } from 'commander';
-import type { NatsOptions } from '../../integrations/nats/client/connection.ts';
+import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
@@ -65,7 +65,7 @@ export const runInDistrict = <R>(
   const { nats, needs } = options;
   const connect: OperatorCommand<DistrictSession, R>['connect'] = async (use) => {
     if (nats === undefined) return connectDirectly(district, { ...options, user })(use);
-    const { withRemote } = await import('../../integrations/nats/client/remote-access.ts');
+    const { withRemote } = await import('../../gateways/city/client/remote-access.ts');
     return withRemote(district, { ...options, user, nats }, (client) =>
       DistrictSession.use(client, { district, needs }, use),
     );

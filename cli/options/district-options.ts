@@ -3,8 +3,8 @@
  * unchanged.
  */
 import { type Command, Option } from 'commander';
-import type { DriveOptions } from '../../integrations/sumo/drive/drive-options.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { DriveOptions } from '../../studies/drive/drive-options.ts';
 import { commaSeparatedList } from './list-option.ts';
 
 interface DistrictArguments {

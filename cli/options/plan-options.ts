@@ -1,7 +1,7 @@
 /** Parsers for `--offset` and `--split` of `greenwave plan`. */
 
 import { InvalidArgumentError } from 'commander';
-import type { PlanChanges } from '../../machines/coordination/plan-changes.ts';
+import type { PlanChanges } from '../../machines/signals/coordination/plan-changes.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 
 type Offsets = PlanChanges['offsets'];

@@ -1,6 +1,6 @@
 /** The option `--quirk` of `greenwave virtual-controller`. */
 import { InvalidArgumentError, Option } from 'commander';
-import type { Quirks } from '../../integrations/ntcip/virtual-controller/quirks.ts';
+import type { Quirks } from '../../gateways/ntcip/virtual-controller/quirks.ts';
 import { integerInRange } from './options.ts';
 
 const NAMES =

@@ -1,7 +1,7 @@
 /** The options of `greenwave drive` for external controllers, priority and weighing people. */
 import { Option } from 'commander';
-import { CONTROLLER_TIMEOUT_S } from '../../integrations/sumo/drive/request-options.ts';
 import { WEIGHINGS, type Weighing } from '../../protocol/district/district.ts';
+import { CONTROLLER_TIMEOUT_S } from '../../studies/drive/request-options.ts';
 import { mainStreetPriorityOption } from './district-options.ts';
 import { durationInRange } from './durations.ts';
 

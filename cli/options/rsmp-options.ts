@@ -1,6 +1,6 @@
 /** Option parsers for the RSMP commands. */
 import { InvalidArgumentError } from 'commander';
-import type { AlarmInput } from '../../integrations/rsmp/gateway/alarm-inputs.ts';
+import type { AlarmInput } from '../../gateways/rsmp/gateway/alarm-inputs.ts';
 
 export interface SocketAddress {
   readonly host: string;

@@ -1,13 +1,13 @@
 /** The `--detection` option of the commands that run SUMO. */
 import { InvalidArgumentError, type Option } from 'commander';
+import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
   DETECTION_MODIFIERS,
   type DetectionSpec,
   formatDetection,
   parseDetection,
-} from '../../integrations/sumo/detection/detection-spec.ts';
-import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
+} from '../../studies/drive/detection/detection-spec.ts';
 import { RenamedOption } from './renamed-option.ts';
 
 /** Validates a value of `--detection` and returns its canonical form. */

@@ -4,7 +4,7 @@ import {
   AUTH_PROTOCOLS,
   PRIVACY_PROTOCOLS,
   SNMP_VERSIONS,
-} from '../../integrations/ntcip/controller/snmp-settings.ts';
+} from '../../gateways/ntcip/controller/snmp-settings.ts';
 import { wholeDurationInRange } from './durations.ts';
 
 export const snmpOptions = (): Option[] => [

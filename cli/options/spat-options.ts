@@ -1,10 +1,10 @@
 /** The options of `greenwave spat` that apply to single intersections. */
 import { isIP } from 'node:net';
 import { InvalidArgumentError } from 'commander';
-import type { Format } from '../../integrations/spat/formats.ts';
-import { createIdentity, SIGNAL_GROUP_MAX } from '../../integrations/spat/identities.ts';
-import { readMapFile } from '../../integrations/spat/map-file.ts';
-import type { Destination, Site } from '../../integrations/spat/spat-sender.ts';
+import type { Format } from '../../gateways/spat/formats.ts';
+import { createIdentity, SIGNAL_GROUP_MAX } from '../../gateways/spat/identities.ts';
+import { readMapFile } from '../../gateways/spat/map-file.ts';
+import type { Destination, Site } from '../../gateways/spat/spat-sender.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';

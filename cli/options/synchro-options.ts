@@ -1,7 +1,7 @@
 /** The options that choose signals, counts and a timing plan from a Synchro file. */
 import { InvalidArgumentError, Option } from 'commander';
-import type { DayPeriod } from '../../integrations/synchro/counts/peak-hour.ts';
-import { parseTimeOfDay } from '../../integrations/synchro/counts/volume-file.ts';
+import type { DayPeriod } from '../../formats/synchro/counts/peak-hour.ts';
+import { parseTimeOfDay } from '../../formats/synchro/counts/volume-file.ts';
 import { commaSeparatedList } from './list-option.ts';
 
 const collect = (text: string, earlier: readonly string[] = []): string[] => [...earlier, text];

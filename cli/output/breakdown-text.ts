@@ -1,7 +1,7 @@
 /** Formats the vehicle account of a SUMO run, and its delay by class, intersection and approach. */
-import { withStreet } from '../../integrations/sumo/network/approach-names.ts';
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import { withStreet } from '../../formats/sumo/network/approach-names.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
+import type { RunFigures } from '../../studies/drive/summary/run-figures.ts';
 
 /** Maximum number of intersections in the text. The JSON output has all of them. */
 const INTERSECTIONS_SHOWN_MAX = 10;

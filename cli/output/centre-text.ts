@@ -1,7 +1,7 @@
 /** Formats the log lines of `greenwave centre`. */
 
 import pc from 'picocolors';
-import type { CentreLine } from '../../integrations/nats/centre/run-centre.ts';
+import type { CentreLine } from '../../gateways/city/centre/run-centre.ts';
 
 /**
  * Replaces control characters, so that text from remote districts cannot inject terminal escape

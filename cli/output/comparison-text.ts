@@ -1,8 +1,9 @@
 /** Formats the first lines of `greenwave drive`, which compare the run with the existing program. */
-import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
+
 import { formatList } from '../../protocol/list-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { SingleComparison } from '../../studies/comparison/single-comparison.ts';
+import type { DriveOutcome } from '../../studies/drive/drive-run.ts';
 import { shortenId } from './breakdown-text.ts';
 
 const LIGHTS_SHOWN_MAX = 5;

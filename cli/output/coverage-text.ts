@@ -1,9 +1,9 @@
 /** Formats the coverage that `greenwave generate` reports, as a table or as JSON lines. */
 
 import pc from 'picocolors';
-import type { TestFile } from '../../integrations/generated-tests/test-files.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
-import type { Coverage, ElementKind } from '../../simulation/test-generator/coverage.ts';
+import type { TestFile } from '../../xstate-tools/test-generator/command/test-files.ts';
+import type { Coverage, ElementKind } from '../../xstate-tools/test-generator/coverage.ts';
 
 const KINDS: readonly ElementKind[] = ['state', 'transition', 'guard'];
 

@@ -1,6 +1,6 @@
 /** Formats the summary of `greenwave new`. */
 
-import type { Design } from '../../integrations/intersection-design/design.ts';
+import type { Design } from '../../formats/intersection-design/design.ts';
 import { formatCommand } from '../../protocol/suggested-command.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 

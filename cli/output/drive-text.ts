@@ -1,14 +1,14 @@
 /** Formats the settings and the results of `greenwave drive`. */
 
-import type { DetectionSpec } from '../../integrations/sumo/detection/detection-spec.ts';
-import { formatSimulatedFailure } from '../../integrations/sumo/detection/failed-sensors.ts';
-import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
-import { formatFallback } from '../../integrations/sumo/drive/fallback-time.ts';
-import { describePlans } from '../../integrations/sumo/drive/plan-history.ts';
-import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
+import type { DetectionSpec } from '../../studies/drive/detection/detection-spec.ts';
+import { formatSimulatedFailure } from '../../studies/drive/detection/failed-sensors.ts';
+import type { DriveOutcome } from '../../studies/drive/drive-run.ts';
+import { formatFallback } from '../../studies/drive/fallback-time.ts';
+import { describePlans } from '../../studies/drive/plan-history.ts';
+import type { DriveControl } from '../../studies/drive/request-options.ts';
 import type { RedClearance } from '../options/options.ts';
 import { type RequestArguments, summariseRequestSettings } from '../options/request-options.ts';
 import { formatBreakdown, formatVehicleAccount } from './breakdown-text.ts';

@@ -1,6 +1,7 @@
 /** Formats the result of `greenwave import`. */
+
+import type { ImportResult } from '../../formats/import/import-result.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import type { ImportResult } from '../../runtime/import/import-result.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import { AUTOMATIC_PLAN, formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';

@@ -1,11 +1,11 @@
 /** The output of `greenwave inputs`: a live table for a terminal, lines of text, or JSON lines. */
 import pc from 'picocolors';
-import type { InputEvent } from '../../integrations/inputs/run-inputs.ts';
+import type { InputEvent } from '../../gateways/inputs/run-inputs.ts';
 import {
   type ChannelWiring,
   describeAddress,
   type Wiring,
-} from '../../integrations/inputs/wiring/wiring.ts';
+} from '../../gateways/inputs/wiring/wiring.ts';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 

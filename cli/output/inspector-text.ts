@@ -1,6 +1,6 @@
 /** Formats the log lines of `greenwave inspect`, and the addresses of an inspector. */
 import pc from 'picocolors';
-import type { InspectorEvent } from '../../integrations/inspector/server.ts';
+import type { InspectorEvent } from '../../visualizer/inspector/server.ts';
 import type { InspectorAddresses } from '../../visualizer/server/local-inspector.ts';
 import { formatLogTime } from './journal-text.ts';
 

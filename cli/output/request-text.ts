@@ -1,9 +1,9 @@
 /** Formats what an external controller and the calls of vehicles did in a `greenwave drive` run. */
 
-import type { ControllerSummary } from '../../integrations/external-controller/fallback-log.ts';
-import type { RequestOutcome } from '../../integrations/sumo/drive/request-types.ts';
-import type { CallSummary } from '../../integrations/sumo/priority/call-types.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
+import type { CallSummary } from '../../studies/drive/priority/call-types.ts';
+import type { RequestOutcome } from '../../studies/drive/request-types.ts';
+import type { ControllerSummary } from '../../studies/external-controller/fallback-log.ts';
 
 export const formatRequests = ({ controller, calls }: RequestOutcome): string[] => [
   ...(controller ? formatController(controller) : []),

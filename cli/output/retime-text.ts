@@ -1,7 +1,6 @@
 /** Formats the result of `greenwave retime`: its JSON summary, its text and its timing sheet. */
 
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
-import { toImportWarning } from '../../runtime/import/import-result.ts';
+import { toImportWarning } from '../../formats/import/import-result.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import {
   type Estimate,
@@ -9,17 +8,18 @@ import {
   estimateDifference,
   estimateMean,
 } from '../../studies/comparison/statistics.ts';
-import type { FiledLight } from '../../studies/retime/filed-lights.ts';
-import { groupByMessage, listCycles } from '../../studies/retime/list-text.ts';
-import type { RetimeProgress, Retiming } from '../../studies/retime/retime.ts';
-import { isRetimed } from '../../studies/retime/retimed-programs.ts';
-import { splitOf } from '../../studies/retime/ring-timing.ts';
-import { cycleOf, type LightTiming, timingOf } from '../../studies/retime/timing.ts';
+import type { RunFigures } from '../../studies/drive/summary/run-figures.ts';
+import type { FiledLight } from '../../studies/retime-sumo/filed-lights.ts';
+import { groupByMessage, listCycles } from '../../studies/retime-sumo/list-text.ts';
+import type { RetimeProgress, Retiming } from '../../studies/retime-sumo/retime.ts';
+import { isRetimed } from '../../studies/retime-sumo/retimed-programs.ts';
+import { splitOf } from '../../studies/retime-sumo/ring-timing.ts';
+import { cycleOf, type LightTiming, timingOf } from '../../studies/retime-sumo/timing.ts';
 import {
   listSheetWarnings,
   nameStreets,
   type SheetRow,
-} from '../../studies/retime/timing-sheet.ts';
+} from '../../studies/retime-sumo/timing-sheet.ts';
 import { formatCsvField } from './row-text.ts';
 
 export interface RetimeContext {

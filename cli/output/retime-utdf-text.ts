@@ -1,22 +1,22 @@
 /** Formats the result of retiming a Synchro file, for the terminal and as CSV. */
-import { describeOutcome } from '../../studies/capacity/output/finding.ts';
-import type { SheetCell } from '../../studies/capacity/output/sheets.ts';
+import { describeOutcome } from '../../studies/retime-synchro/output/finding.ts';
+import type { SheetCell } from '../../studies/retime-synchro/output/sheets.ts';
 import {
   formatCycle,
   formatPair,
   STREET_HEADINGS,
   tabulateStreets,
   tabulateTotals,
-} from '../../studies/capacity/output/street-table.ts';
-import { mapSides, type UtdfSummary } from '../../studies/capacity/output/summary.ts';
+} from '../../studies/retime-synchro/output/street-table.ts';
+import { mapSides, type UtdfSummary } from '../../studies/retime-synchro/output/summary.ts';
 import {
   describeBalance,
   describeCounts,
   describeFileVolumes,
   type FileVolumes,
-} from '../../studies/capacity/output/traffic-text.ts';
-import { groupWarnings } from '../../studies/capacity/output/warnings.ts';
-import type { Verification } from '../../studies/corridor/verification.ts';
+} from '../../studies/retime-synchro/output/traffic-text.ts';
+import { groupWarnings } from '../../studies/retime-synchro/output/warnings.ts';
+import type { Verification } from '../../studies/scenario/verification.ts';
 import { formatCsvField } from './row-text.ts';
 
 const SIGNALS_MAX = 30;

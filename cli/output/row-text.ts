@@ -1,6 +1,7 @@
 /** Formats the result rows of `greenwave measures` as CSV, JSON or human-readable tables. */
-import type { MeasureInfo, Row, Value } from '../../integrations/event-log/measures/measure.ts';
+
 import { formatTable } from '../../runtime/io/fitted-table.ts';
+import type { MeasureInfo, Row, Value } from '../../studies/measures/measure.ts';
 
 const SIGNIFICANT_DIGITS = 9;
 const DAY_MS = 86_400_000;

@@ -3,11 +3,11 @@
  */
 import { appendFileSync, closeSync, lstatSync, openSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { MeasureRow } from '../../integrations/event-log/measures/compute-measures.ts';
-import type { MeasureInfo, Row } from '../../integrations/event-log/measures/measure.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatWriteError, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
+import type { MeasureRow } from '../../studies/measures/compute-measures.ts';
+import type { MeasureInfo, Row } from '../../studies/measures/measure.ts';
 import { formatCsvHeader, formatCsvRow, formatJsonRow, formatMeasureTable } from './row-text.ts';
 
 export interface RowWriter {

@@ -1,5 +1,5 @@
 /** Formats the RSMP messages that `greenwave rsmp-supervisor` receives. */
-import type { SiteReport } from '../../integrations/rsmp/session/supervisor.ts';
+import type { SiteReport } from '../../gateways/rsmp/session/supervisor.ts';
 
 const STATUS_BIT_LABELS = [
   'manual control',

@@ -1,7 +1,7 @@
 /** Formats the summaries of `greenwave simulate`. */
 
 import pc from 'picocolors';
-import type { CityTotals } from '../../integrations/nats/scenarios/simulate-city.ts';
+import type { CityTotals } from '../../gateways/city/scenarios/simulate-city.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { RunTotals } from '../../simulation/scenarios/run-totals.ts';
 

@@ -1,5 +1,5 @@
 /** Formats the result of `greenwave split`. */
-import type { Split } from '../../integrations/nats/split/split-city.ts';
+import type { Split } from '../../gateways/city/split/split-city.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';

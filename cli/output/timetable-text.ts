@@ -1,8 +1,8 @@
 /** Formats the timetable that `greenwave timetable` shows. */
 
-import { findTimingProblem } from '../../machines/coordination/configured-plans.ts';
-import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
-import { operatorPlanOf } from '../../machines/replicated-state/plan-ids.ts';
+import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
+import { operatorPlanOf } from '../../machines/district/replicated-state/plan-ids.ts';
+import { findTimingProblem } from '../../machines/signals/coordination/configured-plans.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { followsPlan } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

@@ -1,10 +1,11 @@
 /** The inspector server that `greenwave up --with-inspector` runs beside the district. */
-import type { Selection } from '../../integrations/inspector/local-nodes.ts';
-import { HOSTED_INSPECTOR } from '../../integrations/inspector/page.ts';
+
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
+import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
+import { HOSTED_INSPECTOR } from '../../visualizer/inspector/page.ts';
 import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';
 import { assertMachines } from '../options/inspector-selection.ts';
 import { type DistrictSetup, Supervisor, type UpOptions } from './supervisor.ts';

@@ -17,35 +17,35 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
-import { findPlanOfHour } from '../../integrations/sumo/drive/plan-choice.ts';
-import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
-import { formatCountedHour } from '../../integrations/sumo/io/counted-hour.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
-import { placeIntersections } from '../../integrations/sumo/match/place-intersections.ts';
-import { compareStreets } from '../../integrations/sumo/match/street-differences.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { Results } from '../../integrations/sumo/results/results.ts';
-import {
-  type RunningScenario,
-  type ScenarioStep,
-  startScenario,
-} from '../../integrations/sumo/running-scenario.ts';
-import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
-import type { Trips } from '../../integrations/sumo/summary/output-figures.ts';
+import { toImportWarning } from '../../formats/import/import-result.ts';
+import { formatImportWarnings } from '../../formats/import/import-warnings.ts';
+import { importNetwork } from '../../formats/sumo/import/import-network.ts';
+import { formatCountedHour } from '../../formats/sumo/io/counted-hour.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
+import { placeIntersections } from '../../formats/sumo/match/place-intersections.ts';
+import { compareStreets } from '../../formats/sumo/match/street-differences.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type Invocation, suggestCommand } from '../../protocol/suggested-command.ts';
 import { readDistrictFile } from '../../runtime/files/district-file.ts';
 import { formatDistrict } from '../../runtime/files/district-text.ts';
-import { toImportWarning } from '../../runtime/import/import-result.ts';
-import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
 import {
   stampTrafficLine,
   VEHICLES_PER_INTERVAL_STEP,
 } from '../../simulation/traffic/district-traffic.ts';
+import { findPlanOfHour } from '../../studies/drive/plan-choice.ts';
+import { Results } from '../../studies/drive/results/results.ts';
+import {
+  type RunningScenario,
+  type ScenarioStep,
+  startScenario,
+} from '../../studies/drive/simulator/running-scenario.ts';
+import type { Trips } from '../../studies/drive/summary/output-figures.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { SumoPositions } from './sumo-positions.ts';
 import type { DistrictSetup } from './supervisor.ts';

@@ -8,7 +8,7 @@ import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
-import { createMetricsHandler } from '../../integrations/prometheus/endpoints.ts';
+import { createMetricsHandler } from '../../gateways/prometheus/endpoints.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';

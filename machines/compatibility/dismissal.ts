@@ -3,7 +3,7 @@
  * `district.dismiss` that has no `retire`. `short-absence.ts` keeps the plan meanwhile.
  */
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { unregister, withMembers } from '../replicated-state/roster.ts';
+import { unregister, withMembers } from '../district/replicated-state/roster.ts';
 
 export const validateDismissal = ({ members }: State, node: string): string[] =>
   members.some((member) => member.node === node) ? [] : [`${node} is not a member`];

@@ -7,10 +7,10 @@ import type { Command, Member, State } from '../../protocol/cluster/log-commands
 import type { MergeRecord } from '../../protocol/cluster/merge-record.ts';
 import { listOutdatedMembers, VACANT } from '../../protocol/cluster/roster.ts';
 import { buildMergeStep } from '../../protocol/compatibility/preempt-clear.ts';
-import { digestDescription, toDescription } from '../replicated-state/file-values.ts';
-import { descriptionOf } from '../replicated-state/intersection-change.ts';
-import { isFile, toValues, type Value } from '../replicated-state/register-values.ts';
-import type { ReceivedPart } from '../state-transfer/part-entry.ts';
+import { digestDescription, toDescription } from '../district/replicated-state/file-values.ts';
+import { descriptionOf } from '../district/replicated-state/intersection-change.ts';
+import { isFile, toValues, type Value } from '../district/replicated-state/register-values.ts';
+import type { ReceivedPart } from '../district/state-transfer/part-entry.ts';
 
 /** Returns the reason why a part cannot be merged by the rule, because one side has no registers. */
 export const findUpgradeObstacle = (state: State, part: ReceivedPart): string | undefined => {

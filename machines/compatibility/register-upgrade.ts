@@ -18,10 +18,10 @@ import { kindOf } from '../../protocol/cluster/registers.ts';
 import { supportsRegisters, VACANT } from '../../protocol/cluster/roster.ts';
 import { createAdoptCommand } from '../../protocol/compatibility/free-plans.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { digestDescription } from '../replicated-state/file-values.ts';
-import { orderTargetOf } from '../replicated-state/order-values.ts';
-import { withSuspended } from '../replicated-state/orders.ts';
-import { markPlanReleased, operatorPlanOf } from '../replicated-state/plan-ids.ts';
+import { digestDescription } from '../district/replicated-state/file-values.ts';
+import { orderTargetOf } from '../district/replicated-state/order-values.ts';
+import { withSuspended } from '../district/replicated-state/orders.ts';
+import { markPlanReleased, operatorPlanOf } from '../district/replicated-state/plan-ids.ts';
 import {
   groupByRegister,
   joinVersions,
@@ -29,7 +29,7 @@ import {
   toRecords,
   toValues,
   type Value,
-} from '../replicated-state/register-values.ts';
+} from '../district/replicated-state/register-values.ts';
 
 const toCommand = ({ suspended: _, ready: __, ...fields }: Order): Command => ({
   ...fields,

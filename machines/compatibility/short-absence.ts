@@ -18,7 +18,7 @@ import { MEMBERS_MAX, type Member, type State } from '../../protocol/cluster/log
 import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
-import { applyEventToState, intersectionsOf } from '../replicated-state/apply-command.ts';
+import { applyEventToState, intersectionsOf } from '../district/replicated-state/apply-command.ts';
 
 /**
  * A member that has left the cluster. It may have rejoined since, but its intersection has not been

@@ -8,11 +8,11 @@ import { FOLLOWED_MAX } from '../../protocol/cluster/merge-record.ts';
 import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 import { omit } from '../../protocol/collections.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import type { StoredCountdowns } from '../orders/countdowns.ts';
-import { operatorPlanOf } from '../replicated-state/plan-ids.ts';
-import { toValues } from '../replicated-state/register-values.ts';
-import type { ReceivedPart } from '../state-transfer/part-entry.ts';
-import { buildParts, type Source } from '../state-transfer/state-transfer.ts';
+import type { StoredCountdowns } from '../district/orders/countdowns.ts';
+import { operatorPlanOf } from '../district/replicated-state/plan-ids.ts';
+import { toValues } from '../district/replicated-state/register-values.ts';
+import type { ReceivedPart } from '../district/state-transfer/part-entry.ts';
+import { buildParts, type Source } from '../district/state-transfer/state-transfer.ts';
 
 /** What one TCP frame holds besides the other fields of the message. */
 const OFFER_BYTES_MAX = 250_000;

@@ -3,7 +3,7 @@
  * further notice. Overrides are part of the replicated state, so they persist across operator
  * sessions, leader changes and power cuts.
  *
- * A timed override states its duration, which every node counts down (`machines/orders`). Its
+ * A timed override states its duration, which every node counts down (`machines/district/orders`). Its
  * expiry time is for display, and identifies the override when it is removed.
  */
 import { idSchema } from '../district/district.ts';

@@ -1,7 +1,7 @@
 /**
  * Defines the replicated state of a cluster configuration (`contract`) change, and which changes
  * are allowed while a district is running. `timing.ts` defines the configuration itself, and
- * `machines/consensus/contract.ts` implements the two steps of a change.
+ * `machines/cluster/consensus/contract.ts` implements the two steps of a change.
  *
  * A node reads each timeout from the configuration when it starts the timer, so most settings may
  * change at any time. The following settings affect safety:

@@ -6,11 +6,11 @@
 import type { Problem } from '../assert.ts';
 import { checkFlash } from './check-flash.ts';
 import { checkSignalRules } from './check-signal-rules.ts';
+import { checkTimetable } from './cycle-greens.ts';
 import type { Group, Intersection, NumberedIntersection, Stage } from './district.ts';
 import type { IntersectionPlan, Plan } from './plan.ts';
 import { computeLeadS, describeShortWindow, findShortWindows } from './plan-windows.ts';
 import { greenGroupsOf } from './queries.ts';
-import { checkTimetable } from './timetable.ts';
 
 export type Path = readonly (string | number)[];
 export type Report = (path: Path, message: string) => void;

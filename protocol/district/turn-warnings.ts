@@ -1,5 +1,6 @@
 /** Timing warnings about permissive turns: yellow traps, signal heads and late walks. */
 import type { Problem } from '../assert.ts';
+import { findLateWalks } from './cycle-greens.ts';
 import type { Group, Intersection, Stage } from './district.ts';
 import { findUnstatedNearSidePairs } from './near-side-turns.ts';
 import { greenGroupsOf } from './queries.ts';
@@ -13,7 +14,6 @@ import {
   hasPair,
   opposingPairsOf,
 } from './signal-rules.ts';
-import { findLateWalks } from './timetable.ts';
 import type { TimingWarning } from './timing-warning.ts';
 
 /** A cyclic order of stages, and where the file states it. */

@@ -2,11 +2,11 @@
 import type { Problem } from '../assert.ts';
 import { formatSeconds } from '../time-span.ts';
 import { conflictsOf } from './check-intersection.ts';
+import { computeGreenRuns } from './cycle-greens.ts';
 import type { Group, Intersection, Timetable } from './district.ts';
 import type { IntersectionPlan } from './plan.ts';
 import { greenGroupsOf } from './queries.ts';
 import { DEFAULT_MAX_WAIT_S, intergreenS } from './signal-rules.ts';
-import { computeGreenRuns } from './timetable.ts';
 import type { TimingWarning } from './timing-warning.ts';
 
 type Path = Problem['path'];

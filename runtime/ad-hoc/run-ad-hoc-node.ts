@@ -10,7 +10,7 @@ import { randomInt } from 'node:crypto';
 import { join } from 'node:path';
 import { realClock } from '../../actors/bus/clock.ts';
 import { cabinetSocket, isListening } from '../../cabinet/host/address.ts';
-import type { ClusterView, Departure } from '../../machines/member-lifecycle/departure.ts';
+import type { ClusterView, Departure } from '../../machines/cluster/member-lifecycle/departure.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { readClusterView } from '../departure/cluster-view.ts';
 import { depart } from '../departure/depart.ts';

@@ -4,8 +4,8 @@
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
+import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import type { Context as Membership } from '../../machines/membership/membership.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { DETECTION_MS, DURATION_MS, type Occurrences, recordFaults } from './fault-reports.ts';
 import { describeLeaderLoss, describeLeaderless, listAlarmFaults } from './member-faults.ts';

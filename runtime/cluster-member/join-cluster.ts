@@ -6,7 +6,7 @@ import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } fro
 import { realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/io/lamps.ts';
 import type { Store } from '../../actors/io/storage.ts';
-import { replayLog } from '../../machines/consensus/stored-log.ts';
+import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import { findSchemaProblems } from '../../protocol/district/check-district.ts';

@@ -1,15 +1,15 @@
-/** Connects `machines/member-lifecycle/rejoin.ts` to one incarnation of a member. */
+/** Connects `machines/cluster/member-lifecycle/rejoin.ts` to one incarnation of a member. */
 import { createActor } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readRosterView } from '../../actors/observability/roster-view.ts';
-import { lastIndexOf, lastTermOf } from '../../machines/consensus/log.ts';
+import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
 import {
   type OwnLog,
   type RejoinCause,
   type RejoinEvent,
   rejoinMachine,
-} from '../../machines/member-lifecycle/rejoin.ts';
+} from '../../machines/cluster/member-lifecycle/rejoin.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import { isRemoved, readReplica } from '../departure/cluster-view.ts';

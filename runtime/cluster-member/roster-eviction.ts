@@ -7,8 +7,8 @@
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import { readRosterView } from '../../actors/observability/roster-view.ts';
+import type { Context as Electorate } from '../../machines/cluster/consensus/electorate.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
-import type { Context as Electorate } from '../../machines/consensus/electorate.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
 import { readReplica } from '../departure/cluster-view.ts';

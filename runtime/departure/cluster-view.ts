@@ -1,9 +1,9 @@
 /** Reads what an ad hoc node or an application's member knows about its cluster. */
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readRosterView } from '../../actors/observability/roster-view.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
-import type { ClusterView } from '../../machines/member-lifecycle/departure.ts';
-import type { Context as Membership } from '../../machines/membership/membership.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { ClusterView } from '../../machines/cluster/member-lifecycle/departure.ts';
+import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired } from '../../protocol/cluster/roster.ts';
 

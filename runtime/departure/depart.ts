@@ -1,7 +1,10 @@
-/** Connects `machines/member-lifecycle/departure.ts` to the successive nodes of a process. */
+/** Connects `machines/cluster/member-lifecycle/departure.ts` to the successive nodes of a process. */
 import { createActor } from 'xstate';
 import type { Clock } from '../../actors/bus/clock.ts';
-import { type Departure, departureMachine } from '../../machines/member-lifecycle/departure.ts';
+import {
+  type Departure,
+  departureMachine,
+} from '../../machines/cluster/member-lifecycle/departure.ts';
 import { readClusterView } from './cluster-view.ts';
 import { type Proposer, requestRetirement } from './retirement-requests.ts';
 

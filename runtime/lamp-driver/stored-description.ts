@@ -4,7 +4,7 @@ import { writeLatch } from '../../cabinet/file-latch.ts';
 import {
   recoverDescription,
   selectDescription,
-} from '../../machines/description/description-choice.ts';
+} from '../../machines/district/description/description-choice.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';

@@ -4,7 +4,7 @@
  */
 import { realClock } from '../../actors/bus/clock.ts';
 import { cabinetSocket } from '../../cabinet/host/address.ts';
-import type { Observation } from '../../machines/operator/command.ts';
+import type { Observation } from '../../machines/district/operator/command.ts';
 import type { LampsInput } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

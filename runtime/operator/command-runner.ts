@@ -1,7 +1,7 @@
 /** Performs the I/O of the `command` machine, which decides the life cycle of every operator command. */
 import { createActor, toPromise } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
-import { commandMachine, type Observation } from '../../machines/operator/command.ts';
+import { commandMachine, type Observation } from '../../machines/district/operator/command.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
 import type { SuggestedCommand } from '../../protocol/suggested-command.ts';

@@ -7,13 +7,13 @@
 import {
   digestDisplacedOrders,
   ORDERS_CHANGED,
-} from '../../machines/replicated-state/derived-commands.ts';
+} from '../../machines/district/replicated-state/derived-commands.ts';
 import {
   type GiveOrderCommand,
   isLampOrder,
   listReplacedOrders,
   withSuspended,
-} from '../../machines/replicated-state/orders.ts';
+} from '../../machines/district/replicated-state/orders.ts';
 import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';

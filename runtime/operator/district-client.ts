@@ -1,7 +1,7 @@
 /**
  * The interface through which operator commands use a running district. It has two
  * implementations: an observer node on the district's network (`observer.ts`), and a client of the
- * district's NATS gateway (`integrations/nats/client/remote-access.ts`). The command line selects
+ * district's NATS gateway (`gateways/city/client/remote-access.ts`). The command line selects
  * one.
  */
 

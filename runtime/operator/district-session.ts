@@ -1,6 +1,6 @@
 /** The link of an operator command to a district. It asks the nodes for their reports every second. */
 import { realClock } from '../../actors/bus/clock.ts';
-import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
+import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';

@@ -4,8 +4,8 @@
  */
 
 import { realClock } from '../../actors/bus/clock.ts';
-import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
-import { isLampOrder } from '../../machines/replicated-state/orders.ts';
+import { computeIntervalStats, phiAfter } from '../../machines/cluster/membership/phi-accrual.ts';
+import { isLampOrder } from '../../machines/district/replicated-state/orders.ts';
 import { type MergedAlarm, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { type CallStatus, listCalls } from '../../protocol/cluster/calls.ts';

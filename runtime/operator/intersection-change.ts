@@ -4,17 +4,17 @@
  * waits until every cabinet runs it.
  *
  * The checks of the cabinets only avoid needless flashing. Safety does not depend on them (see
- * `machines/replicated-state/intersection-change.ts`).
+ * `machines/district/replicated-state/intersection-change.ts`).
  */
 
 import { randomUUID } from 'node:crypto';
-import { validateCommand } from '../../machines/replicated-state/apply-command.ts';
+import { validateCommand } from '../../machines/district/replicated-state/apply-command.ts';
 import {
   descriptionOf,
   doesPlanFit,
   findChangeover,
-} from '../../machines/replicated-state/intersection-change.ts';
-import { isDisputed, mergesOf } from '../../machines/replicated-state/merges.ts';
+} from '../../machines/district/replicated-state/intersection-change.ts';
+import { isDisputed, mergesOf } from '../../machines/district/replicated-state/merges.ts';
 import { type Difference, listDifferences } from '../../protocol/change/differences.ts';
 import { hasSameWiring } from '../../protocol/change/wiring.ts';
 import { findUnsupported, listRemovedMembers } from '../../protocol/cluster/features.ts';

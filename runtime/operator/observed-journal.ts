@@ -4,7 +4,7 @@
  * journals.
  */
 import { describeTimeBase } from '../../actors/observability/time-base-line.ts';
-import { computeIntervalStats, phiAfter } from '../../machines/membership/phi-accrual.ts';
+import { computeIntervalStats, phiAfter } from '../../machines/cluster/membership/phi-accrual.ts';
 import { type Alarm, type AlarmChange, explanationOf, isSameCause } from '../../protocol/alarms.ts';
 import type { Emitted, InboundMessage } from '../../protocol/cluster/event.ts';
 import { withoutState } from '../../protocol/cluster/event.ts';

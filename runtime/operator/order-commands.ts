@@ -3,8 +3,8 @@
  * replicated log. Also checks node reports to see whether that command has taken effect.
  */
 
-import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
-import { isEndedBy, validateOrder } from '../../machines/replicated-state/orders.ts';
+import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
+import { isEndedBy, validateOrder } from '../../machines/district/replicated-state/orders.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order, OrderKind } from '../../protocol/cluster/orders.ts';

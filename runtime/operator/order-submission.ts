@@ -5,8 +5,8 @@
 
 import { randomUUID } from 'node:crypto';
 import { realClock } from '../../actors/bus/clock.ts';
-import type { Observation } from '../../machines/operator/command.ts';
-import { withSuspended } from '../../machines/replicated-state/orders.ts';
+import type { Observation } from '../../machines/district/operator/command.ts';
+import { withSuspended } from '../../machines/district/replicated-state/orders.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';

@@ -5,7 +5,7 @@ import {
   isLampOrder,
   listReplacedOrders,
   withSuspended,
-} from '../../machines/replicated-state/orders.ts';
+} from '../../machines/district/replicated-state/orders.ts';
 import { readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';

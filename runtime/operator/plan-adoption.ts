@@ -3,8 +3,8 @@
  * effect at the node's lamps.
  */
 
-import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
-import { isAutomaticPlan } from '../../machines/replicated-state/plan-ids.ts';
+import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
+import { isAutomaticPlan } from '../../machines/district/replicated-state/plan-ids.ts';
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
 import { createAdoptCommand, planOf } from '../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../protocol/digest.ts';

@@ -3,9 +3,15 @@
  * automatic plan selection by the leader.
  */
 
-import { applyPlanChanges, type PlanChanges } from '../../machines/coordination/plan-changes.ts';
-import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
-import { isAutomaticPlan, markPlanReleased } from '../../machines/replicated-state/plan-ids.ts';
+import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
+import {
+  isAutomaticPlan,
+  markPlanReleased,
+} from '../../machines/district/replicated-state/plan-ids.ts';
+import {
+  applyPlanChanges,
+  type PlanChanges,
+} from '../../machines/signals/coordination/plan-changes.ts';
 import type { Problem } from '../../protocol/assert.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { createAdoptCommand, planOf } from '../../protocol/compatibility/free-plans.ts';

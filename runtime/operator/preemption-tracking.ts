@@ -4,8 +4,8 @@
  * their leases expired, and when the requested lamps turned green.
  */
 
-import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
-import { findBlockingNodes } from '../../machines/shared-intersection/preemptions.ts';
+import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
+import { findBlockingNodes } from '../../machines/signals/shared-intersection/preemptions.ts';
 import type { Audit } from '../../protocol/cluster/audit.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { createPreemptCommand, type Leg } from '../../protocol/cluster/route.ts';

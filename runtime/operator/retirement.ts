@@ -1,13 +1,13 @@
 /**
  * Removes nodes and intersections from the roster on behalf of an operator, and waits until the
- * nodes have lost their votes. `machines/replicated-state/roster.ts` contains the rules.
+ * nodes have lost their votes. `machines/district/replicated-state/roster.ts` contains the rules.
  */
 import {
   apply,
   intersectionsOf,
   validateCommand,
-} from '../../machines/replicated-state/apply-command.ts';
-import { listRetirableNodes } from '../../machines/replicated-state/roster.ts';
+} from '../../machines/district/replicated-state/apply-command.ts';
+import { listRetirableNodes } from '../../machines/district/replicated-state/roster.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
 import type { Retirement, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';

@@ -6,7 +6,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import type { Store } from '../../actors/io/storage.ts';
-import { toStartupPuts } from '../../machines/description/startup-status.ts';
+import { toStartupPuts } from '../../machines/district/description/startup-status.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import {

@@ -11,14 +11,14 @@
  * inconsistently.
  */
 
-import type { Snapshot } from '../../machines/consensus/replica-state.ts';
-import { replayLog } from '../../machines/consensus/stored-log.ts';
-import { toStartupPuts } from '../../machines/description/startup-status.ts';
-import { findOrdersAhead } from '../../machines/merge/carried.ts';
-import { apply } from '../../machines/replicated-state/apply-command.ts';
-import { identifyOrder } from '../../machines/replicated-state/order-values.ts';
-import { isTimed, withSuspended } from '../../machines/replicated-state/orders.ts';
-import { recoverState } from '../../machines/state-transfer/recovered-state.ts';
+import type { Snapshot } from '../../machines/cluster/consensus/replica-state.ts';
+import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
+import { findOrdersAhead } from '../../machines/cluster/merge/carried.ts';
+import { toStartupPuts } from '../../machines/district/description/startup-status.ts';
+import { apply } from '../../machines/district/replicated-state/apply-command.ts';
+import { identifyOrder } from '../../machines/district/replicated-state/order-values.ts';
+import { isTimed, withSuspended } from '../../machines/district/replicated-state/orders.ts';
+import { recoverState } from '../../machines/district/state-transfer/recovered-state.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';
 import type { State, Voter } from '../../protocol/cluster/log-commands.ts';

@@ -4,8 +4,8 @@
  * intersection is changed, and its own overrides in a merge.
  */
 import { type Batch, type Store, volatileStore } from '../../actors/io/storage.ts';
-import { LOG_END, logKey } from '../../machines/consensus/log.ts';
-import type { StoredLog } from '../../machines/replicated-state/snapshot.ts';
+import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
+import type { StoredLog } from '../../machines/district/replicated-state/snapshot.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import { newIncarnation, newStoreId } from './level-store.ts';

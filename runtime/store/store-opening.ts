@@ -15,7 +15,7 @@
 import { statfs } from 'node:fs/promises';
 import { emptyStoredState, type Store, volatileStore } from '../../actors/io/storage.ts';
 import { createDirectory } from '../../cabinet/host/durable-file.ts';
-import { hasLog, type StoredLoss } from '../../machines/description/startup-status.ts';
+import { hasLog, type StoredLoss } from '../../machines/district/description/startup-status.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { moveCorruptStore } from './corrupt-store.ts';

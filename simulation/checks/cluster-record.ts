@@ -2,8 +2,8 @@
  * The history that the invariant checker records for one cluster. Votes, leaders and committed
  * entries must never change, so they are retained for the whole run.
  */
-import type { Log } from '../../machines/consensus/log.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Log } from '../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 
 /** The part of a running node's state that the invariant checker reads. */

@@ -6,7 +6,7 @@
  * detects a green or amber outside its lease long before two conflicting signal groups are green or
  * amber together.
  */
-import { LATE_MS, tailMs } from '../../machines/shared-intersection/grant.ts';
+import { LATE_MS, tailMs } from '../../machines/signals/shared-intersection/grant.ts';
 import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';

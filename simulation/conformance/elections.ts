@@ -2,7 +2,7 @@
  * Tests how a voter responds to pre-vote and vote requests: with and without a leader, for older
  * and newer terms, and for candidates with shorter, longer, older and newer logs.
  */
-import type { LogEnd } from '../../machines/consensus/quorum.ts';
+import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import type { FakePeer } from './fake-peer.ts';

@@ -3,7 +3,7 @@
  * duplicated entries. Every sequence could occur in a real cluster: a term has at most one leader,
  * an index and a term identify one entry, and committed entries stay committed.
  */
-import type { LogEnd } from '../../machines/consensus/quorum.ts';
+import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import { createRandom, type Random } from '../district/random.ts';
 import { logEndOf, preVote, requestVote } from './elections.ts';

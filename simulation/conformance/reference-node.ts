@@ -7,7 +7,7 @@
 import { type AnyActorRef, createActor } from 'xstate';
 import { createBusQueue, createRoutingTable, type TimestampedEvent } from '../../actors/bus/bus.ts';
 import { emptyStoredState } from '../../actors/io/storage.ts';
-import type { LogEnd } from '../../machines/consensus/quorum.ts';
+import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
 import { concerns } from '../../machines/node.ts';
 import type { BusEvent, Emitted, Message } from '../../protocol/cluster/event.ts';
 import type { Send } from '../../protocol/cluster/requests.ts';

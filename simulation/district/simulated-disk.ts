@@ -7,7 +7,7 @@
  */
 import type { Batch, Store } from '../../actors/io/storage.ts';
 import { type SelectAdditions, toAdditionPuts } from '../../actors/node/unstored-orders.ts';
-import { LOG_END, logKey } from '../../machines/consensus/log.ts';
+import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import { nextIncarnation } from '../../protocol/cluster/incarnation.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';

@@ -16,7 +16,7 @@ import {
   type RestartOptions,
 } from '../../actors/node/incarnations.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node/node.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';

@@ -11,7 +11,7 @@
  * differently.
  */
 
-import { canonicalText } from '../canonical-text.ts';
+import { canonicalText } from '../../protocol/canonical-text.ts';
 import { type AbstractLog, type LogOutcome, OUTCOMES_MAX } from './abstract-log.ts';
 import type { SuccessorVisitor, TransitionSystem } from './breadth-first-search.ts';
 import { FaultBudget, faultKinds } from './fault-budget.ts';

@@ -33,10 +33,10 @@
  * past. The only effect of an elapsed interval is a request to the leader, and a run in which it has
  * not elapsed is one in which that request is never delivered.
  */
-import type { Context as Election } from '../../machines/consensus/election.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
-import type { Context as Genesis } from '../../machines/membership/genesis.ts';
-import { compareBallots } from '../../machines/membership/genesis-ballot.ts';
+import type { Context as Election } from '../../machines/cluster/consensus/election.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import type { Context as Genesis } from '../../machines/cluster/membership/genesis.ts';
+import { compareBallots } from '../../machines/cluster/membership/genesis-ballot.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 
 export type Normalise = (context: unknown, options: NormaliseOptions) => object;

@@ -21,12 +21,12 @@
  * over-approximates the real behaviour.
  */
 
-import { boundAt, type Sample } from '../../machines/consensus/clock-estimate.ts';
-import type { Context as Electorate } from '../../machines/consensus/electorate.ts';
-import type { Context as Lease } from '../../machines/consensus/lease.ts';
-import type { Context as Timekeeper } from '../../machines/consensus/timekeeper.ts';
-import type { Context as Leaseholder } from '../../machines/shared-intersection/holder.ts';
-import type { Context as Schedule } from '../../machines/shared-intersection/schedule.ts';
+import { boundAt, type Sample } from '../../machines/cluster/consensus/clock-estimate.ts';
+import type { Context as Electorate } from '../../machines/cluster/consensus/electorate.ts';
+import type { Context as Lease } from '../../machines/cluster/consensus/lease.ts';
+import type { Context as Timekeeper } from '../../machines/cluster/consensus/timekeeper.ts';
+import type { Context as Leaseholder } from '../../machines/signals/shared-intersection/holder.ts';
+import type { Context as Schedule } from '../../machines/signals/shared-intersection/schedule.ts';
 import type { Normalise } from './context-normal-form.ts';
 
 export interface TimeModel {

@@ -4,7 +4,7 @@
  * `simulation/district/simulated-disk.ts`.
  */
 import type { Batch } from '../../actors/io/storage.ts';
-import { LOG_END, logKey } from '../../machines/consensus/log.ts';
+import { LOG_END, logKey } from '../../machines/cluster/consensus/log.ts';
 import { type Stored, toStored } from '../../machines/stored-state.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 

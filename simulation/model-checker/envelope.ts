@@ -4,10 +4,11 @@
  * a machine reads it. Modelled nodes therefore accept duplicates and messages from earlier
  * incarnations. This over-approximates the real network layer, which drops some of these messages.
  */
+
+import { canonicalText } from '../../protocol/canonical-text.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
 import { ALL, type Send } from '../../protocol/cluster/requests.ts';
-import { canonicalText } from '../canonical-text.ts';
 
 /** A message in flight to one node. */
 export interface Envelope {

@@ -4,9 +4,9 @@
  * Ongaro's TLA+ specification of Raft does the same with the auxiliary variables `elections` and
  * `allLogs`.
  */
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import { canonicalText } from '../../protocol/canonical-text.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { canonicalText } from '../canonical-text.ts';
 import type { NodeView } from './node-model.ts';
 
 interface CommittedEntry {

@@ -20,10 +20,10 @@ import {
   type RoutingTable,
   receiversOf,
 } from '../../actors/bus/bus.ts';
+import { canonicalText } from '../../protocol/canonical-text.ts';
 import { hasOpenScope } from '../../protocol/cluster/codec.ts';
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { Send, Write } from '../../protocol/cluster/requests.ts';
-import { canonicalText } from '../canonical-text.ts';
 import { computeTicketOffset, normalForms } from './context-normal-form.ts';
 import {
   advanceDeadlines,

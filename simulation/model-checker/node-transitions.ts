@@ -3,8 +3,9 @@
  * interned, and the result for each pair of state and input is computed only once. The cache is
  * effective because many global states share the same node states.
  */
+
+import { canonicalText } from '../../protocol/canonical-text.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { canonicalText } from '../canonical-text.ts';
 import { isLate } from './discrete-time.ts';
 import type { Envelope } from './envelope.ts';
 import { type FaultKind, faultKinds } from './fault-budget.ts';

@@ -12,9 +12,9 @@ import {
   type EventObject,
   type ExecutableActionObject,
 } from 'xstate';
+import { canonicalText } from '../../protocol/canonical-text.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { canonicalText } from '../canonical-text.ts';
-import { compileCopy } from '../stepper/compiled-copies.ts';
+import { compileCopy } from '../../xstate-tools/compiler/compiled-copies.ts';
 import type { Normalise } from './context-normal-form.ts';
 import { Interner } from './interner.ts';
 

@@ -3,9 +3,9 @@
  * each command from the observer's state, and submits it with the operator's key.
  */
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
-import { tentativeState } from '../../machines/consensus/replica-state.ts';
-import { buildPlan } from '../../machines/coordination/plan-builder.ts';
-import { descriptionOf } from '../../machines/replicated-state/intersection-change.ts';
+import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
+import { descriptionOf } from '../../machines/district/replicated-state/intersection-change.ts';
+import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';

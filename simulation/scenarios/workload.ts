@@ -3,9 +3,9 @@
  * ensures that commits and reads occur during every fault.
  */
 
-import type { Replica } from '../../machines/consensus/replica-state.ts';
-import { buildPlan } from '../../machines/coordination/plan-builder.ts';
-import { intersectionsOf } from '../../machines/replicated-state/apply-command.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
+import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
 import { createAdoptCommand } from '../../protocol/compatibility/free-plans.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import { isShared } from '../../protocol/district/queries.ts';

@@ -5,12 +5,12 @@
 import { type AnyActor, type AnyStateMachine, createActor } from 'xstate';
 import { createDriver, type Driver } from '../../cabinet/driver.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
-import { fallbackMachine } from '../../machines/fallback/fallback.ts';
-import { type Events, phasesMachine } from '../../machines/signal-control/phases.ts';
+import { fallbackMachine } from '../../machines/signals/fallback/fallback.ts';
+import { type Events, phasesMachine } from '../../machines/signals/signal-control/phases.ts';
 import {
   type Events as ArrivalsEvents,
   arrivalsMachine,
-} from '../../machines/vehicle-detection/arrivals.ts';
+} from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { FallbackCycle } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
@@ -18,8 +18,8 @@ import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
+import { compileCopy } from '../../xstate-tools/compiler/compiled-copies.ts';
 import { VirtualClock } from '../district/virtual-clock.ts';
-import { compileCopy } from '../stepper/compiled-copies.ts';
 import { formatTime, type LampChange } from './rules-oracle.ts';
 
 type Unstamped<E> = E extends unknown ? Omit<E, 'at'> : never;

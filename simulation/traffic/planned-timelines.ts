@@ -6,10 +6,10 @@ import {
   createGreenTimes,
   type GreenTime,
   withLast,
-} from '../../machines/intersection-model/green-times.ts';
-import { changeMs } from '../../machines/intersection-model/stage-sequence.ts';
-import { buildTimelines } from '../../machines/intersection-model/timelines.ts';
-import { transition } from '../../machines/intersection-model/transition.ts';
+} from '../../machines/signals/intersection-model/green-times.ts';
+import { changeMs } from '../../machines/signals/intersection-model/stage-sequence.ts';
+import { buildTimelines } from '../../machines/signals/intersection-model/timelines.ts';
+import { transition } from '../../machines/signals/intersection-model/transition.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
 import { resolvePlanStages } from '../../protocol/district/plan-windows.ts';

@@ -1,7 +1,7 @@
 /**
  * Vehicle types of the queue model, and empirical traffic flow constants with their sources.
  *
- * The constants are deliberately not shared with `machines/intersection-model/lane-groups.ts`,
+ * The constants are deliberately not shared with `machines/signals/intersection-model/lane-groups.ts`,
  * although some values are equal. That module holds the controllers' assumptions about traffic, and
  * changing an assumption must not change the traffic against which the controllers are evaluated.
  */

@@ -3,8 +3,9 @@
  * priority signs, and a failed run ends before its queues have grown, so both can look like gains.
  * So does any control beside an existing program that never switches.
  */
-import type { DriveOutcome } from '../../integrations/sumo/drive/drive-run.ts';
+
 import { formatList } from '../../protocol/list-text.ts';
+import type { DriveOutcome } from '../drive/drive-run.ts';
 
 export type CheckedRun = Partial<
   Pick<DriveOutcome, 'unsafe' | 'flashing' | 'deeds' | 'placeholderLights'>

@@ -1,5 +1,5 @@
 /** Compares a single run under Greenwave's control with the existing program, for the same seed. */
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { findInvalidReason } from './invalid-run.ts';
 import {
   computeBaselineTimeoutS,

@@ -3,31 +3,23 @@
  * are plain data, so that they can be sent to and from a worker process.
  */
 
+import type { ImportWarning } from '../../formats/import/import-result.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { readScenario } from '../../formats/sumo/scenario.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { DRIVE_DEFAULTS, type DriveOptions, toSumoTeleportS } from '../drive/drive-options.ts';
+import { type DriveOutcome, type DriveSetup, drive } from '../drive/drive-run.ts';
+import { prepareDrive, resolvePeriod } from '../drive/drive-setup.ts';
+import { recordPrograms } from '../drive/program-recording.ts';
+import type { DriveControl } from '../drive/request-options.ts';
 import {
   type BaselineControl,
   type BaselineTiming,
   formatBaselinePrograms,
   isBaselineControl,
-} from '../../integrations/sumo/baseline-programs.ts';
-import {
-  DRIVE_DEFAULTS,
-  type DriveOptions,
-  toSumoTeleportS,
-} from '../../integrations/sumo/drive/drive-options.ts';
-import {
-  type DriveOutcome,
-  type DriveSetup,
-  drive,
-} from '../../integrations/sumo/drive/drive-run.ts';
-import { prepareDrive, resolvePeriod } from '../../integrations/sumo/drive/drive-setup.ts';
-import { recordPrograms } from '../../integrations/sumo/drive/program-recording.ts';
-import type { DriveControl } from '../../integrations/sumo/drive/request-options.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { readScenario } from '../../integrations/sumo/scenario.ts';
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
-import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { ImportWarning } from '../../runtime/import/import-result.ts';
-import { createTimeoutError, runBaselinePrograms } from '../benchmark/baseline-run.ts';
+} from '../drive/simulator/baseline-programs.ts';
+import type { RunFigures } from '../drive/summary/run-figures.ts';
+import { createTimeoutError, runBaselinePrograms } from '../random-towns/baseline-run.ts';
 
 export type AnyControl = DriveControl | BaselineControl;
 

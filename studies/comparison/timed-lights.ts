@@ -2,10 +2,11 @@
  * Keeps the conditions of a comparison equal under `--amber` and `--red-clearance`. A light that stays
  * with SUMO keeps its own times, so it must keep them in the baselines too.
  */
-import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
-import { summariseLights } from '../../integrations/sumo/drive/controlled-lights.ts';
-import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { summariseLights } from '../drive/controlled-lights.ts';
+import { prepareDrive } from '../drive/drive-setup.ts';
+import { isBaselineControl } from '../drive/simulator/baseline-programs.ts';
 import type { StudyOptions } from './study-run.ts';
 
 /** Returns the lights of the last configuration that sensors control, if it sets such a time. */

@@ -1,6 +1,7 @@
 /** Selects the period that the time-space diagram of a SUMO run shows by default. */
-import type { DriveSetup } from '../../integrations/sumo/drive/drive-run.ts';
+
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
+import type { DriveSetup } from '../drive/drive-run.ts';
 
 const SPAN_S = 600;
 const BEFORE_FAULT_S = 120;

@@ -5,33 +5,33 @@
  */
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import {
-  type ArrivalCounts,
-  computePercentOnGreen,
-  type Recording,
-  type VehicleSnapshot,
-} from '../../integrations/sumo/drive/recording.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatLines, formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import {
+  type Corridor,
+  type CorridorDirection,
+  findCorridors,
+} from '../../simulation/time-space/corridor.ts';
+import { computeBands } from '../../simulation/time-space/green-band.ts';
+import type { Polylines } from '../../simulation/time-space/vehicle-line.ts';
+import {
+  appendPoint,
+  type Point,
+  TRAJECTORY_TIMEOUT_MS,
+} from '../../simulation/time-space/vehicle-line.ts';
 import {
   buildShownStrip,
   findGreenPeriods,
   type TimeRange,
 } from '../../simulation/traffic/lamp-strip.ts';
 import {
-  type Corridor,
-  type CorridorDirection,
-  findCorridors,
-} from '../../visualizer/model/time-space/corridor.ts';
-import { computeBands } from '../../visualizer/model/time-space/green-band.ts';
-import type { Polylines } from '../../visualizer/model/time-space/vehicle-line.ts';
-import {
-  appendPoint,
-  type Point,
-  TRAJECTORY_TIMEOUT_MS,
-} from '../../visualizer/model/time-space/vehicle-line.ts';
+  type ArrivalCounts,
+  computePercentOnGreen,
+  type Recording,
+  type VehicleSnapshot,
+} from '../drive/recording.ts';
 import { type Approach, renderPurdueSvg } from './purdue-diagram.ts';
 import {
   type DirectionData,

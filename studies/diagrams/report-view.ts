@@ -1,10 +1,10 @@
 /** Selects the street and the period for the time-space diagrams of a report. */
-import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { Corridor, CorridorDirection } from '../../simulation/time-space/corridor.ts';
 import { type Head, layOutIntersections } from '../../simulation/traffic/intersection-layout.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
-import type { Corridor, CorridorDirection } from '../../visualizer/model/time-space/corridor.ts';
 import { selectCorridor, type TimeSpaceView } from './diagrams.ts';
 
 /** A longer period is illegible on a printed page. */

@@ -5,9 +5,9 @@
  * passes every signal on green.
  */
 
+import type { Corridor, CorridorDirection } from '../../simulation/time-space/corridor.ts';
+import type { Polylines } from '../../simulation/time-space/vehicle-line.ts';
 import type { LampInterval, TimeRange } from '../../simulation/traffic/lamp-strip.ts';
-import type { Corridor, CorridorDirection } from '../../visualizer/model/time-space/corridor.ts';
-import type { Polylines } from '../../visualizer/model/time-space/vehicle-line.ts';
 import {
   box,
   createScale,

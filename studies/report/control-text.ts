@@ -1,13 +1,13 @@
 /** Describes the configuration of a study in the words of a report. */
 import { basename } from 'node:path';
-import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import type { KeptProgram } from '../../integrations/sumo/import/kept-programs.ts';
+import type { KeptProgram } from '../../formats/sumo/import/kept-programs.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { isUnreviewed } from '../../protocol/district/review-mark.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import type { ConfigurationName } from '../comparison/means.ts';
 import type { StudyOptions } from '../comparison/study-run.ts';
+import { DRIVE_DEFAULTS } from '../drive/drive-options.ts';
 import type { Condition } from './study.ts';
 
 const REASONS_SHOWN_MAX = 10;

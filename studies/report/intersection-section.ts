@@ -1,5 +1,5 @@
 /** Renders the level of service of each intersection and approach, and lists who loses. */
-import { joinStreets, withStreet } from '../../integrations/sumo/network/approach-names.ts';
+import { joinStreets, withStreet } from '../../formats/sumo/network/approach-names.ts';
 import type { Estimate } from '../comparison/statistics.ts';
 import {
   type Comparison,

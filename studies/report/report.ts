@@ -2,7 +2,7 @@
  * Writes a before-and-after report as one HTML file. The file has no scripts and references no
  * other resource, so it can be sent, archived and printed as it is.
  */
-import { APPROACH_REACH_M } from '../../integrations/sumo/network/approach-zones.ts';
+import { APPROACH_REACH_M } from '../../formats/sumo/network/approach-zones.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { findInvalidReason } from '../comparison/invalid-run.ts';

@@ -1,7 +1,7 @@
 /** Renders the results for the whole network: the finding, the figures and the vehicle classes. */
 
-import { describeFallbackReasons } from '../../integrations/sumo/drive/fallback-time.ts';
 import { estimateMean } from '../comparison/statistics.ts';
+import { describeFallbackReasons } from '../drive/fallback-time.ts';
 import {
   type Comparison,
   compare,

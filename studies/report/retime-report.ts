@@ -1,12 +1,12 @@
 /** Turns a retiming into a before-and-after study for a report. */
 import { basename } from 'node:path';
-import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { toImportWarning } from '../../formats/import/import-result.ts';
+import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
-import { toImportWarning } from '../../runtime/import/import-result.ts';
 import { selectReportView } from '../diagrams/report-view.ts';
-import { groupByMessage, listCycles } from '../retime/list-text.ts';
-import type { Retiming } from '../retime/retime.ts';
-import { listSheetWarnings } from '../retime/timing-sheet.ts';
+import { groupByMessage, listCycles } from '../retime-sumo/list-text.ts';
+import type { Retiming } from '../retime-sumo/retime.ts';
+import { listSheetWarnings } from '../retime-sumo/timing-sheet.ts';
 import { sortAlongStreet } from './intersection-section.ts';
 import type { Study } from './study.ts';
 import { describeScenario, describeSimulator, recordTimeSpace } from './study-inputs.ts';

@@ -1,14 +1,11 @@
 /** Produces the parts of a study that every command needs: its conditions and its diagrams. */
 import { basename } from 'node:path';
-import {
-  type ProgramRecordingOptions,
-  recordPrograms,
-} from '../../integrations/sumo/drive/program-recording.ts';
-import { readInstalledVersion } from '../../integrations/sumo/io/executables.ts';
-import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { readInstalledVersion } from '../../formats/sumo/io/executables.ts';
+import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { buildTimeSpace, type TimeSpaceView } from '../diagrams/diagrams.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+import { type ProgramRecordingOptions, recordPrograms } from '../drive/program-recording.ts';
 import type { Condition } from './study.ts';
 
 /** Names the installed SUMO with its version. */

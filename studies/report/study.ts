@@ -1,11 +1,11 @@
 /** The input of a report: traffic studies that compare signal controls on the same seeds. */
 
-import type { FallbackReason } from '../../integrations/sumo/drive/fallback-time.ts';
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
+import type { ImportWarning } from '../../formats/import/import-result.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
-import type { ImportWarning } from '../../runtime/import/import-result.ts';
 import type { CheckedRun } from '../comparison/invalid-run.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+import type { FallbackReason } from '../drive/fallback-time.ts';
+import type { RunFigures } from '../drive/summary/run-figures.ts';
 import type { Markup } from './html.ts';
 
 /** The figures of one run. Of the additional fields, a baseline has only `longestRedS`. */

@@ -1,13 +1,13 @@
 /** Renders the cycle, offset, splits and volume-to-capacity ratios of a retiming. */
 
-import { linksOf } from '../../integrations/sumo/import/phase-classes.ts';
-import { withStreet } from '../../integrations/sumo/network/approach-names.ts';
+import { linksOf } from '../../formats/sumo/import/phase-classes.ts';
+import { withStreet } from '../../formats/sumo/network/approach-names.ts';
 import {
   buildTimingSheet,
   nameGroup,
   nameStreets,
   type RetimedLight,
-} from '../retime/timing-sheet.ts';
+} from '../retime-sumo/timing-sheet.ts';
 import { formatNumber } from './comparison.ts';
 import { html, type Markup, row, table } from './html.ts';
 

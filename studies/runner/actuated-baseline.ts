@@ -2,12 +2,13 @@
  * The second baseline of `drive --seeds`. Fixed times are easy to beat, and a SUMO user can replace
  * them with SUMO's actuated control at no cost.
  */
-import { listFixedTimeLights } from '../../integrations/sumo/baseline-programs.ts';
-import { readScenario } from '../../integrations/sumo/scenario.ts';
+
+import { readScenario } from '../../formats/sumo/scenario.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import type { StudyRow } from '../comparison/means.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
 import { computeBaselineTimeoutS, type StudyRun } from '../comparison/study-run.ts';
+import { listFixedTimeLights } from '../drive/simulator/baseline-programs.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
 const CONTROL = 'sumo-actuated';

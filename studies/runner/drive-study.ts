@@ -3,11 +3,11 @@
  * program and, where that has fixed times, with SUMO's actuated control.
  */
 
-import { describePlans } from '../../integrations/sumo/drive/plan-history.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { compareWithBaseline, computeMeans } from '../comparison/means.ts';
 import { roundNumbers } from '../comparison/rounded-figures.ts';
 import type { StudyOptions } from '../comparison/study-run.ts';
+import { describePlans } from '../drive/plan-history.ts';
 import { type ReportedStudy, runReportedStudy } from './reported-study.ts';
 import { formatSecondChange, formatStudyTables } from './study-table.ts';
 

@@ -1,11 +1,6 @@
 /** Runs the study of `drive` or `bench-traffic`, and writes its report if one is requested. */
 import { basename } from 'node:path';
-import { isBaselineControl } from '../../integrations/sumo/baseline-programs.ts';
-import { listRelaxableIntersections } from '../../integrations/sumo/drive/assumptions.ts';
-import { selectControlled } from '../../integrations/sumo/drive/controlled-lights.ts';
-import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
-import { describePlans } from '../../integrations/sumo/drive/plan-history.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatList } from '../../protocol/list-text.ts';
@@ -16,6 +11,11 @@ import { pluralise } from '../../runtime/pluralise.ts';
 import { findReference } from '../comparison/means.ts';
 import { listPeriodWarnings } from '../comparison/short-period.ts';
 import { selectReportView, type ViewOptions } from '../diagrams/report-view.ts';
+import { listRelaxableIntersections } from '../drive/assumptions.ts';
+import { selectControlled } from '../drive/controlled-lights.ts';
+import { prepareDrive } from '../drive/drive-setup.ts';
+import { describePlans } from '../drive/plan-history.ts';
+import { isBaselineControl } from '../drive/simulator/baseline-programs.ts';
 import {
   describeAssumptions,
   describeControl,

@@ -3,8 +3,8 @@
  * `drive --seeds`.
  */
 import { basename } from 'node:path';
-import { formatSumoWarning } from '../../integrations/sumo/warnings.ts';
-import { formatImportWarnings } from '../../runtime/import/import-warnings.ts';
+import { formatImportWarnings } from '../../formats/import/import-warnings.ts';
+import { formatSumoWarning } from '../../formats/sumo/warnings.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import type { ConfigurationName, StudyRow } from '../comparison/means.ts';

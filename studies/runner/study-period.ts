@@ -1,12 +1,13 @@
 /** Chooses one warm-up for all runs of a scenario, so that they measure the same vehicles. */
-import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { resolvePeriod } from '../../integrations/sumo/drive/drive-setup.ts';
-import { asOperatorError } from '../../integrations/sumo/operator-errors.ts';
-import { readScenario, type SumoScenario } from '../../integrations/sumo/scenario.ts';
+
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import { computeWarmUpS, listPeriodWarnings } from '../comparison/short-period.ts';
 import type { StudyOptions } from '../comparison/study-run.ts';
-import { findDemandPeriod } from '../retime/measured-trips.ts';
-import { runWithTrips } from '../retime/plain-run.ts';
+import { DRIVE_DEFAULTS } from '../drive/drive-options.ts';
+import { resolvePeriod } from '../drive/drive-setup.ts';
+import { findDemandPeriod } from '../retime-sumo/measured-trips.ts';
+import { runWithTrips } from '../retime-sumo/plain-run.ts';
 
 interface StudyPeriod {
   readonly warmUpS: number;

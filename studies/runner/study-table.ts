@@ -1,6 +1,5 @@
 /** Formats the means of a traffic study as tables. */
 
-import { describeFallbackReasons } from '../../integrations/sumo/drive/fallback-time.ts';
 import { groupBy } from '../../protocol/collections.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
@@ -11,6 +10,7 @@ import {
   type StudyMean,
   type StudyRow,
 } from '../comparison/means.ts';
+import { describeFallbackReasons } from '../drive/fallback-time.ts';
 
 interface Column {
   readonly head: string;

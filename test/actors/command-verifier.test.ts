@@ -10,7 +10,7 @@ import {
 } from '../../actors/verification/command-verifier.ts';
 import { admitDescription } from '../../actors/verification/description-verification.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
-import { findAssignment } from '../../machines/description/description-choice.ts';
+import { findAssignment } from '../../machines/district/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';

@@ -1,6 +1,6 @@
 /** Tests that a cluster which cannot commit has an alarm for as long as that lasts. */
 import { expect, test } from 'vitest';
-import { logKey } from '../../machines/consensus/log.ts';
+import { logKey } from '../../machines/cluster/consensus/log.ts';
 import { COMMITTED, darkOrder, FaultyDistrict } from './faulty-district.ts';
 
 const NODES = ['n1', 'n2', 'n3'];

@@ -4,7 +4,7 @@ import { type Store, volatileStore } from '../../actors/io/storage.ts';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readQuorumStatus } from '../../actors/observability/roster-view.ts';
 import type { CommandOutcome } from '../../actors/requests/command-submitter.ts';
-import type { Replica } from '../../machines/consensus/replica-state.ts';
+import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { type RetainedStore, retainStore } from '../../runtime/store/retained-store.ts';

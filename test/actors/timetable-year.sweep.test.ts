@@ -4,14 +4,14 @@
  */
 import { expect, test } from 'vitest';
 import { createLocalTimeConverter, getDayNames } from '../../actors/bus/clock.ts';
-import { coordinationMachine } from '../../machines/coordination/coordination.ts';
-import { selectNextPlan } from '../../machines/coordination/plan-selection.ts';
+import { coordinationMachine } from '../../machines/signals/coordination/coordination.ts';
+import { selectNextPlan } from '../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { MachineRunner, only } from '../machines/machine-runner.ts';
-import { crossroads } from '../machines/signal-control/two-stage-intersection.ts';
+import { crossroads } from '../machines/signals/signal-control/two-stage-intersection.ts';
 
 const MINUTE_MS = 60_000;
 const HOLIDAYS = ['01-01', '05-01', '2026-04-03', '12-25'];

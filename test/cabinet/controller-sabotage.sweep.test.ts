@@ -3,7 +3,7 @@
  * rejects the resulting sequences before the lamps show anything unsafe.
  */
 import { expect, test } from 'vitest';
-import type * as Phases from '../../machines/signal-control/phases.ts';
+import type * as Phases from '../../machines/signals/signal-control/phases.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { startLateBench } from '../machines/late-bench.ts';
 import {
@@ -34,7 +34,9 @@ const INTERSECTION = timedCrossing(
 const RUN_MS = 240_000;
 
 const run = async ({ load }: Copy) => {
-  const { phasesMachine } = (await load('machines/signal-control/phases.ts')) as typeof Phases;
+  const { phasesMachine } = (await load(
+    'machines/signals/signal-control/phases.ts',
+  )) as typeof Phases;
   const bench = startLateBench(INTERSECTION, createRandom(1, 'timers').next, {
     controller: phasesMachine,
   });
@@ -46,7 +48,7 @@ const run = async ({ load }: Copy) => {
 };
 
 const edit = (file: string, replace: string, by: string): Sabotage => ({
-  file: `machines/intersection-model/${file}.ts`,
+  file: `machines/signals/intersection-model/${file}.ts`,
   replace,
   by,
 });

@@ -93,7 +93,7 @@ test.each([
 
 /** Returns the source of a custom lamp driver that uses the library. */
 const customDriverSource = (folder: string) => `
-  import { printLine, readDistrict, runLamps } from '${new URL('../../dist/index.js', import.meta.url)}';
+  import { printLine, readDistrict, runLamps } from '${new URL('../../dist/library/greenwave.js', import.meta.url)}';
   const district = readDistrict('${quickDistrictFile(folder)}');
   const lamps = await runLamps({
     district,

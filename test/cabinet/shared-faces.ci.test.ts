@@ -8,7 +8,7 @@ import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.
 import { CONTROLS, type Group, type Intersection } from '../../protocol/district/district.ts';
 import { findTimingWarnings } from '../../protocol/district/timing-warnings.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { runRandomly } from '../machines/signal-control/random-run.ts';
+import { runRandomly } from '../machines/signals/signal-control/random-run.ts';
 import { crossing, setUpDriver } from './crossing.ts';
 
 const MOVEMENTS: Record<string, [from: string, to: string, direction: string]> = {

@@ -5,10 +5,13 @@
  */
 
 import { describe, expect, test } from 'vitest';
-import { buildSequence, type Green } from '../../machines/intersection-model/stage-sequence.ts';
+import {
+  buildSequence,
+  type Green,
+} from '../../machines/signals/intersection-model/stage-sequence.ts';
 import type { Stage } from '../../protocol/district/district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { firstGreenOf, greenAfter } from '../machines/intersection-model/greens.ts';
+import { firstGreenOf, greenAfter } from '../machines/signals/intersection-model/greens.ts';
 import { crossing, setUpDriver, sharedCrossing } from './crossing.ts';
 import { litIntervals, shortest } from './lit-intervals.ts';
 

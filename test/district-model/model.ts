@@ -4,7 +4,7 @@
  * intersection, whose node keeps running.
  */
 import { assign, not, setup } from 'xstate';
-import { createTestModel } from '../../simulation/test-generator/generate.ts';
+import { createTestModel } from '../../library/generate.ts';
 import type { DistrictDriver } from './driver.ts';
 
 const PREEMPTION_MS = 16_000;

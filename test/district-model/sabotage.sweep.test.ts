@@ -11,21 +11,21 @@ import { simulateDistrict } from './simulated-system.ts';
 test.each([
   {
     fault: 'an election needs every vote',
-    file: 'machines/consensus/election-setup.ts',
+    file: 'machines/cluster/consensus/election-setup.ts',
     replace: 'isMajority(context.granted.length, context)',
     by: 'context.granted.length >= context.voters.length',
     failure: /one running leader.*(stop|kill) → nodes.majority & signals.cycling$/s,
   },
   {
     fault: 'the end of an override is ignored',
-    file: 'machines/orders/orders.ts',
+    file: 'machines/district/orders/orders.ts',
     replace: " || kind === 'order.end'",
     by: '',
     failure: /waiting for green.*order {mode: normal} → [^\n]*$/s,
   },
   {
     fault: 'a preemption ends early',
-    file: 'machines/intersection-model/active-calls.ts',
+    file: 'machines/signals/intersection-model/active-calls.ts',
     replace: 'ownMs + forS * 1000',
     by: 'ownMs + forS * 500',
     failure: /a held green.*signals.preempted$/s,

@@ -8,8 +8,8 @@ import { cpSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hasSumo } from '../../integrations/sumo/io/executables.ts';
-import { makeSquare } from '../integrations/sumo/square-network.ts';
+import { hasSumo } from '../../formats/sumo/io/executables.ts';
+import { makeSquare } from '../formats/sumo/square-network.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
@@ -34,8 +34,8 @@ let typeErrors: string;
 beforeAll(async () => {
   directory = mkdtempSync(join(ROOT, 'dist', 'doc-examples-'));
   const inputs = {
-    'two-lights.net.xml': 'test/integrations/sumo/two-lights.net.xml',
-    'main-street.csv': 'test/integrations/synchro/main-street.csv',
+    'two-lights.net.xml': 'test/formats/sumo/two-lights.net.xml',
+    'main-street.csv': 'test/formats/synchro/main-street.csv',
     'event-log': 'examples/event-log',
     'tsconfig.json': 'examples/project/tsconfig.json',
   };

@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { readWiring } from '../../integrations/inputs/wiring/read-wiring.ts';
+import { readWiring } from '../../gateways/inputs/wiring/read-wiring.ts';
 import { sensorFrameSchema } from '../../protocol/cabinet/sensor-readings.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import * as library from '../../index.ts';
+import * as library from '../../library/greenwave.ts';
 import { ROOT } from '../source-text.ts';
 import { blocksOf } from './blocks.ts';
 import { libraryExamples, libraryPage } from './library-examples.ts';

@@ -79,7 +79,7 @@ const REASON_START =
   /(?<!['.])\b(?:(?:reason|refused)(?::| =)|detail = \(\) =>)(?=\s)|\breturn(?= [`'])/g;
 /** Files in which every returned string literal is an error reason that must be documented. */
 const FILES_RETURNING_REASONS =
-  /^(cabinet\/(driver|rules\/(check-sequence|command-fence)|connected-client|inputs)|machines\/membership\/suspicion)\.ts$/;
+  /^(cabinet\/(driver|rules\/(check-sequence|command-fence)|connected-client|inputs)|machines\/cluster\/membership\/suspicion)\.ts$/;
 
 const extractMessages = ({ path, code }: Source): string[] => {
   const callArguments = [...code.matchAll(REPORTING_CALL)].map(({ index, 0: { length } }) =>

@@ -2,8 +2,11 @@
 import { renameSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { findViolations, judgeChangeover } from '../change/changeover-judge.ts';
-import { withTimes } from '../change/power-cuts.ts';
+import {
+  findViolations,
+  judgeChangeover,
+} from '../machines/district/description/changeover-judge.ts';
+import { withTimes } from '../machines/district/description/power-cuts.ts';
 import { crossroad, crossroads } from './crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 

@@ -12,7 +12,7 @@ import {
   clusterMember,
   type Fact,
   joinCluster,
-} from '../../cluster.ts';
+} from '../../library/cluster.ts';
 import { firstNodePort } from '../ports.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { discoveryPort } from './processes.ts';

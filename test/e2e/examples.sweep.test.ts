@@ -140,8 +140,8 @@ beforeAll(() => {
   const isNeeded = (file: string) => !file.endsWith('.map');
   const networks = ['two-lights.net.xml', 'export/main-street.net.xml'];
   const samples = [
-    ...networks.map((file) => `test/integrations/sumo/${file}`),
-    'test/integrations/synchro/main-street.csv',
+    ...networks.map((file) => `test/formats/sumo/${file}`),
+    'test/formats/synchro/main-street.csv',
     'examples/corridor',
     'examples/event-log',
     'examples/inputs',

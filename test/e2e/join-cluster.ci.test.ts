@@ -1,7 +1,7 @@
 /** Tests `joinCluster` over real sockets: three members without a district or lamps. */
 
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
-import { type Fact, joinCluster } from '../../index.ts';
+import { type Fact, joinCluster } from '../../library/greenwave.ts';
 import { firstNodePort } from '../ports.ts';
 import { discoveryPort } from './processes.ts';
 

@@ -5,7 +5,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { type Fact, joinCluster } from '../../cluster.ts';
+import { type Fact, joinCluster } from '../../library/cluster.ts';
 import { firstNodePort } from '../ports.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { discoveryPort } from './processes.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { keyCommand } from '../../cli/commands/key.ts';
-import { type JoinClusterOptions, joinCluster } from '../../cluster.ts';
+import { type JoinClusterOptions, joinCluster } from '../../library/cluster.ts';
 import { createKeys } from '../../runtime/compatibility/shared-key-creation.ts';
 import { rotateKeys } from '../../runtime/compatibility/shared-key-rotation.ts';
 import { firstNodePort } from '../ports.ts';

@@ -9,15 +9,12 @@ import { promisify } from 'node:util';
 import snmp from 'net-snmp';
 import { describe, expect, type TestContext, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import type { CabinetEvent } from '../../integrations/event-log/recording/cabinet-event.ts';
-import {
-  type AgentOptions,
-  startAgent,
-} from '../../integrations/ntcip/virtual-controller/agent.ts';
-import { VirtualController } from '../../integrations/ntcip/virtual-controller/controller.ts';
-import { defaultDatabase } from '../../integrations/ntcip/virtual-controller/database.ts';
-import { createRandomTraffic } from '../../integrations/ntcip/virtual-controller/random-traffic.ts';
-import { runInRealTime } from '../../integrations/ntcip/virtual-controller/real-time.ts';
+import type { CabinetEvent } from '../../formats/event-log/recording/cabinet-event.ts';
+import { type AgentOptions, startAgent } from '../../gateways/ntcip/virtual-controller/agent.ts';
+import { VirtualController } from '../../gateways/ntcip/virtual-controller/controller.ts';
+import { defaultDatabase } from '../../gateways/ntcip/virtual-controller/database.ts';
+import { createRandomTraffic } from '../../gateways/ntcip/virtual-controller/random-traffic.ts';
+import { runInRealTime } from '../../gateways/ntcip/virtual-controller/real-time.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { describeController } from '../../tools/ntcip/virtual-cabinet.ts';
@@ -28,7 +25,7 @@ import {
   isReleased,
   OMIT,
   SYSTEM_PATTERN,
-} from '../integrations/ntcip/cabinet-setup.ts';
+} from '../gateways/ntcip/cabinet-setup.ts';
 import { nextPort } from '../ports.ts';
 import { type Process, Sandbox } from './processes.ts';
 

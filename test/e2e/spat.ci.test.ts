@@ -2,9 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { Spat } from '../../integrations/spat/spat-encoding.ts';
+import type { Spat } from '../../gateways/spat/spat-encoding.ts';
 import { judgeCapture, startReceiver } from '../../tools/bench/spat/capture.ts';
-import { ETSI_MAP } from '../integrations/spat/sample-map.ts';
+import { ETSI_MAP } from '../gateways/spat/sample-map.ts';
 import { crossroad, crossroads } from './crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 

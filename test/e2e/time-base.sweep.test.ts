@@ -1,7 +1,7 @@
 /** Three of Tempe's signals run as real nodes, in step with the controllers that their file times. */
 import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
+import { importUtdf } from '../../formats/synchro/import/import-utdf.ts';
 import { mod } from '../../protocol/arithmetic.ts';
 import { findGroupId, findSpans } from '../../tools/synchro/lamp-records.ts';
 import { indexRows, readFiledControllers } from '../../tools/synchro/utdf-reader.ts';

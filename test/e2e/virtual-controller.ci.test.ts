@@ -3,10 +3,10 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { afterAll, expect, it } from 'vitest';
-import { VirtualController } from '../../integrations/ntcip/virtual-controller/controller.ts';
-import { startSumoTraffic } from '../../integrations/ntcip/virtual-controller/sumo-traffic.ts';
-import { readUtdfIntersection } from '../../integrations/ntcip/virtual-controller/utdf-database.ts';
-import { writeJunction, writeTraffic } from '../../integrations/sumo/junction-scenario.ts';
+import { writeJunction, writeTraffic } from '../../formats/sumo/junction-scenario.ts';
+import { VirtualController } from '../../gateways/ntcip/virtual-controller/controller.ts';
+import { startSumoTraffic } from '../../gateways/ntcip/virtual-controller/sumo-traffic.ts';
+import { readUtdfIntersection } from '../../gateways/ntcip/virtual-controller/utdf-database.ts';
 import { externalData } from '../external-data.ts';
 import { Sandbox } from './processes.ts';
 

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { callsMachine } from '../../machines/orders/calls.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { callsMachine } from '../../machines/district/orders/calls.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const state = {
   voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { commandMachine } from '../../machines/operator/command.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { commandMachine } from '../../machines/district/operator/command.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a command': {},

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { coordinationMachine } from '../../machines/coordination/coordination.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { coordinationMachine } from '../../machines/signals/coordination/coordination.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const plans = {
   id: 'x', cycleS: 6,

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { departureMachine } from '../../machines/member-lifecycle/departure.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { departureMachine } from '../../machines/cluster/member-lifecycle/departure.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a leaving node': {},

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { descriptionMachine } from '../../machines/description/description.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { descriptionMachine } from '../../machines/district/description/description.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const file = {
   id: 'x', position: [0, 0],

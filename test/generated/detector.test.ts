@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { detectorMachine } from '../../machines/membership/detector.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { detectorMachine } from '../../machines/cluster/membership/detector.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a node': {

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { electionMachine } from '../../machines/consensus/election.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { electionMachine } from '../../machines/cluster/consensus/election.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a node': {

@@ -6,7 +6,7 @@
  */
 import { expect, test } from 'vitest';
 import { incarnationsMachine } from '../../machines/incarnations.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a process': {},

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { keysMachine } from '../../machines/keys/keys.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { keysMachine } from '../../machines/cluster/keys/keys.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a node': { id: 'b', district: 'town' },

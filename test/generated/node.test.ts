@@ -6,7 +6,7 @@
  */
 import { expect, test } from 'vitest';
 import { nodeMachine } from '../../machines/node.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const timing = {
   heartbeatTimeoutMs: 3000, electionTimeoutMs: 5000, beatMs: 320, suspicionPhi: 8,

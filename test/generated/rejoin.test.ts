@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { rejoinMachine } from '../../machines/member-lifecycle/rejoin.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { rejoinMachine } from '../../machines/cluster/member-lifecycle/rejoin.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a member': {},

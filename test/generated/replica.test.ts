@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { replicaMachine } from '../../machines/consensus/replica.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { replicaMachine } from '../../machines/cluster/consensus/replica.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const timing = {
   heartbeatTimeoutMs: 3000, electionTimeoutMs: 5000, beatMs: 320, suspicionPhi: 8,

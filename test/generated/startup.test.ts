@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { startupMachine } from '../../machines/description/startup.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { startupMachine } from '../../machines/district/description/startup.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const intersection = {
   id: 'x', position: [0, 0],

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { timekeeperMachine } from '../../machines/consensus/timekeeper.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { timekeeperMachine } from '../../machines/cluster/consensus/timekeeper.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a node': {

@@ -5,8 +5,8 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { witnessMachine } from '../../machines/shared-intersection/witness.ts';
-import { retold } from '../../simulation/test-generator/table.ts';
+import { witnessMachine } from '../../machines/signals/shared-intersection/witness.ts';
+import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const starts = {
   'a node': {

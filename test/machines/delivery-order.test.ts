@@ -11,7 +11,7 @@ import {
   messageFrom,
   soleIntersection,
   timing,
-} from '../../simulation/test-generator/event-domains/shared-values.ts';
+} from '../../xstate-tools/test-generator/event-domains/shared-values.ts';
 
 const machines: Readonly<Record<string, AnyStateMachine>> = concerns;
 const names = Object.keys(machines);

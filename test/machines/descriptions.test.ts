@@ -1,8 +1,11 @@
 /** Inspectors show only what a definition contains, so every statechart must explain itself. */
 import { expect, test } from 'vitest';
 import { type AnyStateMachine, and, createMachine, not } from 'xstate';
-import { machinesByName } from '../../integrations/inspector/machines.ts';
-import { listStateNodes, listTransitions } from '../../simulation/test-generator/chart-elements.ts';
+import { machinesByName } from '../../visualizer/inspector/machines.ts';
+import {
+  listStateNodes,
+  listTransitions,
+} from '../../xstate-tools/test-generator/chart-elements.ts';
 import { LAYERS } from '../layers.ts';
 import { readFolder } from '../source-text.ts';
 
@@ -27,7 +30,7 @@ test.each([...machinesByName])(
 test('every production machine is checked', () => {
   const ids = Object.keys(LAYERS)
     // The machines in these folders are test models.
-    .filter((folder) => !['simulation', 'tools'].includes(folder))
+    .filter((folder) => !['simulation', 'xstate-tools', 'tools'].includes(folder))
     .flatMap(readFolder)
     .flatMap(({ code }) => [...code.matchAll(/\bcreateMachine\(\{\s+(?:id: '(\w+)')?/g)])
     .map(([, id]) => id);

@@ -4,9 +4,9 @@
  */
 import { expect, test } from 'vitest';
 import { type AnyStateMachine, createMachine, StateMachine } from 'xstate';
-import * as library from '../../index.ts';
+import * as library from '../../library/greenwave.ts';
 import { PureMachine } from '../../simulation/model-checker/pure-machine.ts';
-import { InstrumentedMachine } from '../../simulation/test-generator/instrumented-machine.ts';
+import { InstrumentedMachine } from '../../xstate-tools/test-generator/instrumented-machine.ts';
 
 const machines = Object.values<unknown>(library).filter(
   (value): value is AnyStateMachine => value instanceof StateMachine,

@@ -6,7 +6,7 @@ import {
   NO_ROLL_CALL,
   nonceOf,
   withReply,
-} from '../../machines/description/roll-call.ts';
+} from '../../machines/district/description/roll-call.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 
 /** Each letter of a round is a node that answers in it. */

@@ -14,15 +14,15 @@ import {
   not,
   transition,
 } from 'xstate';
-import { corridorMachine } from '../../integrations/nats/corridor/corridor.ts';
-import { outboxMachine } from '../../integrations/nats/outbox.ts';
-import { sessionMachine } from '../../integrations/rsmp/session/session.ts';
-import { electionMachine } from '../../machines/consensus/election.ts';
+import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
+import { outboxMachine } from '../../gateways/city/outbox.ts';
+import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
+import { electionMachine } from '../../machines/cluster/consensus/election.ts';
+import { rejoinMachine } from '../../machines/cluster/member-lifecycle/rejoin.ts';
+import { commandMachine } from '../../machines/district/operator/command.ts';
 import { incarnationsMachine } from '../../machines/incarnations.ts';
-import { rejoinMachine } from '../../machines/member-lifecycle/rejoin.ts';
 import { concerns } from '../../machines/node.ts';
-import { commandMachine } from '../../machines/operator/command.ts';
-import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
+import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
 import { ROOT } from '../source-text.ts';
 import { ANY_EVENT, listUses, type Use } from './wiring.ts';
 
@@ -31,9 +31,9 @@ const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
   { file: 'machines/incarnations.ts', machine: incarnationsMachine },
   { file: fileOfMachine('command'), machine: commandMachine },
   { file: fileOfMachine('rejoin'), machine: rejoinMachine },
-  { file: 'integrations/nats/corridor/corridor.ts', machine: corridorMachine },
-  { file: 'integrations/nats/outbox.ts', machine: outboxMachine },
-  { file: 'integrations/rsmp/session/session.ts', machine: sessionMachine },
+  { file: 'gateways/city/corridor/corridor.ts', machine: corridorMachine },
+  { file: 'gateways/city/outbox.ts', machine: outboxMachine },
+  { file: 'gateways/rsmp/session/session.ts', machine: sessionMachine },
 ];
 
 const UNKNOWN_EVENT = 'test.unknown';

@@ -5,8 +5,8 @@
  */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import type { CityEvent, LogChunk } from '../../integrations/nats/messages.ts';
-import { centreStreams, streamsOf } from '../../integrations/nats/subjects.ts';
+import type { CityEvent, LogChunk } from '../../gateways/city/messages.ts';
+import { centreStreams, streamsOf } from '../../gateways/city/subjects.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { hasNats } from '../e2e/city/nats.ts';
 import { CityHosts } from './city-hosts.ts';

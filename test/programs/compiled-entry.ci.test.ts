@@ -28,7 +28,12 @@ const createProject = (program: string, xstateVersion?: string): string => {
       dereference: true,
     });
   install('package.json', 'greenwave/package.json');
-  for (const path of ['dist/simulation/stepper', 'dist/runtime/packages', 'dist/compiled.js'])
+  for (const path of [
+    'dist/library/compiled.js',
+    'dist/xstate-tools/compiler',
+    'dist/runtime/packages',
+    'dist/compiled.js',
+  ])
     install(path, `greenwave/${path}`);
   install('node_modules/xstate', 'xstate');
   install('node_modules/xstate', 'other-xstate');

@@ -2,13 +2,13 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
-import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
+import { prepareDrive } from '../../studies/drive/drive-setup.ts';
 import { driveWithOracle } from '../../tools/bench/empty-greens/judged-run.ts';
 import { EMPTY_GREEN_S_MAX } from '../../tools/bench/empty-greens/oracle.ts';
 import { Sandbox } from '../e2e/processes.ts';
 import { externalData } from '../external-data.ts';
-import { canRun } from '../integrations/sumo/summary/crossroads.ts';
+import { canRun } from '../studies/drive/summary/crossroads.ts';
 
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());

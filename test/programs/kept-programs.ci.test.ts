@@ -2,11 +2,11 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { prepareDrive } from '../../integrations/sumo/drive/drive-setup.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
 import { performRun } from '../../studies/comparison/study-run.ts';
+import { prepareDrive } from '../../studies/drive/drive-setup.ts';
 import { Sandbox } from '../e2e/processes.ts';
-import { canRun } from '../integrations/sumo/summary/crossroads.ts';
+import { canRun } from '../studies/drive/summary/crossroads.ts';
 
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());

@@ -6,9 +6,9 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { launchBrowser } from '../../tools/bench/browser.ts';
-import { canRun, FROM_WEST, makeCrossroads } from '../integrations/sumo/summary/crossroads.ts';
 import { warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
+import { canRun, FROM_WEST, makeCrossroads } from '../studies/drive/summary/crossroads.ts';
 
 warnIfSumoMissing('reports of traffic studies');
 

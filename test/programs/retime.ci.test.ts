@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { summariseRetiming } from '../../cli/output/retime-text.ts';
-import { findSumo, hasSumo } from '../../integrations/sumo/io/executables.ts';
+import { findSumo, hasSumo } from '../../formats/sumo/io/executables.ts';
 import { processesWith, Sandbox } from '../e2e/processes.ts';
 import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 

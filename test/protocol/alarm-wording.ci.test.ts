@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { parseOrderArguments } from '../../cli/options/order-arguments.ts';
-import { describeDifference } from '../../machines/description/description-state.ts';
+import { describeDifference } from '../../machines/district/description/description-state.ts';
 import { mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
 import { type DistrictAlarm, REASON_CHARS_MAX } from '../../protocol/alarms.ts';
@@ -22,8 +22,8 @@ import {
 } from '../../runtime/operator/obstacles.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { commands } from '../cli/all-commands.ts';
-import { createWatchedNode } from '../machines/alarms/watched-node.ts';
-import { watcherCases } from '../machines/alarms/watcher-cases.ts';
+import { createWatchedNode } from '../machines/district/alarms/watched-node.ts';
+import { watcherCases } from '../machines/district/alarms/watcher-cases.ts';
 import { ROOT } from '../source-text.ts';
 
 const WORDS_MAX = 35;

@@ -2,7 +2,7 @@
  * Generates random valid values for a JSON Schema, and mutated values that it should reject, for
  * fuzz tests. Supports only the schema keywords that the protocol uses.
  */
-import type { Schema } from '../../simulation/test-generator/schema-examples.ts';
+import type { Schema } from '../../xstate-tools/test-generator/schema-examples.ts';
 
 export type Random = () => number;
 

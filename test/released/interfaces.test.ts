@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import * as cluster from '../../cluster.ts';
-import * as library from '../../index.ts';
+import * as cluster from '../../library/cluster.ts';
+import * as library from '../../library/greenwave.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
 import { RELEASES, releasedFile } from './releases.ts';
@@ -27,7 +27,9 @@ describe.each(RELEASES)('release $release', ({ release }) => {
 
   test('its exported types still exist', () => {
     const names = exportedNames(read('greenwave.d.ts'));
-    const current = ['index.ts', 'deprecated.ts'].map(readSource).flatMap(exportedNames);
+    const current = ['library/greenwave.ts', 'library/deprecated.ts']
+      .map(readSource)
+      .flatMap(exportedNames);
     expect(names.length).toBeGreaterThan(100);
     expect(names.filter((name) => !current.includes(name))).toEqual([]);
   });

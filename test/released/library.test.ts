@@ -5,7 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { AnyStateMachine, StateNode } from 'xstate';
-import * as library from '../../index.ts';
+import * as library from '../../library/greenwave.ts';
 
 interface Surface {
   readonly values: readonly string[];

@@ -3,7 +3,7 @@
  * This file is only type-checked, never executed.
  */
 import type { InputFrom } from 'xstate';
-import type * as Today from '../../index.ts';
+import type * as Today from '../../library/greenwave.ts';
 import type * as Released from './library-types.ts';
 
 /** Fails to compile unless `Given` is assignable to `Expected`. */

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { EmptyGreenOracle, type Observation } from '../../tools/bench/empty-greens/oracle.ts';
-import { junction } from '../machines/signal-control/traffic-estimates.ts';
+import { junction } from '../machines/signals/signal-control/traffic-estimates.ts';
 
 const IDS = ['main', 'side', 'walk', 'bypass'];
 const intersection: Intersection = {

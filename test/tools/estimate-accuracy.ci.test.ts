@@ -3,13 +3,13 @@ import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { hasSumo } from '../../integrations/sumo/io/executables.ts';
-import { arrivalsMachine } from '../../machines/vehicle-detection/arrivals.ts';
+import { hasSumo } from '../../formats/sumo/io/executables.ts';
+import { arrivalsMachine } from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { EstimateErrors } from '../../tools/bench/control/estimate-errors.ts';
 import { judgeEstimates } from '../../tools/bench/control/estimate-run.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { isInstalled, warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
-import { writeTown } from '../studies/benchmark/delay-towns.ts';
+import { writeTown } from '../studies/random-towns/delay-towns.ts';
 
 /** The turn bays are shorter than the distance to the advance loops, so they share those. */
 const TOWN = {

@@ -12,7 +12,7 @@ import {
   type ForecastOutcome,
   isWithinBounds,
 } from '../../tools/bench/forecasts/forecast-evaluation.ts';
-import { timed } from '../machines/shared-intersection/timed-intersection.ts';
+import { timed } from '../machines/signals/shared-intersection/timed-intersection.ts';
 
 const createDistrictWith = (control: Control): District => {
   const plain = createDistrict(3);

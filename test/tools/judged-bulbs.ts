@@ -2,7 +2,7 @@
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { judgeBulbs, readRows } from '../../tools/synchro/bulb-judge.ts';
 import { recordBulbs } from '../../tools/synchro/bulb-recording.ts';
-import { importNode } from '../integrations/synchro/utdf-fixture.ts';
+import { importNode } from '../formats/synchro/utdf-fixture.ts';
 
 export const judge = async (text: string, edit = (one: NumberedIntersection) => one) => {
   const [{ district }, rows] = [importNode(text), readRows(text)];

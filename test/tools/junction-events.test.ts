@@ -1,6 +1,6 @@
 /** The benchmark's oracles: stranded turns, kinds of collision, and the errors of an estimate. */
 import { expect, test } from 'vitest';
-import type { SumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
+import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import type { LoopReading } from '../../protocol/cabinet/sensor-readings.ts';
 import {
   addEstimateErrors,
@@ -8,7 +8,7 @@ import {
   type EstimateErrors,
 } from '../../tools/bench/control/estimate-errors.ts';
 import { countJunctionEvents } from '../../tools/bench/control/junction-events.ts';
-import { fromStages, vehicles } from '../machines/signal-control/dual-ring.ts';
+import { fromStages, vehicles } from '../machines/signals/signal-control/dual-ring.ts';
 
 const connections = [
   { via: ':J_0_0', direction: 'l', signal: { light: 'J', link: 0 } },

@@ -1,9 +1,9 @@
 /** Retimes a street of Tempe, and audits the result. */
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
-import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
-import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+import { importUtdf } from '../../formats/synchro/import/import-utdf.ts';
+import { parseSynchroInput } from '../../formats/synchro/synchro-input.ts';
+import { retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
 import { auditRetiming } from '../../tools/synchro/retiming-audit.ts';
 import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { auditRetiming } from '../../tools/synchro/retiming-audit.ts';
-import { corridor, editCorridor } from '../studies/corridor/corridor-fixture.ts';
+import { corridor, editCorridor } from '../studies/scenario/corridor-fixture.ts';
 
 test.each([
   ['Yellow,2,,3,,3.5,,4,,3.5', '[Phases] 2 Yellow was changed'],

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { CONTROLS } from '../../protocol/district/district.ts';
-import { importNode } from '../integrations/synchro/utdf-fixture.ts';
+import { importNode } from '../formats/synchro/utdf-fixture.ts';
 import { judge } from './judged-bulbs.ts';
 
 const signal = readFileSync(
-  new URL('../integrations/synchro/protected-permitted.csv', import.meta.url),
+  new URL('../formats/synchro/protected-permitted.csv', import.meta.url),
   'utf8',
 );
 

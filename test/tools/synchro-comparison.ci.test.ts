@@ -1,12 +1,12 @@
 /** The lamps of imported Synchro controllers match their UTDF file, under every kind of plan. */
 import { assert, expect, test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
-import { listTimingPlans } from '../../integrations/synchro/import/timing-plans.ts';
-import { readTables } from '../../integrations/synchro/utdf/tables.ts';
+import { importUtdf } from '../../formats/synchro/import/import-utdf.ts';
+import { listTimingPlans } from '../../formats/synchro/import/timing-plans.ts';
+import { readTables } from '../../formats/synchro/utdf/tables.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController, judgeSecondPlan } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
-import { LEAD_LAG, mainStreet, withRows } from '../integrations/synchro/utdf-fixture.ts';
+import { LEAD_LAG, mainStreet, withRows } from '../formats/synchro/utdf-fixture.ts';
 
 /** Compares node 1 of `imported` with `filed`, and returns what deviates. */
 const findDeviations = (imported: string, filed: string, mode: (typeof MODES)[number]) => {

@@ -2,11 +2,11 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { importUtdf } from '../../integrations/synchro/import/import-utdf.ts';
-import { listTimingPlans } from '../../integrations/synchro/import/timing-plans.ts';
-import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
-import { readTables } from '../../integrations/synchro/utdf/tables.ts';
-import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+import { importUtdf } from '../../formats/synchro/import/import-utdf.ts';
+import { listTimingPlans } from '../../formats/synchro/import/timing-plans.ts';
+import { parseSynchroInput } from '../../formats/synchro/synchro-input.ts';
+import { readTables } from '../../formats/synchro/utdf/tables.ts';
+import { retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController, judgeSecondPlan } from '../../tools/synchro/timing-exceptions.ts';
 import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';

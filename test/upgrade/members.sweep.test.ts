@@ -1,6 +1,6 @@
 /** Upgrades the members of an application's cluster from 0.6.0, the first release that has them. */
 import { expect, test } from 'vitest';
-import * as current from '../../cluster.ts';
+import * as current from '../../library/cluster.ts';
 import { hasRelease } from '../e2e/earlier-releases.ts';
 import { createCluster, IDS, loadRelease, upgradeMembers } from './members.ts';
 

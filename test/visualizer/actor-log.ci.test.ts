@@ -13,7 +13,7 @@ import {
   spawnChild,
   stopChild,
 } from 'xstate';
-import { prefixActorIds } from '../../integrations/inspector/application-messages.ts';
+import { prefixActorIds } from '../../visualizer/inspector/application-messages.ts';
 import { ActorLog, computeActors, STEPS_MAX } from '../../visualizer/model/actor-log.ts';
 import {
   ACTORS_MAX,

@@ -2,6 +2,7 @@
  * Tests the guided actions and the descriptions of their outcomes, in simulated districts.
  */
 import { expect, test } from 'vitest';
+import { findCorridors } from '../../simulation/time-space/corridor.ts';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import {
   type GuidedAction,
@@ -10,7 +11,6 @@ import {
 } from '../../visualizer/model/guide/guided-actions.ts';
 import { OutcomeTracker } from '../../visualizer/model/guide/outcome-tracker.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { findCorridors } from '../../visualizer/model/time-space/corridor.ts';
 import { createDemoDistrict, type DistrictName } from '../../visualizer/sources/districts.ts';
 import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 

@@ -2,11 +2,11 @@
 import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { importSynchro } from '../../integrations/synchro/import/import-synchro.ts';
+import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
 import { readFileBytes } from '../../visualizer/sources/file-bytes.ts';
 import { importFiles } from '../../visualizer/sources/import/import-files.ts';
 
-const network = readFileSync('test/integrations/sumo/two-lights.net.xml', 'utf8');
+const network = readFileSync('test/formats/sumo/two-lights.net.xml', 'utf8');
 const district = readFileSync('districts/arterial.json', 'utf8');
 const toFile = (name: string, content: string | Uint8Array) =>
   new File([typeof content === 'string' ? content : new Uint8Array(content)], name);
@@ -73,7 +73,7 @@ test('the size limit applies before and after decompression', async () => {
 });
 
 test('several Synchro files give the district that greenwave import writes', async () => {
-  const path = 'test/integrations/synchro/main-street.csv';
+  const path = 'test/formats/synchro/main-street.csv';
   const file = toFile('main-street.csv', readFileSync(path));
   const { district: content } = await importSynchro(path, { planFiles: [path] });
   expect(content.plans).toHaveLength(2);

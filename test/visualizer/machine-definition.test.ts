@@ -2,7 +2,7 @@
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
 import { createMachine } from 'xstate';
-import { machinesByName } from '../../integrations/inspector/machines.ts';
+import { machinesByName } from '../../visualizer/inspector/machines.ts';
 import {
   formatDefinition,
   toDefinition,

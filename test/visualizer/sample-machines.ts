@@ -8,8 +8,8 @@ import {
   fromPromise,
   setup,
 } from 'xstate';
-import { listStateNodes } from '../../simulation/test-generator/chart-elements.ts';
 import { type Chart, flattenStates, splitPath } from '../../visualizer/views/statecharts/chart.ts';
+import { listStateNodes } from '../../xstate-tools/test-generator/chart-elements.ts';
 
 const pump = createMachine({
   id: 'pump',

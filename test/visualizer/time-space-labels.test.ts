@@ -1,7 +1,7 @@
 /** Tests the names and the displayed range of the time-space diagram. */
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
-import { type Corridor, findCorridors } from '../../visualizer/model/time-space/corridor.ts';
+import { type Corridor, findCorridors } from '../../simulation/time-space/corridor.ts';
 import { findMainStreet, nameStops } from '../../visualizer/model/time-space/street-names.ts';
 import { computeDisplaySpan } from '../../visualizer/views/time-space/scene.ts';
 

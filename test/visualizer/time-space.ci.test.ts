@@ -10,6 +10,16 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { createAdHocDistrict } from '../../runtime/ad-hoc/district.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import {
+  type Corridor,
+  type CorridorDirection,
+  findCorridors,
+} from '../../simulation/time-space/corridor.ts';
+import {
+  computeBands,
+  computePlannedBand,
+  findLongestBands,
+} from '../../simulation/time-space/green-band.ts';
+import {
   buildPlannedStrip,
   buildShownStrip,
   findGreenPeriods,
@@ -19,16 +29,6 @@ import {
   type Timetable,
 } from '../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../visualizer/model/history.ts';
-import {
-  type Corridor,
-  type CorridorDirection,
-  findCorridors,
-} from '../../visualizer/model/time-space/corridor.ts';
-import {
-  computeBands,
-  computePlannedBand,
-  findLongestBands,
-} from '../../visualizer/model/time-space/green-band.ts';
 import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
 import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 import { LampRecording } from '../../visualizer/views/time-space/lamp-recording.ts';

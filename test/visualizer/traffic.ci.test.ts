@@ -3,8 +3,8 @@
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { findCorridors } from '../../simulation/time-space/corridor.ts';
 import { History } from '../../visualizer/model/history.ts';
-import { findCorridors } from '../../visualizer/model/time-space/corridor.ts';
 import { TrajectoryReader } from '../../visualizer/model/time-space/trajectories.ts';
 import type { TrafficView } from '../../visualizer/model/traffic-view.ts';
 import { applyTraffic, interpolateVehicles } from '../../visualizer/model/traffic-view.ts';

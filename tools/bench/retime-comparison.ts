@@ -10,18 +10,18 @@ import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { parseSeedRange } from '../../cli/options/options.ts';
-import { DRIVE_DEFAULTS } from '../../integrations/sumo/drive/drive-options.ts';
-import { readScenario } from '../../integrations/sumo/scenario.ts';
-import type { RunFigures } from '../../integrations/sumo/summary/run-figures.ts';
-import { findScenarios } from '../../studies/benchmark/scenario-files.ts';
+import { readScenario } from '../../formats/sumo/scenario.ts';
 import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
 import {
   type Estimate,
   estimateChangePercent,
   estimateMean,
 } from '../../studies/comparison/statistics.ts';
-import { runPlain } from '../../studies/retime/plain-run.ts';
-import { retime } from '../../studies/retime/retime.ts';
+import { DRIVE_DEFAULTS } from '../../studies/drive/drive-options.ts';
+import type { RunFigures } from '../../studies/drive/summary/run-figures.ts';
+import { findScenarios } from '../../studies/random-towns/scenario-files.ts';
+import { runPlain } from '../../studies/retime-sumo/plain-run.ts';
+import { retime } from '../../studies/retime-sumo/retime.ts';
 import { addRedClearance, timeWithSumoTools, withScratchFolder } from './sumo-timing-tools.ts';
 
 const { values, positionals } = parseArgs({

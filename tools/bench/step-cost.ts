@@ -4,7 +4,7 @@
  */
 import type { AnyActorScope, AnyStateMachine, EventObject } from 'xstate';
 import { simulate } from '../../simulation/scenarios/run-seed.ts';
-import { compiledNodeMachines } from '../../simulation/stepper/compiled-copies.ts';
+import { compiledNodeMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
 
 /**
  * Maximum number of transitions recorded per machine, and the number of times that they are

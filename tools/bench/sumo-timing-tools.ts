@@ -15,28 +15,25 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { formatBaselinePrograms } from '../../integrations/sumo/baseline-programs.ts';
-import { MIN_GREEN_S } from '../../integrations/sumo/import/phase-classes.ts';
-import { streamNetworkText } from '../../integrations/sumo/io/files.ts';
-import { readSumoNetwork } from '../../integrations/sumo/network/sumo-network.ts';
-import { formatProgramFile } from '../../integrations/sumo/programs/program-file.ts';
-import {
-  mergePrograms,
-  type SumoProgram,
-} from '../../integrations/sumo/programs/signal-programs.ts';
-import type { SumoScenario } from '../../integrations/sumo/scenario.ts';
+import { MIN_GREEN_S } from '../../formats/sumo/import/phase-classes.ts';
+import { streamNetworkText } from '../../formats/sumo/io/files.ts';
+import { readSumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
+import { mergePrograms, type SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
+import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
 import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
-import { type FiledLight, listFiledLights } from '../../studies/retime/filed-lights.ts';
-import { measureDemand, runPlain } from '../../studies/retime/plain-run.ts';
-import { DEFAULT_CYCLES } from '../../studies/retime/retime.ts';
+import { formatBaselinePrograms } from '../../studies/drive/simulator/baseline-programs.ts';
+import { type FiledLight, listFiledLights } from '../../studies/retime-sumo/filed-lights.ts';
+import { measureDemand, runPlain } from '../../studies/retime-sumo/plain-run.ts';
+import { DEFAULT_CYCLES } from '../../studies/retime-sumo/retime.ts';
 import {
   applyTiming,
   cycleOf,
   type LightTiming,
   scaleToCycle,
-} from '../../studies/retime/timing.ts';
+} from '../../studies/retime-sumo/timing.ts';
 
 interface ToolOptions {
   readonly folder: string;

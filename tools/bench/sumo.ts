@@ -7,12 +7,12 @@
 import { execFileSync } from 'node:child_process';
 import Table from 'cli-table3';
 import { Command, InvalidArgumentError } from 'commander';
-import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
-import { startScenario } from '../../integrations/sumo/running-scenario.ts';
-import { readScenario } from '../../integrations/sumo/scenario.ts';
-import { startSumo } from '../../integrations/sumo/sumo.ts';
+import { importNetwork } from '../../formats/sumo/import/import-network.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
+import { readScenario } from '../../formats/sumo/scenario.ts';
+import { startSumo } from '../../formats/sumo/sumo.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import { startScenario } from '../../studies/drive/simulator/running-scenario.ts';
 import { formatTwoDigits, summariseSamples } from './statistics.ts';
 
 const parsePositiveInteger = (text: string): number => {

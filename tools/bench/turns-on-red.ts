@@ -4,14 +4,14 @@
  *
  * Usage: node dist/tools/bench/turns-on-red.js [SEEDS]
  */
-import { readScenario } from '../../integrations/sumo/scenario.ts';
-import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
+import { readScenario } from '../../formats/sumo/scenario.ts';
+import { parseSynchroInput } from '../../formats/synchro/synchro-input.ts';
 import { quantile } from '../../protocol/quantile.ts';
-import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
-import { buildScenario, writeScenario } from '../../studies/corridor/scenario.ts';
-import type { MeasuredTrip } from '../../studies/retime/measured-trips.ts';
-import { inTemporaryFolder, runWithTrips } from '../../studies/retime/plain-run.ts';
+import type { MeasuredTrip } from '../../studies/retime-sumo/measured-trips.ts';
+import { inTemporaryFolder, runWithTrips } from '../../studies/retime-sumo/plain-run.ts';
+import { retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
+import { buildScenario, writeScenario } from '../../studies/scenario/scenario.ts';
 import { createTable } from './figure-table.ts';
 import { generateUtdfJunction, type Junction } from './utdf-junction.ts';
 

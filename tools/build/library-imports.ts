@@ -59,6 +59,19 @@ const redirect = (file: string, text: string): string => {
   );
 };
 
+/** The folders of the library that may import a redirected package. */
+const LIBRARY_FOLDERS = [
+  'actors',
+  'formats',
+  'gateways',
+  'library',
+  'machines',
+  'runtime',
+  'simulation',
+  'studies',
+  'xstate-tools',
+];
+
 const NO_CHECK = '// @ts-nocheck\n';
 
 /**
@@ -70,7 +83,7 @@ const tolerateOtherXState = (text: string): string =>
 
 /** Writes the modules that choose XState, and adapts what `tsc` has emitted. */
 export const redirectImports = (): void => {
-  for (const folder of ['actors', 'integrations', 'machines', 'runtime', 'simulation']) {
+  for (const folder of LIBRARY_FOLDERS) {
     for (const name of readdirSync(join('dist', folder), { recursive: true, encoding: 'utf8' })) {
       if (!/\.(js|d\.ts)$/.test(name)) continue;
       const file = join('dist', folder, name);

@@ -6,10 +6,10 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { corridorMachine } from '../../integrations/nats/corridor/corridor.ts';
-import { outboxMachine } from '../../integrations/nats/outbox.ts';
+import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
+import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { concerns } from '../../machines/node.ts';
-import { GREEN_RULES } from '../../machines/signal-control/adaptive/green-rules.ts';
+import { GREEN_RULES } from '../../machines/signals/signal-control/adaptive/green-rules.ts';
 import { messageTable } from '../../protocol/cluster/message-table.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import {
@@ -37,8 +37,8 @@ import {
   type Requirement,
   requirements,
 } from '../../simulation/conformance/requirements.ts';
-import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
+import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
 import { alarmKinds } from './alarm-page.ts';
 import { formatChartTables } from './chart-tables.ts';
@@ -251,7 +251,7 @@ export const GENERATED_FILES: readonly string[] = [
   'test/generated/mutants.md',
   'docs/reference/commands.md',
   'docs/connect/rsmp.md',
-  'integrations/rsmp/README.md',
+  'gateways/rsmp/README.md',
   'docs/operate/cities.md',
   'docs/operate/monitoring.md',
   'docs/operate/signal-timing.md',

@@ -11,7 +11,7 @@ import { commandTable } from '../../protocol/cluster/log-commands.ts';
 import { appendTo } from '../../protocol/collections.ts';
 import { journalTable, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
-import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
+import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
 import { type Field, fieldsOf, formatType } from './schema-text.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */

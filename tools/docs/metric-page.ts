@@ -1,6 +1,6 @@
 /** Generates the table of Prometheus metrics from the exporter's definitions. */
-import { controllerMetricTable } from '../../integrations/ntcip/monitoring/controller-metrics.ts';
-import { metricTable } from '../../integrations/prometheus/metric-table.ts';
+import { controllerMetricTable } from '../../gateways/ntcip/monitoring/controller-metrics.ts';
+import { metricTable } from '../../gateways/prometheus/metric-table.ts';
 
 const COMMON_LABELS = ['district', 'node', 'intersection'];
 

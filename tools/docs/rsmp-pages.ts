@@ -2,12 +2,12 @@
  * Generates the tables of docs/connect/rsmp.md: every status, command and alarm of the signal
  * exchange list (SXL).
  */
-import { alarms } from '../../integrations/rsmp/exchange-list/alarms.ts';
-import { commands } from '../../integrations/rsmp/exchange-list/commands.ts';
-import { statuses } from '../../integrations/rsmp/exchange-list/statuses.ts';
-import type { VersionRange } from '../../integrations/rsmp/exchange-list/versions.ts';
-import { alarmMachine } from '../../integrations/rsmp/session/alarm.ts';
-import { sessionMachine } from '../../integrations/rsmp/session/session.ts';
+import { alarms } from '../../gateways/rsmp/exchange-list/alarms.ts';
+import { commands } from '../../gateways/rsmp/exchange-list/commands.ts';
+import { statuses } from '../../gateways/rsmp/exchange-list/statuses.ts';
+import type { VersionRange } from '../../gateways/rsmp/exchange-list/versions.ts';
+import { alarmMachine } from '../../gateways/rsmp/session/alarm.ts';
+import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { formatMermaid } from './mermaid.ts';

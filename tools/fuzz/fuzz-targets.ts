@@ -1,11 +1,11 @@
 /** Fuzz targets for every parser of untrusted bytes or text, and for Raft's machines. */
 
-import { importNetwork } from '../../integrations/sumo/import/import-network.ts';
-import { readSumoConfig } from '../../integrations/sumo/io/config.ts';
-import { SumoError } from '../../integrations/sumo/io/error.ts';
-import { createNetworkReader, NetworkError } from '../../integrations/sumo/network/sumo-network.ts';
-import { getVersion, parseResponses, stepTo } from '../../integrations/sumo/traci/commands.ts';
-import { TraciError } from '../../integrations/sumo/traci/error.ts';
+import { importNetwork } from '../../formats/sumo/import/import-network.ts';
+import { readSumoConfig } from '../../formats/sumo/io/config.ts';
+import { SumoError } from '../../formats/sumo/io/error.ts';
+import { createNetworkReader, NetworkError } from '../../formats/sumo/network/sumo-network.ts';
+import { getVersion, parseResponses, stepTo } from '../../formats/sumo/traci/commands.ts';
+import { TraciError } from '../../formats/sumo/traci/error.ts';
 import { assert } from '../../protocol/assert.ts';
 import {
   parseLineFromDriver,

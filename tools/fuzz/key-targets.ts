@@ -3,7 +3,7 @@
  * no parser may trust a modified input.
  */
 import { sign } from 'node:crypto';
-import { proveResponse, verifyResponse } from '../../integrations/nats/client/response-proof.ts';
+import { proveResponse, verifyResponse } from '../../gateways/city/client/response-proof.ts';
 import { assert } from '../../protocol/assert.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';

@@ -1,15 +1,15 @@
 /**
  * Fuzzes the machines `election` and `replica` of one node with well-formed messages of faulty peers,
  * and restarts them from a restored store. No such input may trigger an assertion
- * (`machines/consensus/invariants.ts`). Terms and indexes are small, so that they often collide.
+ * (`machines/cluster/consensus/invariants.ts`). Terms and indexes are small, so that they often collide.
  */
 import { type AnyActorRef, createActor, type EventObject, SimulatedClock } from 'xstate';
 import { createQueue } from '../../actors/bus/bus.ts';
-import { electionMachine } from '../../machines/consensus/election.ts';
-import { replicaMachine } from '../../machines/consensus/replica.ts';
-import type { StoredLog } from '../../machines/consensus/replica-state.ts';
-import { applyLogWrite } from '../../machines/consensus/stored-log.ts';
-import { initialState } from '../../machines/replicated-state/apply-command.ts';
+import { electionMachine } from '../../machines/cluster/consensus/election.ts';
+import { replicaMachine } from '../../machines/cluster/consensus/replica.ts';
+import type { StoredLog } from '../../machines/cluster/consensus/replica-state.ts';
+import { applyLogWrite } from '../../machines/cluster/consensus/stored-log.ts';
+import { initialState } from '../../machines/district/replicated-state/apply-command.ts';
 import type { Emitted, Message } from '../../protocol/cluster/event.ts';
 import type { Entry } from '../../protocol/cluster/log-commands.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';

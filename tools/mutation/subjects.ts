@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
-import { listStateNodes } from '../../simulation/test-generator/chart-elements.ts';
-import { allMachines } from '../../simulation/test-generator/event-domains/all-machines.ts';
-import { fileOfMachine } from '../../simulation/test-generator/machine-file.ts';
+import { listStateNodes } from '../../xstate-tools/test-generator/chart-elements.ts';
+import { allMachines } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
+import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
 import { listDependencies } from './imports.ts';
 import { type Mutation, Mutations } from './mutations.ts';
 
@@ -19,8 +19,8 @@ const testFilesIn =
   (directory: string) =>
   (...names: string[]) =>
     names.map((name) => `test/machines/${directory}/${name}.test.ts`);
-const consensus = testFilesIn('consensus');
-const signalControl = testFilesIn('signal-control');
+const consensus = testFilesIn('cluster/consensus');
+const signalControl = testFilesIn('signals/signal-control');
 
 /**
  * Hand-written tests of each machine, in rounds. The fast tests run first, and the slower ones run

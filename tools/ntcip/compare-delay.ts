@@ -7,7 +7,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { importSynchro } from '../../integrations/synchro/import/import-synchro.ts';
+import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { readFiledControllers } from '../synchro/utdf-reader.ts';
 import { CONTROLS, type Control, compareDelays } from './delay-comparison.ts';

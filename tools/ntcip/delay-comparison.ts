@@ -6,15 +6,15 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { VirtualController } from '../../integrations/ntcip/virtual-controller/controller.ts';
-import { startSumoTraffic } from '../../integrations/ntcip/virtual-controller/sumo-traffic.ts';
-import { readUtdfIntersection } from '../../integrations/ntcip/virtual-controller/utdf-database.ts';
-import { exportSumo } from '../../integrations/sumo/export/export-sumo.ts';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
-import { writeJunction, writeTraffic } from '../../integrations/sumo/junction-scenario.ts';
-import { readTrips } from '../../integrations/sumo/results/trips.ts';
+import { exportSumo } from '../../formats/sumo/export/export-sumo.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
+import { writeJunction, writeTraffic } from '../../formats/sumo/junction-scenario.ts';
+import { VirtualController } from '../../gateways/ntcip/virtual-controller/controller.ts';
+import { startSumoTraffic } from '../../gateways/ntcip/virtual-controller/sumo-traffic.ts';
+import { readUtdfIntersection } from '../../gateways/ntcip/virtual-controller/utdf-database.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { withDefaults } from '../../protocol/district/resolved-district.ts';
+import { readTrips } from '../../studies/drive/results/trips.ts';
 import { VirtualCabinet } from './virtual-cabinet.ts';
 
 const STEP_S = 0.5;

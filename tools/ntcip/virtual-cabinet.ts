@@ -4,19 +4,19 @@
  */
 import { setImmediate as yieldToPromises } from 'node:timers/promises';
 import { createActor } from 'xstate';
-import type { CabinetEvent } from '../../integrations/event-log/recording/cabinet-event.ts';
-import { readConfiguration } from '../../integrations/ntcip/controller/configuration.ts';
-import { ObjectReader } from '../../integrations/ntcip/controller/object-reader.ts';
-import type { Assignment, Failure, Session } from '../../integrations/ntcip/controller/session.ts';
-import { buildTimingDistrict } from '../../integrations/ntcip/monitoring/timing-district.ts';
-import type { SteeringOptions } from '../../integrations/ntcip/steering/steering-loop.ts';
-import { type Supervisor, startSupervisor } from '../../integrations/ntcip/supervisor.ts';
-import type { VirtualController } from '../../integrations/ntcip/virtual-controller/controller.ts';
+import type { CabinetEvent } from '../../formats/event-log/recording/cabinet-event.ts';
+import { readConfiguration } from '../../gateways/ntcip/controller/configuration.ts';
+import { ObjectReader } from '../../gateways/ntcip/controller/object-reader.ts';
+import type { Assignment, Failure, Session } from '../../gateways/ntcip/controller/session.ts';
+import { buildTimingDistrict } from '../../gateways/ntcip/monitoring/timing-district.ts';
+import type { SteeringOptions } from '../../gateways/ntcip/steering/steering-loop.ts';
+import { type Supervisor, startSupervisor } from '../../gateways/ntcip/supervisor.ts';
+import type { VirtualController } from '../../gateways/ntcip/virtual-controller/controller.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
-import { compiledNodeMachines } from '../../simulation/stepper/compiled-copies.ts';
+import { compiledNodeMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
 
 const STEP_MS = 100;
 const TIMEOUT_MS = 500;

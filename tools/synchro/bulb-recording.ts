@@ -2,7 +2,7 @@
 import type { ExtraBulb } from '../../cabinet/hardware/bulbs.ts';
 import { memoryHardware } from '../../cabinet/hardware/hardware.ts';
 import { LampOutput } from '../../cabinet/hardware/lamp-output.ts';
-import { createSimulation } from '../../index.ts';
+import { createSimulation } from '../../library/greenwave.ts';
 import type { DistrictFile, NumberedIntersection } from '../../protocol/district/district.ts';
 import { withDefaults } from '../../protocol/district/resolved-district.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
-import { importSynchro } from '../../integrations/synchro/import/import-synchro.ts';
+import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { compareWithNema, type PhaseGreens } from './nema-comparison.ts';
 import { readFiledControllers } from './utdf-reader.ts';

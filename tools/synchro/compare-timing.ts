@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { Command } from 'commander';
-import { importSynchro } from '../../integrations/synchro/import/import-synchro.ts';
+import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
 import { MODES, TOLERANCE_S } from './timing-comparison.ts';
 import { judgeController, judgeSecondPlan, type Verdict } from './timing-exceptions.ts';
 import { readFiledControllers } from './utdf-reader.ts';

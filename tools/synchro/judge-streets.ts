@@ -4,7 +4,7 @@
  * has significantly more than 10 % extra stops from end to end.
  */
 import { Command } from 'commander';
-import { parseSynchroInput } from '../../integrations/synchro/synchro-input.ts';
+import { parseSynchroInput } from '../../formats/synchro/synchro-input.ts';
 import { quantile } from '../../protocol/quantile.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { formatChangePercent, formatNumber, formatTable } from '../bench/markdown.ts';

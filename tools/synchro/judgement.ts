@@ -1,14 +1,18 @@
 /** Retimes a street of a Synchro file, and lets SUMO judge the result in each direction. */
-import type { EndToEnd } from '../../integrations/sumo/summary/output-figures.ts';
-import type { SynchroInput } from '../../integrations/synchro/synchro-input.ts';
-import { summariseUtdfRetiming, type UtdfSummary } from '../../studies/capacity/output/summary.ts';
-import { retimeUtdf } from '../../studies/capacity/retime-utdf.ts';
+
+import type { SynchroInput } from '../../formats/synchro/synchro-input.ts';
 import { estimateChangePercent } from '../../studies/comparison/statistics.ts';
+import type { EndToEnd } from '../../studies/drive/summary/output-figures.ts';
+import {
+  summariseUtdfRetiming,
+  type UtdfSummary,
+} from '../../studies/retime-synchro/output/summary.ts';
+import { retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
 import {
   type Verification,
   type VerificationOptions,
   verifyInSumo,
-} from '../../studies/corridor/verification.ts';
+} from '../../studies/scenario/verification.ts';
 
 export interface Judgement {
   readonly summary: UtdfSummary;

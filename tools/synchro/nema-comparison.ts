@@ -5,16 +5,16 @@
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { exportSumo } from '../../integrations/sumo/export/export-sumo.ts';
+import { exportSumo } from '../../formats/sumo/export/export-sumo.ts';
 import {
   type Junction,
   writeJunction,
   writeTraffic,
-} from '../../integrations/sumo/junction-scenario.ts';
-import { startSumo } from '../../integrations/sumo/sumo.ts';
-import { get, setTrafficLight } from '../../integrations/sumo/traci/commands.ts';
-import { createSubscription } from '../../integrations/sumo/traci/observations.ts';
-import { laneArea, trafficLight } from '../../integrations/sumo/traci/variables.ts';
+} from '../../formats/sumo/junction-scenario.ts';
+import { startSumo } from '../../formats/sumo/sumo.ts';
+import { get, setTrafficLight } from '../../formats/sumo/traci/commands.ts';
+import { createSubscription } from '../../formats/sumo/traci/observations.ts';
+import { laneArea, trafficLight } from '../../formats/sumo/traci/variables.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { withDefaults } from '../../protocol/district/resolved-district.ts';

@@ -3,16 +3,16 @@ import { execFile } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { findSumo } from '../../integrations/sumo/io/executables.ts';
-import type { Tables } from '../../integrations/synchro/utdf/tables.ts';
+import { findSumo } from '../../formats/sumo/io/executables.ts';
+import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { quantile } from '../../protocol/quantile.ts';
-import { HOUR_S } from '../../studies/corridor/route-file.ts';
+import { inTemporaryFolder } from '../../studies/retime-sumo/plain-run.ts';
+import { HOUR_S } from '../../studies/scenario/route-file.ts';
 import {
   buildScenario,
   type CorridorScenario,
   writeScenario,
-} from '../../studies/corridor/scenario.ts';
-import { inTemporaryFolder } from '../../studies/retime/plain-run.ts';
+} from '../../studies/scenario/scenario.ts';
 
 export interface SimulatedQueue {
   readonly node: string;

@@ -1,6 +1,6 @@
 /**
  * A small reader for comma-separated UTDF files. The comparisons in this folder use it instead of
- * `integrations/synchro`, so that a mistake in the import cannot hide itself.
+ * `formats/synchro`, so that a mistake in the import cannot hide itself.
  */
 
 export interface FiledPhase {

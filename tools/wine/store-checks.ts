@@ -15,8 +15,8 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type * as Greenwave from '../../index.ts';
-import { logKey } from '../../machines/consensus/log.ts';
+import type * as Greenwave from '../../library/greenwave.ts';
+import { logKey } from '../../machines/cluster/consensus/log.ts';
 
 const entryPoint = pathToFileURL(resolve(process.argv[2] ?? '', 'dist/index.js')).href;
 const { joinCluster, openLevelStore }: typeof Greenwave = await import(entryPoint);

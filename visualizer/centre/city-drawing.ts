@@ -3,9 +3,9 @@
  * zoomed out, an intersection is a dot coloured by its status. Names appear once there is enough
  * space.
  */
-import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
-import { computeFrame, type DistrictOffset } from '../../integrations/nats/centre/layout.ts';
-import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
+import { findAbnormalGroups } from '../../gateways/city/centre/condition.ts';
+import { computeFrame, type DistrictOffset } from '../../gateways/city/centre/layout.ts';
+import type { DistrictMap, Summary } from '../../gateways/city/messages.ts';
 import { font, type Paint } from '../elements/paint.ts';
 import { type Camera, type Size, toPane, type Vector } from '../model/geometry.ts';
 import type { ShownDistrict } from './city-model.ts';

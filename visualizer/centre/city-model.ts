@@ -4,23 +4,20 @@
  * contains the full state.
  */
 import { batch, computed, signal } from '@preact/signals';
-import type { DistrictUpdate } from '../../integrations/nats/centre/city-state.ts';
+import type { DistrictUpdate } from '../../gateways/city/centre/city-state.ts';
 import {
   CONDITIONS,
   type Condition,
   classifyCondition,
-} from '../../integrations/nats/centre/condition.ts';
+} from '../../gateways/city/centre/condition.ts';
 import {
   compareNames,
   type DistrictOffset,
   layOutDistricts,
-} from '../../integrations/nats/centre/layout.ts';
-import type { CentreMessage } from '../../integrations/nats/centre/page-messages.ts';
-import {
-  insertTimelineEvent,
-  type TimelineEvent,
-} from '../../integrations/nats/centre/timeline.ts';
-import type { DistrictMap } from '../../integrations/nats/messages.ts';
+} from '../../gateways/city/centre/layout.ts';
+import type { CentreMessage } from '../../gateways/city/centre/page-messages.ts';
+import { insertTimelineEvent, type TimelineEvent } from '../../gateways/city/centre/timeline.ts';
+import type { DistrictMap } from '../../gateways/city/messages.ts';
 import { STREAM_PATH } from '../model/stream-messages.ts';
 
 const RECONNECT_DELAY_MS = 1_000;

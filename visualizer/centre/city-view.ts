@@ -1,6 +1,6 @@
 /** Controls the city map's canvas: the camera, pointer and keyboard input, and redrawing. */
 import { computed, effect } from '@preact/signals';
-import { computeFrame } from '../../integrations/nats/centre/layout.ts';
+import { computeFrame } from '../../gateways/city/centre/layout.ts';
 import { Gestures } from '../elements/gestures.ts';
 import { type Paint, readPaint } from '../elements/paint.ts';
 import type { Camera, Size, Vector } from '../model/geometry.ts';

@@ -6,7 +6,7 @@ import {
   type Condition,
   describeDeliveryProblems,
   describeProblems,
-} from '../../integrations/nats/centre/condition.ts';
+} from '../../gateways/city/centre/condition.ts';
 import type { CityModel, ShownDistrict } from './city-model.ts';
 import { formatAge } from './city-text.ts';
 

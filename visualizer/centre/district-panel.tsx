@@ -3,10 +3,10 @@
  */
 
 import { useEffect, useRef } from 'preact/hooks';
-import type { DeliveryAlarm } from '../../integrations/nats/centre/city-state.ts';
-import { findAbnormalGroups } from '../../integrations/nats/centre/condition.ts';
-import type { TimelineEvent } from '../../integrations/nats/centre/timeline.ts';
-import type { DistrictMap, Summary } from '../../integrations/nats/messages.ts';
+import type { DeliveryAlarm } from '../../gateways/city/centre/city-state.ts';
+import { findAbnormalGroups } from '../../gateways/city/centre/condition.ts';
+import type { TimelineEvent } from '../../gateways/city/centre/timeline.ts';
+import type { DistrictMap, Summary } from '../../gateways/city/messages.ts';
 import { isUrgent, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
 import { formatCycle } from '../../protocol/district/plan.ts';

@@ -4,7 +4,7 @@
  * model for earlier points in time.
  */
 
-import { applyOrder, endOrders } from '../../machines/replicated-state/orders.ts';
+import { applyOrder, endOrders } from '../../machines/district/replicated-state/orders.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';

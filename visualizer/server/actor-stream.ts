@@ -3,8 +3,8 @@
  * log, and then its changes in batches, so it renders at most ten times a second.
  */
 import type { WebSocket } from 'ws';
-import type { ApplicationListener } from '../../integrations/inspector/application-messages.ts';
 import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/websocket-clients.ts';
+import type { ApplicationListener } from '../inspector/application-messages.ts';
 import type { ActorBatch, ActorChange } from '../model/actor-log.ts';
 import { toFields } from '../views/statecharts/definition-values.ts';
 import { ActorRecorder } from './actor-recorder.ts';

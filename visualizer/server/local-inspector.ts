@@ -1,7 +1,7 @@
 /** Joins the inspector server and its page to the live feeds of this host, and to users' programs. */
-import { inspectLocalNodes, type Selection } from '../../integrations/inspector/local-nodes.ts';
-import { STATECHARTS_PATH } from '../../integrations/inspector/page.ts';
-import { InspectorServer, type ServerOptions } from '../../integrations/inspector/server.ts';
+import { inspectLocalNodes, type Selection } from '../inspector/local-nodes.ts';
+import { STATECHARTS_PATH } from '../inspector/page.ts';
+import { InspectorServer, type ServerOptions } from '../inspector/server.ts';
 import { ACTORS_PATH } from '../model/actor-log.ts';
 import { STREAM_PATH } from '../model/stream-messages.ts';
 import { ActorStream } from './actor-stream.ts';

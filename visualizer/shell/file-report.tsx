@@ -1,7 +1,7 @@
 /** The dialog that shows the progress of an import, and then its mistakes or warnings. */
 
 import { useLayoutEffect, useRef } from 'preact/hooks';
-import { formatCount } from '../../integrations/event-log/message-text.ts';
+import { formatCount } from '../../formats/event-log/message-text.ts';
 import { ScrollArea } from '../elements/scroll-area.tsx';
 import type { Finding } from '../sources/import/import-messages.ts';
 import { countWarnings, type FileOpener, type FileReport } from './file-opener.ts';

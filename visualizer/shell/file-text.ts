@@ -1,5 +1,5 @@
 /** Texts about the user's files that several parts of the page show. */
-import { formatCount } from '../../integrations/event-log/message-text.ts';
+import { formatCount } from '../../formats/event-log/message-text.ts';
 import type { OpenedDistrict } from '../sources/import/import-messages.ts';
 
 export const ACCEPTED_FILES =

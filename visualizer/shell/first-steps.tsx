@@ -4,11 +4,11 @@
  */
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
+import { findCorridors } from '../../simulation/time-space/corridor.ts';
 import { leaderOf } from '../model/district-view.ts';
 import { type GuidedAction, planFireEngine, planPartition } from '../model/guide/guided-actions.ts';
 import { OutcomeTracker } from '../model/guide/outcome-tracker.ts';
 import type { History } from '../model/history.ts';
-import { findCorridors } from '../model/time-space/corridor.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { ReplayShortcut } from '../views/cluster/replay-bar.tsx';
 import './first-steps.css';

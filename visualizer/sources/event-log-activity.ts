@@ -3,9 +3,9 @@
  * one time range at a time. As lines of the journal, they would displace the lamp changes from its
  * bounded history.
  */
-import type { Detector } from '../../integrations/event-log/detectors.ts';
-import * as codes from '../../integrations/event-log/event-codes.ts';
-import type { LogEvent } from '../../integrations/event-log/log-event.ts';
+import type { Detector } from '../../formats/event-log/detectors.ts';
+import * as codes from '../../formats/event-log/event-codes.ts';
+import type { LogEvent } from '../../formats/event-log/log-event.ts';
 import type { ListedCall, ListedDetector } from '../../protocol/journal/activity-lines.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';

@@ -4,7 +4,7 @@
  * and green termination reasons are returned alongside the journal.
  */
 
-import type { Detector } from '../../integrations/event-log/detectors.ts';
+import type { Detector } from '../../formats/event-log/detectors.ts';
 import {
   DETECTOR_ON,
   FORCE_OFF,
@@ -15,9 +15,9 @@ import {
   RED,
   WALK,
   YELLOW,
-} from '../../integrations/event-log/event-codes.ts';
-import type { LogEvent } from '../../integrations/event-log/log-event.ts';
-import { GapTracker } from '../../integrations/event-log/log-gaps.ts';
+} from '../../formats/event-log/event-codes.ts';
+import type { LogEvent } from '../../formats/event-log/log-event.ts';
+import { GapTracker } from '../../formats/event-log/log-gaps.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import { appendTo } from '../../protocol/collections.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

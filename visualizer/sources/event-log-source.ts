@@ -1,14 +1,11 @@
 /** Opens controller event logs and their detector table from files that the user selects. */
-import type { Detector } from '../../integrations/event-log/detectors.ts';
-import { withDetectedDateOrder } from '../../integrations/event-log/formats/date-order.ts';
-import { parseDetectors } from '../../integrations/event-log/formats/detector-table.ts';
-import { detectLogFormat } from '../../integrations/event-log/formats/log-format.ts';
-import {
-  createMemorySource,
-  type LogSource,
-} from '../../integrations/event-log/formats/log-source.ts';
-import { LogError } from '../../integrations/event-log/log-error.ts';
-import { compareEvents, type LogEvent } from '../../integrations/event-log/log-event.ts';
+import type { Detector } from '../../formats/event-log/detectors.ts';
+import { withDetectedDateOrder } from '../../formats/event-log/formats/date-order.ts';
+import { parseDetectors } from '../../formats/event-log/formats/detector-table.ts';
+import { detectLogFormat } from '../../formats/event-log/formats/log-format.ts';
+import { createMemorySource, type LogSource } from '../../formats/event-log/formats/log-source.ts';
+import { LogError } from '../../formats/event-log/log-error.ts';
+import { compareEvents, type LogEvent } from '../../formats/event-log/log-event.ts';
 import { createActivityReader } from './event-log-activity.ts';
 import { convertEventLog } from './event-log-journal.ts';
 import { readFileBytes } from './file-bytes.ts';

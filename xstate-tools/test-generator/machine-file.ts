@@ -2,20 +2,28 @@
 
 /** The subdirectories of `machines/` and the machines in each. */
 const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
-  consensus: ['contract', 'election', 'electorate', 'lease', 'progress', 'replica', 'timekeeper'],
-  coordination: ['coordination', 'timetable'],
-  description: ['description', 'enrolment', 'reload', 'startup'],
-  fallback: ['fallback'],
-  keys: ['keys'],
-  operator: ['command'],
-  orders: ['calls', 'orders'],
-  'member-lifecycle': ['departure', 'rejoin'],
-  membership: ['detector', 'genesis', 'membership'],
-  merge: ['merge'],
-  'shared-intersection': ['demand', 'holder', 'schedule', 'witness'],
-  'signal-control': ['mode', 'phases'],
-  'time-base': ['timebase'],
-  'vehicle-detection': ['arrivals'],
+  'cluster/consensus': [
+    'contract',
+    'election',
+    'electorate',
+    'lease',
+    'progress',
+    'replica',
+    'timekeeper',
+  ],
+  'cluster/keys': ['keys'],
+  'cluster/member-lifecycle': ['departure', 'rejoin'],
+  'cluster/membership': ['detector', 'genesis', 'membership'],
+  'cluster/merge': ['merge'],
+  'district/description': ['description', 'enrolment', 'reload', 'startup'],
+  'district/operator': ['command'],
+  'district/orders': ['calls', 'orders'],
+  'district/time-base': ['timebase'],
+  'signals/coordination': ['coordination', 'timetable'],
+  'signals/fallback': ['fallback'],
+  'signals/shared-intersection': ['demand', 'holder', 'schedule', 'witness'],
+  'signals/signal-control': ['mode', 'phases'],
+  'signals/vehicle-detection': ['arrivals'],
 };
 
 /** Returns the path of a machine's source file, relative to the repository root. */

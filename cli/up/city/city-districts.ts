@@ -1,5 +1,5 @@
 /** Chooses the districts of `greenwave up --city`. */
-import { splitCity } from '../../../integrations/nats/split/split-city.ts';
+import { splitCity } from '../../../gateways/city/split/split-city.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 

@@ -8,8 +8,8 @@ import { once } from 'node:events';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { CENTRE, listMembers, OPERATOR } from '../../../integrations/nats/setup/city-members.ts';
-import { buildHubConfig, buildLeafConfig } from '../../../integrations/nats/setup/server-config.ts';
+import { CENTRE, listMembers, OPERATOR } from '../../../gateways/city/setup/city-members.ts';
+import { buildHubConfig, buildLeafConfig } from '../../../gateways/city/setup/server-config.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 
 export const LOOPBACK = '127.0.0.1';

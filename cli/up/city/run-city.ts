@@ -6,7 +6,7 @@
 
 import type { ChildProcess } from 'node:child_process';
 import { computeMaxShutdownMs } from '../../../cabinet/rules/timing-rules.ts';
-import type { CentreLine } from '../../../integrations/nats/centre/run-centre.ts';
+import type { CentreLine } from '../../../gateways/city/centre/run-centre.ts';
 import { formatCommand } from '../../../protocol/suggested-command.ts';
 import { readCity } from '../../../runtime/files/city-file.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';

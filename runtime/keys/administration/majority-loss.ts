@@ -1,5 +1,5 @@
 /** Decides whether the revocation of a board's key leaves its district without a majority. */
-import { isMajority } from '../../../machines/consensus/quorum.ts';
+import { isMajority } from '../../../machines/cluster/consensus/quorum.ts';
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { isSameVoter } from '../../../protocol/cluster/roster.ts';

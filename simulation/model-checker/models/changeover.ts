@@ -10,13 +10,13 @@ import { assign, emit, setup } from 'xstate';
 import {
   type Context as Description,
   descriptionMachine,
-} from '../../../machines/description/description.ts';
-import { reloadMachine } from '../../../machines/description/reload.ts';
-import { apply } from '../../../machines/replicated-state/apply-command.ts';
+} from '../../../machines/district/description/description.ts';
+import { reloadMachine } from '../../../machines/district/description/reload.ts';
+import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import {
   descriptionOf,
   validateNoChangeover,
-} from '../../../machines/replicated-state/intersection-change.ts';
+} from '../../../machines/district/replicated-state/intersection-change.ts';
 import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';

@@ -4,8 +4,11 @@
  * grow.
  */
 
-import { type Context as Election, electionMachine } from '../../../machines/consensus/election.ts';
-import { detectorMachine } from '../../../machines/membership/detector.ts';
+import {
+  type Context as Election,
+  electionMachine,
+} from '../../../machines/cluster/consensus/election.ts';
+import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';

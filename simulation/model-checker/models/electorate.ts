@@ -9,12 +9,12 @@
  * entries.
  */
 
-import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import {
   type Context,
   decideNextChange,
   electorateMachine,
-} from '../../../machines/consensus/electorate.ts';
+} from '../../../machines/cluster/consensus/electorate.ts';
+import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';

@@ -7,8 +7,14 @@
  * invariant.
  */
 
-import { type Context as Genesis, genesisMachine } from '../../../machines/membership/genesis.ts';
-import { compareBallots, isSameBallot } from '../../../machines/membership/genesis-ballot.ts';
+import {
+  type Context as Genesis,
+  genesisMachine,
+} from '../../../machines/cluster/membership/genesis.ts';
+import {
+  compareBallots,
+  isSameBallot,
+} from '../../../machines/cluster/membership/genesis-ballot.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Ballot } from '../../../protocol/cluster/messages.ts';
 import { lan } from '../../../protocol/district/timing.ts';

@@ -8,8 +8,11 @@
  * committed, with an index above all entries of earlier terms. A real leader must replicate that
  * entry first.
  */
-import { type Context as Election, electionMachine } from '../../../machines/consensus/election.ts';
-import { type Context as Lease, leaseMachine } from '../../../machines/consensus/lease.ts';
+import {
+  type Context as Election,
+  electionMachine,
+} from '../../../machines/cluster/consensus/election.ts';
+import { type Context as Lease, leaseMachine } from '../../../machines/cluster/consensus/lease.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';

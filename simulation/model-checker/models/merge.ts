@@ -5,9 +5,9 @@
  * discover the other cluster or lose its leader. A node that has reset its store takes no further
  * part, so its commands survive only if another store has them.
  */
-import { replicaMachine } from '../../../machines/consensus/replica.ts';
-import { replayLog } from '../../../machines/consensus/stored-log.ts';
-import { type Context as Merge, mergeMachine } from '../../../machines/merge/merge.ts';
+import { replicaMachine } from '../../../machines/cluster/consensus/replica.ts';
+import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
+import { type Context as Merge, mergeMachine } from '../../../machines/cluster/merge/merge.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';

@@ -10,10 +10,13 @@
  * restart.
  */
 import { assign, setup } from 'xstate';
-import { apply, validateCommand } from '../../../machines/replicated-state/apply-command.ts';
+import {
+  apply,
+  validateCommand,
+} from '../../../machines/district/replicated-state/apply-command.ts';
+import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { canonicalText } from '../../canonical-text.ts';
 import type { AbstractLog, LogOffer, LogOutcome } from '../abstract-log.ts';
 import type { NodeView } from '../node-model.ts';
 

@@ -4,9 +4,9 @@
  * violation than the model checker explores.
  */
 
-import type { Context as Election } from '../../../machines/consensus/election.ts';
-import { lastIndexOf } from '../../../machines/consensus/log.ts';
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import type { Context as Election } from '../../../machines/cluster/consensus/election.ts';
+import { lastIndexOf } from '../../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Transition } from '../model.ts';
 import type { NodeView } from '../node-model.ts';
 

@@ -3,14 +3,14 @@
  * machines. The search starts with an elected leader and covers one leader change.
  */
 
-import type { Context as Election } from '../../../machines/consensus/election.ts';
-import { electionMachine } from '../../../machines/consensus/election.ts';
-import { replicaMachine } from '../../../machines/consensus/replica.ts';
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import { detectorMachine } from '../../../machines/membership/detector.ts';
+import type { Context as Election } from '../../../machines/cluster/consensus/election.ts';
+import { electionMachine } from '../../../machines/cluster/consensus/election.ts';
+import { replicaMachine } from '../../../machines/cluster/consensus/replica.ts';
+import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
+import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Entry } from '../../../protocol/cluster/log-commands.ts';
-import { canonicalText } from '../../canonical-text.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds, InitStep, Model, StateSpaceSize, Transition } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';

@@ -12,12 +12,12 @@
  * or clock jumps.
  */
 
-import { timekeeperMachine } from '../../../machines/consensus/timekeeper.ts';
+import { timekeeperMachine } from '../../../machines/cluster/consensus/timekeeper.ts';
 import {
   holderMachine,
   type Context as Leaseholder,
-} from '../../../machines/shared-intersection/holder.ts';
-import { scheduleMachine } from '../../../machines/shared-intersection/schedule.ts';
+} from '../../../machines/signals/shared-intersection/holder.ts';
+import { scheduleMachine } from '../../../machines/signals/shared-intersection/schedule.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';

@@ -3,17 +3,17 @@
  * the functions with which a peer answers. Every answer that a peer could ever have sent stays in
  * flight, so answers are lost, repeated, reordered and stale without any limit.
  */
-import { NO_ROLL_CALL, nonceOf } from '../../../machines/description/roll-call.ts';
-import { startupMachine } from '../../../machines/description/startup.ts';
+import { NO_ROLL_CALL, nonceOf } from '../../../machines/district/description/roll-call.ts';
+import { startupMachine } from '../../../machines/district/description/startup.ts';
 import {
   buildRollCallAnswer,
   buildStartupAnswer,
-} from '../../../machines/description/startup-answer.ts';
-import type { Context } from '../../../machines/description/startup-state.ts';
-import type { StoreStatus } from '../../../machines/description/startup-status.ts';
-import type { Snapshot } from '../../../machines/replicated-state/snapshot.ts';
+} from '../../../machines/district/description/startup-answer.ts';
+import type { Context } from '../../../machines/district/description/startup-state.ts';
+import type { StoreStatus } from '../../../machines/district/description/startup-status.ts';
+import type { Snapshot } from '../../../machines/district/replicated-state/snapshot.ts';
+import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { BusEvent, Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { canonicalText } from '../../canonical-text.ts';
 import { noLog } from '../abstract-log.ts';
 import type { Model, Transition } from '../model.ts';
 import { type Environment, type NodeView, storeOf } from '../node-model.ts';

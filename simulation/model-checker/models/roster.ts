@@ -6,13 +6,13 @@
  * The replica is omitted, as in `electorate.ts`: any requested command may commit at any time.
  */
 
-import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import {
   type Context,
   decideNextChange,
   electorateMachine,
-} from '../../../machines/consensus/electorate.ts';
-import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
+} from '../../../machines/cluster/consensus/electorate.ts';
+import { valueAt } from '../../../machines/collections/immutable-map.ts';
+import { descriptionOf } from '../../../machines/district/replicated-state/intersection-change.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';

@@ -11,16 +11,16 @@ import {
   type Verifier,
 } from '../../../actors/verification/command-verifier.ts';
 import { hasUnverifiedOrder } from '../../../actors/verification/unverified-orders.ts';
-import { descriptionMachine } from '../../../machines/description/description.ts';
-import { recoverDescription } from '../../../machines/description/description-choice.ts';
+import { descriptionMachine } from '../../../machines/district/description/description.ts';
+import { recoverDescription } from '../../../machines/district/description/description-choice.ts';
 import {
   type StartupSnapshot,
   startupMachine,
   statusOf,
-} from '../../../machines/description/startup.ts';
-import { deriveStatus, hasLog } from '../../../machines/description/startup-status.ts';
-import { type Context as Orders, ordersMachine } from '../../../machines/orders/orders.ts';
-import type { Snapshot } from '../../../machines/replicated-state/snapshot.ts';
+} from '../../../machines/district/description/startup.ts';
+import { deriveStatus, hasLog } from '../../../machines/district/description/startup-status.ts';
+import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
+import type { Snapshot } from '../../../machines/district/replicated-state/snapshot.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';

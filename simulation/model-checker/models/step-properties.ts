@@ -7,10 +7,10 @@
  * changes.
  */
 
-import { logKey } from '../../../machines/consensus/log.ts';
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import { logKey } from '../../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Entry } from '../../../protocol/cluster/log-commands.ts';
-import { canonicalText } from '../../canonical-text.ts';
 import type { Disk } from '../disk-model.ts';
 import type { Transition } from '../model.ts';
 

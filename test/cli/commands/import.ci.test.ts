@@ -16,7 +16,7 @@ import {
   scenarioFile,
   twoLights,
   warnIfScenariosMissing,
-} from '../../integrations/sumo/read-fixture.ts';
+} from '../../formats/sumo/read-fixture.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 warnIfScenariosMissing('greenwave import of ingolstadt7 and cologne3');
@@ -24,9 +24,7 @@ warnIfScenariosMissing('greenwave import of ingolstadt7 and cologne3');
 const folder = mkdtempSync(join(tmpdir(), 'greenwave-import-'));
 afterAll(() => removeFolder(folder));
 
-const network = fileURLToPath(
-  new URL('../../integrations/sumo/two-lights.net.xml', import.meta.url),
-);
+const network = fileURLToPath(new URL('../../formats/sumo/two-lights.net.xml', import.meta.url));
 
 const run = async (file: string, options: ImportArguments = {}) => {
   let text = '';
@@ -198,9 +196,7 @@ describe.skipIf(!hasScenarios).each<[Scenario, number]>([
 });
 
 describe('greenwave import of several Synchro files', () => {
-  const morning = fileURLToPath(
-    new URL('../../integrations/synchro/main-street.csv', import.meta.url),
-  );
+  const morning = fileURLToPath(new URL('../../formats/synchro/main-street.csv', import.meta.url));
   const filed = readFileSync(morning, 'utf8');
   const writePlanFile = (name: string, text: string) => {
     mkdirSync(dirname(join(folder, name)), { recursive: true });

@@ -2,10 +2,10 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { runImport } from '../../../cli/commands/import.ts';
-import { findUnusedPriority } from '../../../integrations/sumo/drive/unused-priority.ts';
+import { addMainStreetPriority } from '../../../formats/import/main-street-priority.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
-import { addMainStreetPriority } from '../../../runtime/import/main-street-priority.ts';
+import { findUnusedPriority } from '../../../studies/drive/unused-priority.ts';
 
 const pathOf = (file: string) => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 
@@ -28,7 +28,7 @@ test('a Synchro import gets the setting, and differs in nothing else', async () 
 });
 
 test('the import of a network without coordinated groups is refused', async () => {
-  await expect(importDistrict('test/integrations/sumo/two-lights.net.xml', true)).rejects.toThrow(
+  await expect(importDistrict('test/formats/sumo/two-lights.net.xml', true)).rejects.toThrow(
     /two-lights.net.xml has none; omit the option, or list .* "coordinated"/,
   );
 });

@@ -7,7 +7,7 @@ import { formatDesign } from '../../../cli/output/design-text.ts';
 import { formatInitialisation } from '../../../cli/output/holder-text.ts';
 import { createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
 import { initialiseKeys } from '../../../runtime/keys/administration/administration.ts';
-import { design } from '../../integrations/intersection-design/sites.ts';
+import { design } from '../../formats/intersection-design/sites.ts';
 
 test('greenwave new quotes the file that it has written', () => {
   const site = design({ layout: 'crossing', country: 'US', speed: '35' });

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatPlanResult } from '../../../cli/output/plan-text.ts';
 import { listUncoordinated } from '../../../protocol/district/schedule-status.ts';
-import { crossroads } from '../../machines/signal-control/two-stage-intersection.ts';
+import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 test('intersections that are not coordinated are listed by control mode', () => {
   const { control: _, ...base } = crossroads;

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { afterAll, expect, test } from 'vitest';
-import { splitCity } from '../../../integrations/nats/split/split-city.ts';
+import { splitCity } from '../../../gateways/city/split/split-city.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { discoveryPort, Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';

@@ -5,11 +5,11 @@
 import type { NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { WebSocket } from 'ws';
-import type { CentreMessage } from '../../../integrations/nats/centre/page-messages.ts';
-import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
-import { encodeJson } from '../../../integrations/nats/messages.ts';
-import { subjectsOf } from '../../../integrations/nats/subjects.ts';
-import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
+import type { CentreMessage } from '../../../gateways/city/centre/page-messages.ts';
+import { StreamEngine } from '../../../gateways/city/gateway/stream-engine.ts';
+import { encodeJson } from '../../../gateways/city/messages.ts';
+import { subjectsOf } from '../../../gateways/city/subjects.ts';
+import { event, summary } from '../../gateways/city/centre/district-messages.ts';
 import { type Process, Sandbox } from '../processes.ts';
 import { ConfiguredCity } from './configured-city.ts';
 import { hasNats } from './nats.ts';

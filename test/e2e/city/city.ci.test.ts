@@ -1,7 +1,7 @@
 /** A district of real processes reports its status through a real NATS server. */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import type { CityEvent, LogChunk, Summary } from '../../../integrations/nats/messages.ts';
-import { streamsOf } from '../../../integrations/nats/subjects.ts';
+import type { CityEvent, LogChunk, Summary } from '../../../gateways/city/messages.ts';
+import { streamsOf } from '../../../gateways/city/subjects.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';

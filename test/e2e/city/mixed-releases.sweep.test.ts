@@ -5,8 +5,8 @@
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, test, vi } from 'vitest';
-import type { TimelineEvent } from '../../../integrations/nats/centre/timeline.ts';
-import { streamsOf } from '../../../integrations/nats/subjects.ts';
+import type { TimelineEvent } from '../../../gateways/city/centre/timeline.ts';
+import { streamsOf } from '../../../gateways/city/subjects.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { hasRelease, launchOptionsOf, type Release } from '../earlier-releases.ts';

@@ -5,8 +5,8 @@
 
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { sendRequest } from '../../../integrations/nats/client/request-reply.ts';
-import { subjectsOf, toSubjectToken } from '../../../integrations/nats/subjects.ts';
+import { sendRequest } from '../../../gateways/city/client/request-reply.ts';
+import { subjectsOf, toSubjectToken } from '../../../gateways/city/subjects.ts';
 import {
   createKeys,
   createLimitedKey,

@@ -4,11 +4,11 @@
  */
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';
 import { afterAll, describe, type TestContext, test } from 'vitest';
-import { CentreStreams } from '../../../integrations/nats/centre/centre-streams.ts';
-import { connectPersistently } from '../../../integrations/nats/client/connection.ts';
-import { readStored } from '../../../integrations/nats/client/streams.ts';
-import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
-import { centreStreams, streamsOf, subjectsOf } from '../../../integrations/nats/subjects.ts';
+import { CentreStreams } from '../../../gateways/city/centre/centre-streams.ts';
+import { connectPersistently } from '../../../gateways/city/client/connection.ts';
+import { readStored } from '../../../gateways/city/client/streams.ts';
+import { StreamEngine } from '../../../gateways/city/gateway/stream-engine.ts';
+import { centreStreams, streamsOf, subjectsOf } from '../../../gateways/city/subjects.ts';
 import { Sandbox } from '../processes.ts';
 import { ConfiguredCity } from './configured-city.ts';
 import { hasNats } from './nats.ts';

@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { connect, type Msg, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { sendRequest, sendResponse } from '../../../integrations/nats/client/request-reply.ts';
+import { sendRequest, sendResponse } from '../../../gateways/city/client/request-reply.ts';
 import { keyring } from '../../transport/keys.ts';
 import { Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';

@@ -4,9 +4,9 @@
  */
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { connectToNats, type NatsOptions } from '../../../integrations/nats/client/connection.ts';
-import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
-import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
+import { connectToNats, type NatsOptions } from '../../../gateways/city/client/connection.ts';
+import { StreamEngine } from '../../../gateways/city/gateway/stream-engine.ts';
+import { event, summary } from '../../gateways/city/centre/district-messages.ts';
 import { Sandbox } from '../processes.ts';
 import { hasOpenssl } from '../rsmp/certificates.ts';
 import { ConfiguredCity } from './configured-city.ts';

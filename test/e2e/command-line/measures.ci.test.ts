@@ -5,8 +5,8 @@
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
-import { asEconolite } from '../../integrations/event-log/log-writers.ts';
+import type { LogEvent } from '../../../formats/event-log/log-event.ts';
+import { asEconolite } from '../../formats/event-log/log-writers.ts';
 import { ROOT } from '../../source-text.ts';
 import { Sandbox } from '../processes.ts';
 

@@ -8,16 +8,16 @@ import {
   DETECTOR_ON,
   GREEN,
   GREEN_END,
-} from '../../../integrations/event-log/event-codes.ts';
-import { readDetectors } from '../../../integrations/event-log/files/detector-file.ts';
-import { mergeLogs } from '../../../integrations/event-log/files/events-in-order.ts';
-import { scanLog } from '../../../integrations/event-log/files/log-scan.ts';
-import type { LogEvent } from '../../../integrations/event-log/log-event.ts';
-import { arrivalOnGreen } from '../../../integrations/event-log/measures/arrival-on-green.ts';
-import type { Row } from '../../../integrations/event-log/measures/measure.ts';
-import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
-import { buildScenarioDistrict } from '../../../integrations/sumo/drive/scenario-district.ts';
-import { readScenario } from '../../../integrations/sumo/scenario.ts';
+} from '../../../formats/event-log/event-codes.ts';
+import { readDetectors } from '../../../formats/event-log/files/detector-file.ts';
+import { mergeLogs } from '../../../formats/event-log/files/events-in-order.ts';
+import { scanLog } from '../../../formats/event-log/files/log-scan.ts';
+import type { LogEvent } from '../../../formats/event-log/log-event.ts';
+import { readScenario } from '../../../formats/sumo/scenario.ts';
+import { drive } from '../../../studies/drive/drive-run.ts';
+import { buildScenarioDistrict } from '../../../studies/drive/scenario-district.ts';
+import { arrivalOnGreen } from '../../../studies/measures/arrival-on-green.ts';
+import type { Row } from '../../../studies/measures/measure.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import {
   isInstalled,

@@ -7,11 +7,11 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { request } from 'node:http';
 import { dirname } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { GREEN } from '../../../integrations/event-log/event-codes.ts';
-import { cabinetFile } from '../../../integrations/event-log/files/cabinet-files.ts';
+import { GREEN } from '../../../formats/event-log/event-codes.ts';
+import { cabinetFile } from '../../../formats/event-log/files/cabinet-files.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { quickCrossing } from '../../cabinet/quick-district.ts';
-import { writeAndReadLogs } from '../../integrations/event-log/written-log.ts';
+import { writeAndReadLogs } from '../../formats/event-log/written-log.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 
 let sandbox: Sandbox;

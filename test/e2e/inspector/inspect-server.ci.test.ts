@@ -7,8 +7,8 @@ import { createWebSocketInspector } from '@statelyai/inspect';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type WebSocket from 'ws';
 import { createActor, createMachine } from 'xstate';
-import { type InspectorEvent, InspectorServer } from '../../../integrations/inspector/server.ts';
 import { NODE_HEADER } from '../../../runtime/inspector-client.ts';
+import { type InspectorEvent, InspectorServer } from '../../../visualizer/inspector/server.ts';
 import {
   openSocket,
   type ReceivedMessageOf,

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { cabinetSocket, statusSocket } from '../../../cabinet/host/address.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { promtool, runPromtool } from '../../integrations/prometheus/prometheus-tools.ts';
+import { promtool, runPromtool } from '../../gateways/prometheus/prometheus-tools.ts';
 import { crossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
-import { prometheus } from '../../integrations/prometheus/prometheus-tools.ts';
+import { prometheus } from '../../gateways/prometheus/prometheus-tools.ts';
 import { nextPort } from '../../ports.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';

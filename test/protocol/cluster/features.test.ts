@@ -7,7 +7,7 @@ import {
   NODE_FEATURES,
 } from '../../../protocol/cluster/features.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
-import { crossroads } from '../../machines/signal-control/two-stage-intersection.ts';
+import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 const member = (k: number, features?: readonly string[]): Member => ({
   node: `n${k}`,

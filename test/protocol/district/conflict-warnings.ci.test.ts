@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { importSumo } from '../../../integrations/sumo/import/import-sumo.ts';
-import { importSynchro } from '../../../integrations/synchro/import/import-synchro.ts';
+import { importSumo } from '../../../formats/sumo/import/import-sumo.ts';
+import { importSynchro } from '../../../formats/synchro/import/import-synchro.ts';
 import { findConflictWarnings } from '../../../protocol/district/conflict-warnings.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
@@ -14,8 +14,8 @@ import {
   SCENARIOS,
   scenarioFile,
   warnIfScenariosMissing,
-} from '../../integrations/sumo/read-fixture.ts';
-import { importNode, mainStreet } from '../../integrations/synchro/utdf-fixture.ts';
+} from '../../formats/sumo/read-fixture.ts';
+import { importNode, mainStreet } from '../../formats/synchro/utdf-fixture.ts';
 import { ROOT } from '../../source-text.ts';
 
 const listPairs = (intersection: NumberedIntersection): string[] =>

@@ -6,9 +6,9 @@ import {
   checkPlan,
   stageSecondsMin,
 } from '../../../protocol/district/check-intersection.ts';
+import { checkTimetable } from '../../../protocol/district/cycle-greens.ts';
 import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
-import { checkTimetable } from '../../../protocol/district/timetable.ts';
 import { type GroupChanges, junction } from './junction.ts';
 
 const format = (problems: readonly Problem[]) =>

@@ -1,6 +1,6 @@
 /** Ad hoc nodes that join and leave, in virtual time. */
 import { expect, test } from 'vitest';
-import type { Departure } from '../../../machines/member-lifecycle/departure.ts';
+import type { Departure } from '../../../machines/cluster/member-lifecycle/departure.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { AD_HOC_IDS, createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
 import { readClusterView } from '../../../runtime/departure/cluster-view.ts';

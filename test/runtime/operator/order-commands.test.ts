@@ -13,7 +13,7 @@ import {
   isApplied,
   type OrderSpec,
 } from '../../../runtime/operator/order-commands.ts';
-import { crossroads } from '../../machines/signal-control/two-stage-intersection.ts';
+import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 const activeOrders: Order[] = [
   { intersection: 'x', order: 'stage', of: 's1' },

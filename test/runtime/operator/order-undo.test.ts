@@ -1,6 +1,6 @@
 /** The commands that restore the orders which a command has ended. */
 import { expect, test } from 'vitest';
-import { initialState } from '../../../machines/replicated-state/apply-command.ts';
+import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import { formatCommand } from '../../../protocol/suggested-command.ts';
 import { listUndoCommands } from '../../../runtime/operator/order-undo.ts';
 

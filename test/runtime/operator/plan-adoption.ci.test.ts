@@ -6,7 +6,7 @@ import type { DistrictClient, LampStatus } from '../../../runtime/operator/distr
 import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
 import { runWithClient } from '../../../runtime/operator/district-session.ts';
 import { adoptPlan, findUnconfirmed } from '../../../runtime/operator/plan-adoption.ts';
-import { crossroads, plan } from '../../machines/signal-control/two-stage-intersection.ts';
+import { crossroads, plan } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
 afterEach(() => void vi.useRealTimers());

@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import type { Batch, Store } from '../../../actors/io/storage.ts';
-import { LOG_END, logKey } from '../../../machines/consensus/log.ts';
+import { LOG_END, logKey } from '../../../machines/cluster/consensus/log.ts';
 import { openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { removeFolder } from '../../remove-folder.ts';
 

@@ -14,7 +14,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
-import { logKey } from '../../../machines/consensus/log.ts';
+import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { openLevelStore } from '../../../runtime/store/store-opening.ts';
 import { type Line, TracedOpener } from './traced-opener.ts';

@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import { ClassicLevel } from 'classic-level';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { type Batch, emptyStoredState, type Store } from '../../../actors/io/storage.ts';
-import { LOG_END, logKey } from '../../../machines/consensus/log.ts';
+import { LOG_END, logKey } from '../../../machines/cluster/consensus/log.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { decodeRecord, encodeRecord } from '../../../runtime/store/checksummed-record.ts';
 import { openLevelStore } from '../../../runtime/store/store-opening.ts';

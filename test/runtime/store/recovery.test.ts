@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { emptyStoredState, type Store } from '../../../actors/io/storage.ts';
-import { logKey } from '../../../machines/consensus/log.ts';
+import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
 import { recoverStore } from '../../../runtime/store/recovery.ts';
 import { openLevelStore } from '../../../runtime/store/store-opening.ts';
-import { voter } from '../../machines/consensus/replica-fixtures.ts';
+import { voter } from '../../machines/cluster/consensus/replica-fixtures.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 let folder: string;

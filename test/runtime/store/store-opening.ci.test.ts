@@ -17,7 +17,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { logKey } from '../../../machines/consensus/log.ts';
+import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import { moveCorruptStore } from '../../../runtime/store/corrupt-store.ts';
 import { withExistingStore } from '../../../runtime/store/existing-store.ts';
 import { nameKeptFolder } from '../../../runtime/store/kept-files.ts';

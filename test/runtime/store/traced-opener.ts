@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { pathToFileURL } from 'node:url';
-import { logKey } from '../../../machines/consensus/log.ts';
+import { logKey } from '../../../machines/cluster/consensus/log.ts';
 
 /** Only root may attach to a process that is not its child. */
 export const canTrace =

@@ -3,8 +3,8 @@
  * behaviour.
  */
 import { expect, test } from 'vitest';
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
-import { initialState } from '../../../machines/replicated-state/apply-command.ts';
+import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
+import { initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';

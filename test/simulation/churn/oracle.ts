@@ -2,8 +2,8 @@
  * Judges a simulation of members by its true state: which processes run, and what their stores hold.
  * It uses no announcement, view or rule of the members.
  */
-import { lastIndexOf, lastTermOf } from '../../../machines/consensus/log.ts';
-import { type Replica, votersOf } from '../../../machines/consensus/replica-state.ts';
+import { lastIndexOf, lastTermOf } from '../../../machines/cluster/consensus/log.ts';
+import { type Replica, votersOf } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { watchSilentFaults } from './silent-faults.ts';

@@ -3,7 +3,7 @@
  * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
  */
 import { createNode } from '../../../actors/node/node.ts';
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';
@@ -14,10 +14,10 @@ import { createRandom } from '../../../simulation/district/random.ts';
 import { Disk } from '../../../simulation/district/simulated-disk.ts';
 import { EventLoop, HostClock } from '../../../simulation/district/simulated-host.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
-import { compiledNodeMachines } from '../../../simulation/stepper/compiled-copies.ts';
 import { withoutEchoes } from '../../../transport/echo-filter.ts';
 import { type Faults, MemoryNetwork } from '../../../transport/simulated/memory.ts';
 import type { Transport } from '../../../transport/transport.ts';
+import { compiledNodeMachines } from '../../../xstate-tools/compiler/compiled-copies.ts';
 
 /** More than the longest chain of promises in a start, a restart or a stop. */
 const PROMISE_TURNS = 16;

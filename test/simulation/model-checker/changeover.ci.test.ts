@@ -1,8 +1,8 @@
 /** Model-checks the changeover of a shared intersection, with and without planted faults. */
 import { expect, test } from 'vitest';
 import { assign } from 'xstate';
-import { descriptionMachine } from '../../../machines/description/description.ts';
-import { apply } from '../../../machines/replicated-state/apply-command.ts';
+import { descriptionMachine } from '../../../machines/district/description/description.ts';
+import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';

@@ -47,7 +47,7 @@ test.each([
     found: 'which has been live for longer',
   },
 ])('the promotion model finds a violation if $fault', async ({ found, ...sabotage }) => {
-  const copy = copyOf({ file: 'machines/consensus/electorate.ts', ...sabotage });
+  const copy = copyOf({ file: 'machines/cluster/consensus/electorate.ts', ...sabotage });
   const load = (file: string) => copy.load(`simulation/model-checker/${file}.ts`);
   const { explore } = (await load('breadth-first-search')) as typeof search;
   const { StateSpace } = (await load('cluster-state-space')) as typeof spaces;

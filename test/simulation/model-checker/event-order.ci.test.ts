@@ -10,9 +10,9 @@
 import { expect, test } from 'vitest';
 import { type AnyActorLogic, createActor, createMachine, fromCallback } from 'xstate';
 import { busActor, createBusQueue, createRoutingTable } from '../../../actors/bus/bus.ts';
+import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { BusEvent, Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Write } from '../../../protocol/cluster/requests.ts';
-import { canonicalText } from '../../../simulation/canonical-text.ts';
 import { createRandom, type Random } from '../../../simulation/district/random.ts';
 import type { Envelope } from '../../../simulation/model-checker/envelope.ts';
 import { admitRequest, replicaModel } from '../../../simulation/model-checker/models/replica.ts';

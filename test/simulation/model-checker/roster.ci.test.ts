@@ -5,8 +5,8 @@ import * as spaces from '../../../simulation/model-checker/cluster-state-space.t
 import { roster } from '../../../simulation/model-checker/models/roster.ts';
 import { copyOf } from './sabotaged-copy.ts';
 
-const ELECTORATE = 'machines/consensus/electorate.ts';
-const ROSTER = 'machines/replicated-state/roster.ts';
+const ELECTORATE = 'machines/cluster/consensus/electorate.ts';
+const ROSTER = 'machines/district/replicated-state/roster.ts';
 
 test('only an operator removes an intersection, or one of three votes that can return', () => {
   const space = new spaces.StateSpace(roster);
@@ -49,7 +49,7 @@ test.each([
   },
   {
     fault: 'a retired store may join',
-    file: 'machines/replicated-state/apply-command.ts',
+    file: 'machines/district/replicated-state/apply-command.ts',
     replace: 'isRetired(state, { node, store })',
     by: 'false',
     found: 'although it is retired',

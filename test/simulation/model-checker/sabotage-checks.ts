@@ -4,8 +4,8 @@
  * which the bug has an effect.
  */
 
-import { logKey } from '../../../machines/consensus/log.ts';
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import { logKey } from '../../../machines/cluster/consensus/log.ts';
+import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Bounds, Model } from '../../../simulation/model-checker/model.ts';
 import type * as All from '../../../simulation/model-checker/models/all-models.ts';

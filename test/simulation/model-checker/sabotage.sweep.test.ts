@@ -24,13 +24,13 @@ interface Case extends Sabotage {
   readonly found: RegExp;
 }
 
-const ELECTION = 'machines/consensus/election.ts';
-const ELECTION_SETUP = 'machines/consensus/election-setup.ts';
-const LEASE = 'machines/consensus/lease.ts';
-const ELECTORATE = 'machines/consensus/electorate.ts';
-const GENESIS = 'machines/membership/genesis.ts';
-const GENESIS_SETUP = 'machines/membership/genesis-setup.ts';
-const RIGHTS = 'machines/replicated-state/right-of-way.ts';
+const ELECTION = 'machines/cluster/consensus/election.ts';
+const ELECTION_SETUP = 'machines/cluster/consensus/election-setup.ts';
+const LEASE = 'machines/cluster/consensus/lease.ts';
+const ELECTORATE = 'machines/cluster/consensus/electorate.ts';
+const GENESIS = 'machines/cluster/membership/genesis.ts';
+const GENESIS_SETUP = 'machines/cluster/membership/genesis-setup.ts';
+const RIGHTS = 'machines/district/replicated-state/right-of-way.ts';
 
 const TWO_GREENS = /west and north are lit at the same time/;
 const FLASH_AND_GREEN =
@@ -74,7 +74,7 @@ const cases: Readonly<Record<string, Case>> = {
       found: /but its persisted vote is/,
     },
   'the model checker finds a violation if half of the voters count as a majority': {
-    file: 'machines/consensus/quorum.ts',
+    file: 'machines/cluster/consensus/quorum.ts',
     replace: 'count * 2 > voters.length',
     by: 'count * 2 >= voters.length',
     check: 'an election with two nodes',
@@ -112,21 +112,21 @@ const cases: Readonly<Record<string, Case>> = {
     found: /follows \w but accepts a vote request from/,
   },
   'the model checker finds a violation if logs are not compared before voting': {
-    file: 'machines/consensus/quorum.ts',
+    file: 'machines/cluster/consensus/quorum.ts',
     replace: '  candidate.lastTerm > local.lastTerm ||',
     by: '  candidate.lastTerm > -local.lastTerm ||',
     check: 'a candidate that lacks an entry',
     found: /is leader in term 2 without committed entry 2/,
   },
   'the model checker finds a violation if an entry is acknowledged before it is durable': {
-    file: 'machines/consensus/replica-follower.ts',
+    file: 'machines/cluster/consensus/replica-follower.ts',
     replace: 'index: Math.min(durable, matched) }',
     by: 'index: matched + 0 * durable }',
     check: 'a leader and its followers',
     found: /acknowledges entry \d of term 1, which is not on its disk/,
   },
   'the model checker finds a violation if a follower acknowledges entries beyond its match index': {
-    file: 'machines/consensus/replica-follower.ts',
+    file: 'machines/cluster/consensus/replica-follower.ts',
     replace: 'index: Math.min(durable, matched) }',
     by: 'index: durable + 0 * matched }',
     check: 'an isolated leader that rejoins',
@@ -134,7 +134,7 @@ const cases: Readonly<Record<string, Case>> = {
   },
   'the model checker finds a violation if a follower appends entries without checking the previous term':
     {
-      file: 'machines/consensus/replica-follower.ts',
+      file: 'machines/cluster/consensus/replica-follower.ts',
       replace: 'termAt(log, prevIndex) !== event.prevTerm)',
       by: 'termAt(log, prevIndex) === undefined)',
       check: 'an isolated leader that rejoins',
@@ -142,7 +142,7 @@ const cases: Readonly<Record<string, Case>> = {
     },
   'the model checker finds a violation if an entry of an older term is committed by counting replicas':
     {
-      file: 'machines/consensus/replica-leader.ts',
+      file: 'machines/cluster/consensus/replica-leader.ts',
       replace: ' || termAt(replica.log, index) !== replica.term)',
       by: ')',
       check: 'a leader that fails before it commits',
@@ -150,7 +150,7 @@ const cases: Readonly<Record<string, Case>> = {
     },
   'the model checker finds a violation if a leader counts itself before it has persisted the entry':
     {
-      file: 'machines/consensus/replica-leader.ts',
+      file: 'machines/cluster/consensus/replica-leader.ts',
       replace: '? replica.durable : 0;',
       by: '? replica.matched : 0;',
       check: 'a leader and its followers',
@@ -158,14 +158,14 @@ const cases: Readonly<Record<string, Case>> = {
     },
   'the model checker finds a violation if a leader changes the voters before it has committed an entry of its term':
     {
-      file: 'machines/consensus/replica-leader.ts',
+      file: 'machines/cluster/consensus/replica-leader.ts',
       replace: 'if (termAt(log, commit) !== term)',
       by: 'if (termAt(log, commit) === undefined)',
       check: 'two leaders that each remove a voter',
       found: /is already committed at that index|without committed entry/,
     },
   'the model checker finds a violation if two voter changes are uncommitted at the same time': {
-    file: 'machines/consensus/replica-leader.ts',
+    file: 'machines/cluster/consensus/replica-leader.ts',
     replace: "pending.some((entry) => entry.command.kind === 'voters.change')",
     by: 'pending.length < 0',
     check: 'two voter changes by one leader',
@@ -254,7 +254,7 @@ const cases: Readonly<Record<string, Case>> = {
     found: /withdraws a persisted promise|two clusters were bootstrapped/,
   },
   'the model checker finds a violation if half of the nodes can bootstrap a cluster': {
-    file: 'machines/membership/genesis-ballot.ts',
+    file: 'machines/cluster/membership/genesis-ballot.ts',
     replace: 'Math.floor(nodes / 2) + 1',
     by: 'Math.ceil(nodes / 2)',
     check: 'a ballot with two nodes',
@@ -277,7 +277,7 @@ const cases: Readonly<Record<string, Case>> = {
       found: TWO_GREENS,
     },
   'the model checker finds a violation if leases ignore the intergreen matrix': {
-    file: 'machines/replicated-state/lease-gaps.ts',
+    file: 'machines/district/replicated-state/lease-gaps.ts',
     replace: 'Math.max(0, statedS - includedS) * 1000',
     by: 'Math.max(0, statedS - includedS) * 0',
     check: 'an intergreen matrix',
@@ -289,7 +289,7 @@ const cases: Readonly<Record<string, Case>> = {
     by: 'table.allows(a.group, true, b.group, true)',
     // The scheduler keeps the intergreen by itself, so it must rely on the broken check alone.
     also: {
-      file: 'machines/shared-intersection/stage-grant.ts',
+      file: 'machines/signals/shared-intersection/stage-grant.ts',
       replace: 'const fromMs = dueMs + delayMs;',
       by: `const fromMs = Math.max(
         atMs,
@@ -302,7 +302,7 @@ const cases: Readonly<Record<string, Case>> = {
   },
   'the model checker finds a violation if an override makes a cabinet flash before the greens of other cabinets have ended':
     {
-      file: 'machines/replicated-state/flash-intervals.ts',
+      file: 'machines/district/replicated-state/flash-intervals.ts',
       replace: '.map((one) => computeClearTimeMs(state, one))',
       by: '.map((one) => one.fromMs + 0 * computeClearTimeMs(state, one))',
       check: 'an override to flashing amber and back',
@@ -310,7 +310,7 @@ const cases: Readonly<Record<string, Case>> = {
     },
   'the model checker finds a violation if an override makes a cabinet flash for longer than the leader granted':
     {
-      file: 'machines/shared-intersection/flash-override.ts',
+      file: 'machines/signals/shared-intersection/flash-override.ts',
       replace: 'span.untilMs - maxTailMs);',
       by: 'span.untilMs + 9_000 + 0 * maxTailMs);',
       check: 'normal operation after flashing amber',
@@ -318,7 +318,7 @@ const cases: Readonly<Record<string, Case>> = {
     },
   'the model checker finds a violation if a restarted node relies on its stored state without registering again':
     {
-      file: 'machines/shared-intersection/holder-setup.ts',
+      file: 'machines/signals/shared-intersection/holder-setup.ts',
       replace: 'registeredIncarnationOf(state, id) === incarnation,',
       by: 'registeredIncarnationOf(state, id) <= incarnation,',
       check: 'rights of way released before a crash',

@@ -25,8 +25,16 @@ export interface Sabotage {
   readonly also?: Sabotage;
 }
 
-const COPIED = ['machines', 'actors', 'simulation', 'cabinet', 'protocol', 'transport'];
-const COMMAND_FOLDERS = ['cli', 'runtime', 'integrations', 'studies'];
+const COPIED = [
+  'machines',
+  'actors',
+  'simulation',
+  'cabinet',
+  'protocol',
+  'transport',
+  'xstate-tools/compiler',
+];
+const COMMAND_FOLDERS = ['cli', 'runtime', 'formats', 'gateways', 'studies'];
 /**
  * The copies must be inside the project so that package imports resolve. Git ignores this
  * directory.

@@ -18,8 +18,8 @@ test.each(Object.values(models))('the rule on lost orders holds if $title', (mod
   expect([...space.reached].sort()).toEqual(Object.keys(model.sometimes).sort());
 });
 
-const STARTUP = 'machines/description/startup-setup.ts';
-const ROLL_CALL = 'machines/description/roll-call.ts';
+const STARTUP = 'machines/district/description/startup-setup.ts';
+const ROLL_CALL = 'machines/district/description/roll-call.ts';
 const ENDED = 'the wait ends although the board lacks an order, beside';
 const GREEN = 'may have lost an order may show green';
 
@@ -27,7 +27,7 @@ test.each([
   {
     fault: 'a damaged store needs no supplier',
     model: 'startupDamaged',
-    file: 'machines/description/startup-status.ts',
+    file: 'machines/district/description/startup-status.ts',
     replace: "if (loss !== undefined && loss !== 'accepted') return loss;",
     by: '',
     found: GREEN,
@@ -116,7 +116,7 @@ test.each([
   {
     fault: 'any log of the own cluster counts as a copy',
     model: 'startupLockedOut',
-    file: 'machines/description/peer-answers.ts',
+    file: 'machines/district/description/peer-answers.ts',
     replace: ' && !isBehind(applied, answer)',
     by: '',
     found: ENDED,

@@ -1,7 +1,7 @@
 /** A call over the network ends when its time is over, whatever has failed meanwhile. */
 import { describe, expect, test } from 'vitest';
 import { readCalls } from '../../../actors/observability/call-status.ts';
-import type { Context as Phases } from '../../../machines/signal-control/phases-context.ts';
+import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
 import { formatCall, listCalls } from '../../../protocol/cluster/calls.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';

@@ -2,7 +2,7 @@
  * Tests that orders last for their duration and plans keep their hours while clocks are wrong.
  */
 import { expect, test } from 'vitest';
-import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
+import { buildPlan } from '../../../machines/signals/coordination/plan-builder.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { HOUR_MS, startDistrict } from './order-district.ts';
 

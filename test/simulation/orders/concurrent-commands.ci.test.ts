@@ -1,8 +1,11 @@
 /** Two operators who start from the same value do not overwrite each other. */
 import { expect, test } from 'vitest';
-import { applyPlanChanges } from '../../../machines/coordination/plan-changes.ts';
-import { apply, intersectionsOf } from '../../../machines/replicated-state/apply-command.ts';
-import { deriveFrom } from '../../../machines/replicated-state/derived-commands.ts';
+import {
+  apply,
+  intersectionsOf,
+} from '../../../machines/district/replicated-state/apply-command.ts';
+import { deriveFrom } from '../../../machines/district/replicated-state/derived-commands.ts';
+import { applyPlanChanges } from '../../../machines/signals/coordination/plan-changes.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';

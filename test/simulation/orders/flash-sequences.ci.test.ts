@@ -3,8 +3,8 @@
  * and shared between two. The simulation's safety checker enforces the stated sequences.
  */
 import { describe, expect, test } from 'vitest';
-import type { Description } from '../../../integrations/intersection-design/description.ts';
-import { designIntersection } from '../../../integrations/intersection-design/design.ts';
+import type { Description } from '../../../formats/intersection-design/description.ts';
+import { designIntersection } from '../../../formats/intersection-design/design.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

@@ -3,9 +3,9 @@
  * The district must follow the reference model, also when the node of the calls restarts.
  */
 import { expect, test, vi } from 'vitest';
-import { type Replica, tentativeState } from '../../../machines/consensus/replica-state.ts';
-import { withSuspended } from '../../../machines/replicated-state/orders.ts';
-import type { Context as Phases } from '../../../machines/signal-control/phases-context.ts';
+import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
+import { withSuspended } from '../../../machines/district/replicated-state/orders.ts';
+import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { Committed, DistrictClient } from '../../../runtime/operator/district-client.ts';

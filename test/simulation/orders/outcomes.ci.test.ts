@@ -1,6 +1,6 @@
 /** Tests that a command's outcome is true, and that orders reach nodes that were absent. */
 import { expect, test } from 'vitest';
-import { ORDER_CHECK_MS } from '../../../machines/description/startup-setup.ts';
+import { ORDER_CHECK_MS } from '../../../machines/district/description/startup-setup.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/compatibility/preempt-clear.ts';
 import { startDistrict } from './order-district.ts';
 

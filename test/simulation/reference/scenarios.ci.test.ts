@@ -1,3 +1,3 @@
 /** Repeats the golden journals on XState's own interpreter, which real nodes use. */
 import '../scenarios/scenarios.test.ts';
-import '../stepper/interpreter-choice.test.ts';
+import '../../xstate-tools/compiler/interpreter-choice.test.ts';

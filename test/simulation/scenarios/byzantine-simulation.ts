@@ -2,7 +2,7 @@
  * A simulation of five nodes for tests of Byzantine faults. An impersonator has compromised the
  * fifth node and has its key, its store and its id.
  */
-import type { Replica } from '../../../machines/consensus/replica-state.ts';
+import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Emitted, Only } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';

@@ -3,8 +3,8 @@
  * causes nodes to reject each other, even if some of them crash or are offline.
  */
 import { describe, expect, test } from 'vitest';
+import { computeSettlingTimeMs } from '../../../machines/district/replicated-state/right-of-way.ts';
 import { concerns } from '../../../machines/node.ts';
-import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';

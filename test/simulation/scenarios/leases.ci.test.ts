@@ -3,7 +3,7 @@
  * from a leader that is stopping.
  */
 import { expect, test } from 'vitest';
-import { formerLeaseMs } from '../../../machines/consensus/lease.ts';
+import { formerLeaseMs } from '../../../machines/cluster/consensus/lease.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';

@@ -2,8 +2,8 @@
  * Tests that merges keep what operators committed, with complete nodes in virtual time.
  */
 import { expect, test } from 'vitest';
-import { descriptionOf } from '../../../machines/replicated-state/intersection-change.ts';
-import { isDisputed, isUndecided } from '../../../machines/replicated-state/merges.ts';
+import { descriptionOf } from '../../../machines/district/replicated-state/intersection-change.ts';
+import { isDisputed, isUndecided } from '../../../machines/district/replicated-state/merges.ts';
 import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/compatibility/preempt-clear.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';

@@ -3,7 +3,7 @@
  * plan is adopted.
  */
 import { expect, test } from 'vitest';
-import { buildPlan } from '../../../machines/coordination/plan-builder.ts';
+import { buildPlan } from '../../../machines/signals/coordination/plan-builder.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 

@@ -30,7 +30,7 @@ const leadersAfterReturn = async ({ load }: Copy): Promise<number> => {
 
 test('without a pre-vote, an isolated node that rejoins deposes the leader', async () => {
   const noPreVote = {
-    file: 'machines/consensus/election.ts',
+    file: 'machines/cluster/consensus/election.ts',
     replace: "target: '#election.prospective',",
     by: "target: '#election.candidate',",
   };
@@ -56,7 +56,7 @@ const violatedBySeeds = async (
 
 test('seeded runs detect an acknowledgement that is sent before the entry is persisted', async () => {
   const tooEarly = {
-    file: 'machines/consensus/replica-follower.ts',
+    file: 'machines/cluster/consensus/replica-follower.ts',
     replace: 'index: Math.min(durable, matched) }',
     by: 'index: matched + 0 * durable }',
   };
@@ -66,7 +66,7 @@ test('seeded runs detect an acknowledgement that is sent before the entry is per
 
 test('a voter in a busy loop of election timers is detected quickly', async () => {
   const noStore = {
-    file: 'machines/consensus/quorum.ts',
+    file: 'machines/cluster/consensus/quorum.ts',
     replace: 'if (position < 0 || !isVoter(self)) return candidates.length + 1;',
     by: 'if (position < 0) return candidates.length + 1;',
   };
@@ -106,7 +106,7 @@ test.each([
     'orders last',
     'a duration is derived from the time of day',
     {
-      file: 'machines/orders/countdowns.ts',
+      file: 'machines/district/orders/countdowns.ts',
       replace: 'forMs ?? untilMs - now.wallMs',
       by: 'untilMs - now.wallMs',
     },

@@ -5,7 +5,7 @@
 import { expect, test } from 'vitest';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { simulate } from '../../../simulation/scenarios/run-seed.ts';
-import { timed } from '../../machines/shared-intersection/timed-intersection.ts';
+import { timed } from '../../machines/signals/shared-intersection/timed-intersection.ts';
 
 const district = { ...createSharedDistrict([3]), intersections: [timed] };
 

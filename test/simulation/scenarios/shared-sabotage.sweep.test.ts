@@ -50,7 +50,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a node ignores the limit on its clock error',
     largeSkew,
     {
-      file: 'machines/shared-intersection/granted-greens.ts',
+      file: 'machines/signals/shared-intersection/granted-greens.ts',
       replace: 'boundMs(atMs) + lampBoundMs + RESEND_TOLERANCE_MS <= allowedMs;',
       by: 'boundMs(atMs) + lampBoundMs + RESEND_TOLERANCE_MS <= allowedMs * 9;',
     },
@@ -60,7 +60,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if right-of-way leases are separated by the maximum clock error instead of twice that error',
     smallSkew,
     {
-      file: 'machines/replicated-state/right-of-way.ts',
+      file: 'machines/district/replicated-state/right-of-way.ts',
       replace: 'const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;',
       by: 'const boundsMs = newest.clockBoundMs;',
     },
@@ -70,7 +70,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a right-of-way lease omits the amber and the red clearance',
     callsAndLeaderChanges,
     {
-      file: 'machines/shared-intersection/grant.ts',
+      file: 'machines/signals/shared-intersection/grant.ts',
       replace: '  (amberS + redClearanceS) * 1000 + LATE_MS;',
       by: '  (amberS + redClearanceS) * 0 + LATE_MS;',
     },
@@ -80,7 +80,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a right-of-way lease is shortened although its node has not released it',
     callsAndLeaderChanges,
     {
-      file: 'machines/replicated-state/right-of-way.ts',
+      file: 'machines/district/replicated-state/right-of-way.ts',
       replace: 'if (timescale === newest) return interval.untilMs + boundsMs;',
       by: 'if (timescale === newest) return interval.untilMs - 6_000 + boundsMs;',
     },
@@ -92,7 +92,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a node that releases a lease reports the planned end of its green instead of the actual end',
     lateGreen,
     {
-      file: 'machines/shared-intersection/granted-greens.ts',
+      file: 'machines/signals/shared-intersection/granted-greens.ts',
       replace: 'untilMs: Math.max(release.untilMs, clearMs + clock.offsetMs)',
       by: 'untilMs: release.untilMs + 0 * clearMs',
     },
@@ -102,7 +102,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a green is lit without a committed right-of-way lease',
     callsAndLeaderChanges,
     {
-      file: 'machines/consensus/replica-leader.ts',
+      file: 'machines/cluster/consensus/replica-leader.ts',
       replace: 'return matchIndices[Math.floor(voters.length / 2)] ?? 0;',
       by: 'return matchIndices[0 * voters.length] ?? 0;',
     },
@@ -112,7 +112,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a node does not wait after joining another cluster',
     apart,
     {
-      file: 'machines/replicated-state/right-of-way.ts',
+      file: 'machines/district/replicated-state/right-of-way.ts',
       replace: '): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
       by: '): number => 1 + 0 * maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
     },

@@ -3,8 +3,8 @@
  * move to another cluster.
  */
 import { expect, test } from 'vitest';
-import { computeSettlingTimeMs } from '../../../machines/replicated-state/right-of-way.ts';
-import { type GrantCommand, tailMs } from '../../../machines/shared-intersection/grant.ts';
+import { computeSettlingTimeMs } from '../../../machines/district/replicated-state/right-of-way.ts';
+import { type GrantCommand, tailMs } from '../../../machines/signals/shared-intersection/grant.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import {

@@ -3,7 +3,7 @@
  * Both the leader and that node report the loss, and the leader keeps committing.
  */
 import { expect, test } from 'vitest';
-import { logKey } from '../../../machines/consensus/log.ts';
+import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';

@@ -51,7 +51,7 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
     'groups that yield to each other get no clearance',
     {
       ...edit('protocol/district/queries.ts', ' && isExempt', ''),
-      also: edit('machines/intersection-model/transition.ts', ' && !losesPriority', ''),
+      also: edit('machines/signals/intersection-model/transition.ts', ' && !losesPriority', ''),
     },
     'crossroads',
     /^no clearance: north to south/,

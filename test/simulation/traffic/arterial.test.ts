@@ -4,8 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { conflictsOf, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { findCorridors } from '../../../visualizer/model/time-space/corridor.ts';
-import { computePlannedBand } from '../../../visualizer/model/time-space/green-band.ts';
+import { findCorridors } from '../../../simulation/time-space/corridor.ts';
+import { computePlannedBand } from '../../../simulation/time-space/green-band.ts';
 
 const district = readDistrict(
   fileURLToPath(new URL('../../../districts/arterial.json', import.meta.url)),

@@ -7,7 +7,7 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll } from 'vitest';
-import { findSumo, hasSumo } from '../../../integrations/sumo/io/executables.ts';
+import { findSumo, hasSumo } from '../../../formats/sumo/io/executables.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 export const isInstalled = hasSumo('sumo', process.env) && hasSumo('netconvert', process.env);

@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { parser } from 'sax';
 import { assert, expect, onTestFinished, test } from 'vitest';
-import { Recording } from '../../../integrations/sumo/drive/recording.ts';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import {
   buildTrajectories,
@@ -15,6 +14,7 @@ import {
   selectCorridor,
 } from '../../../studies/diagrams/diagrams.ts';
 import { splitIntoCycles } from '../../../studies/diagrams/purdue-diagram.ts';
+import { Recording } from '../../../studies/drive/recording.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { street } from '../../simulation/traffic/driven-districts.ts';
 

@@ -2,8 +2,8 @@
 
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { readTrips } from '../../../integrations/sumo/results/trips.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
+import { readTrips } from '../../../studies/drive/results/trips.ts';
 import { levelOfServiceOf } from '../../../studies/report/comparison.ts';
 import { listCaveats } from '../../../studies/report/control-text.ts';
 import { renderReport } from '../../../studies/report/report.ts';

@@ -1,8 +1,8 @@
 /** Checks every view, and the page of the control centre, with axe-core and by keyboard. */
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import type { CentreMessage } from '../../../integrations/nats/centre/page-messages.ts';
-import { map, NOW_MS, summary } from '../../integrations/nats/centre/district-messages.ts';
+import type { CentreMessage } from '../../../gateways/city/centre/page-messages.ts';
+import { map, NOW_MS, summary } from '../../gateways/city/centre/district-messages.ts';
 import { findSeriousViolations } from './axe.ts';
 import { BrowserFixture, open, waitForActiveState } from './chromium.ts';
 

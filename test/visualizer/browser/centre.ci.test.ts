@@ -4,12 +4,12 @@
  */
 import { connect, type NatsConnection } from '@nats-io/transport-node';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
+import { StreamEngine } from '../../../gateways/city/gateway/stream-engine.ts';
 import { NatsServer } from '../../../tools/bench/city/nats-server.ts';
 import { SimulatedCity } from '../../../tools/bench/city/simulated-city.ts';
 import { hasNats } from '../../e2e/city/nats.ts';
 import { Sandbox } from '../../e2e/processes.ts';
-import { event, summary } from '../../integrations/nats/centre/district-messages.ts';
+import { event, summary } from '../../gateways/city/centre/district-messages.ts';
 import { nextPort } from '../../ports.ts';
 import { BrowserFixture, open } from './chromium.ts';
 

@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { importSumo } from '../../../integrations/sumo/import/import-sumo.ts';
+import { importSumo } from '../../../formats/sumo/import/import-sumo.ts';
 import { findSeriousViolations } from './axe.ts';
 import { BrowserFixture, open, waitForLeader } from './chromium.ts';
 
-const NETWORK = 'test/integrations/sumo/two-lights.net.xml';
+const NETWORK = 'test/formats/sumo/two-lights.net.xml';
 const MARKUP = '<img src=x onerror=alert(1)>';
 
 const fixture = new BrowserFixture();

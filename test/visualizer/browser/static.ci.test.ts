@@ -10,7 +10,7 @@ import { expect, test } from 'vitest';
 import {
   encodeEconoliteEvents,
   encodeEconoliteHeader,
-} from '../../../integrations/event-log/writing/econolite-bytes.ts';
+} from '../../../formats/event-log/writing/econolite-bytes.ts';
 import {
   BrowserFixture,
   open,

@@ -1,9 +1,9 @@
 /** Tests which preemptions the map shows while a fire engine passes three intersections. */
 import { expect, test } from 'vitest';
+import { findCorridors } from '../../../simulation/time-space/corridor.ts';
 import { planFireEngine } from '../../../visualizer/model/guide/guided-actions.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { listPreemptions } from '../../../visualizer/model/preemptions.ts';
-import { findCorridors } from '../../../visualizer/model/time-space/corridor.ts';
 import { createDemoDistrict } from '../../../visualizer/sources/districts.ts';
 import { SimulationRun } from '../../../visualizer/sources/simulation-run.ts';
 import { findApproaches } from '../../../visualizer/views/map/preempted-arms.ts';

@@ -11,7 +11,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { DETECTOR_OFF, DETECTOR_ON } from '../../../integrations/event-log/event-codes.ts';
+import { DETECTOR_OFF, DETECTOR_ON } from '../../../formats/event-log/event-codes.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { createBenchDistrict } from '../processes/bench-district.ts';
 import { MeasuredProcess } from '../processes/measured-process.ts';

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { asyncBufferFromFile, parquetReadObjects } from 'hyparquet';
 import { compressors } from 'hyparquet-compressors';
-import { DETECTOR_OFF, DETECTOR_ON } from '../../../integrations/event-log/event-codes.ts';
+import { DETECTOR_OFF, DETECTOR_ON } from '../../../formats/event-log/event-codes.ts';
 
 export interface ChannelEdge {
   readonly channel: number;

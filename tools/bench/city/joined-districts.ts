@@ -8,9 +8,9 @@
 import { readFileSync } from 'node:fs';
 import { volatileStore } from '../../../actors/io/storage.ts';
 import { createNode, type GreenwaveNode } from '../../../actors/node/node.ts';
-import { BorderForecasts } from '../../../integrations/nats/border-forecasts.ts';
-import { encodeJson } from '../../../integrations/nats/messages.ts';
-import { splitCity } from '../../../integrations/nats/split/split-city.ts';
+import { BorderForecasts } from '../../../gateways/city/border-forecasts.ts';
+import { encodeJson } from '../../../gateways/city/messages.ts';
+import { splitCity } from '../../../gateways/city/split/split-city.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';

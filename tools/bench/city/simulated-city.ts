@@ -4,13 +4,8 @@
  * event counters, so the load is reproducible.
  */
 import type { NatsConnection } from '@nats-io/transport-node';
-import { StreamEngine } from '../../../integrations/nats/gateway/stream-engine.ts';
-import type {
-  CityEvent,
-  DistrictMap,
-  LogChunk,
-  Summary,
-} from '../../../integrations/nats/messages.ts';
+import { StreamEngine } from '../../../gateways/city/gateway/stream-engine.ts';
+import type { CityEvent, DistrictMap, LogChunk, Summary } from '../../../gateways/city/messages.ts';
 
 /** Interval between a district's status reports. A real gateway uses the same interval. */
 const SUMMARY_INTERVAL_MS = 10_000;

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command, Option } from 'commander';
 import { integerInRange, parseSeconds } from '../../../cli/options/options.ts';
-import { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
+import { arrivalsMachine } from '../../../machines/signals/vehicle-detection/arrivals.ts';
 import { formatTable } from '../markdown.ts';
 import { type Build, judgeEstimates } from './estimate-run.ts';
 import { CORRIDORS, ESTIMATE_CORRIDORS } from './networks.ts';
@@ -38,7 +38,7 @@ const [data = '', work = ''] = command.args.map((path) => resolve(path));
 
 const builds: Build[] = [{ name: 'this', machine: arrivalsMachine, errors: {} }];
 if (options.earlier) {
-  const module = join(resolve(options.earlier), 'dist/machines/vehicle-detection/arrivals.js');
+  const module = join(resolve(options.earlier), 'dist/index.js');
   const { arrivalsMachine: machine } = await import(pathToFileURL(module).href);
   builds.unshift({ name: 'earlier', machine, errors: {} });
 }

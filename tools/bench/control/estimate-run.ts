@@ -1,13 +1,13 @@
 /** Runs a scenario under its own programs, and compares the loops' estimates with its vehicles. */
 import { createActor } from 'xstate';
-import { prepareDrive } from '../../../integrations/sumo/drive/drive-setup.ts';
-import { createLampReader } from '../../../integrations/sumo/drive/program-recording.ts';
-import { startScenario } from '../../../integrations/sumo/running-scenario.ts';
-import type { arrivalsMachine } from '../../../machines/vehicle-detection/arrivals.ts';
-import type { TrafficEstimate } from '../../../machines/vehicle-detection/traffic-estimate.ts';
+import type { arrivalsMachine } from '../../../machines/signals/vehicle-detection/arrivals.ts';
+import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/traffic-estimate.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { prepareDrive } from '../../../studies/drive/drive-setup.ts';
+import { createLampReader } from '../../../studies/drive/program-recording.ts';
+import { startScenario } from '../../../studies/drive/simulator/running-scenario.ts';
 import { addEstimateErrors, createQueueObserver, type EstimateErrors } from './estimate-errors.ts';
 
 export interface Build {

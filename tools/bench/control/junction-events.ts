@@ -2,7 +2,7 @@
  * Counts stranded turns, and classifies collisions, from SUMO's log alone. The count is therefore the
  * same for every kind of control.
  */
-import type { SumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
+import type { SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { type RunLog, readCollisions, readLampSwitches, readTrips } from './run-log.ts';
 

@@ -1,18 +1,19 @@
 /** Performs one run of the traffic tables. */
-import {
-  isBaselineControl,
-  listFixedTimeLights,
-} from '../../../integrations/sumo/baseline-programs.ts';
-import { drive } from '../../../integrations/sumo/drive/drive-run.ts';
-import { prepareDrive } from '../../../integrations/sumo/drive/drive-setup.ts';
-import { readScenario } from '../../../integrations/sumo/scenario.ts';
-import { runBaselinePrograms } from '../../../studies/benchmark/baseline-run.ts';
+
+import { readScenario } from '../../../formats/sumo/scenario.ts';
 import {
   performRun,
   type StudyFigures,
   type StudyRun,
   toBaselineOptions,
 } from '../../../studies/comparison/study-run.ts';
+import { drive } from '../../../studies/drive/drive-run.ts';
+import { prepareDrive } from '../../../studies/drive/drive-setup.ts';
+import {
+  isBaselineControl,
+  listFixedTimeLights,
+} from '../../../studies/drive/simulator/baseline-programs.ts';
+import { runBaselinePrograms } from '../../../studies/random-towns/baseline-run.ts';
 import { countJunctionEvents, type JunctionEvents } from './junction-events.ts';
 import { runWithLog } from './run-log.ts';
 import type { Control } from './table-list.ts';

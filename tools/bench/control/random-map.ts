@@ -5,8 +5,8 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { findSumo } from '../../../integrations/sumo/io/executables.ts';
-import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { findSumo } from '../../../formats/sumo/io/executables.ts';
+import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { createRandom, type Random } from '../../../simulation/district/random.ts';
 import {
   formatConfiguration,
@@ -14,7 +14,7 @@ import {
   listTrips,
   sampleOdPairs,
   sampleWalks,
-} from '../../../studies/benchmark/random-demand.ts';
+} from '../../../studies/random-towns/random-demand.ts';
 
 const PERIOD_S = 600;
 const ATTEMPTS_MAX = 200;

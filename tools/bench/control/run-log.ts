@@ -1,9 +1,9 @@
 /** Makes SUMO log the collisions, routes and lamp changes of a run, and reads that log. */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import type { Element } from '../../../integrations/sumo/io/element.ts';
-import { SumoError } from '../../../integrations/sumo/io/error.ts';
-import { createXmlReader } from '../../../integrations/sumo/io/xml.ts';
+import type { Element } from '../../../formats/sumo/io/element.ts';
+import { SumoError } from '../../../formats/sumo/io/error.ts';
+import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
 import { groupBy } from '../../../protocol/collections.ts';
 
 export interface RunLog {

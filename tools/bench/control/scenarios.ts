@@ -1,9 +1,9 @@
 /** Writes the SUMO scenario of a network into a working folder. */
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
-import { retimeUtdf } from '../../../studies/capacity/retime-utdf.ts';
-import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
+import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
+import { retimeUtdf } from '../../../studies/retime-synchro/retime-utdf.ts';
+import { buildScenario, writeScenario } from '../../../studies/scenario/scenario.ts';
 import type { Corridor, Network } from './networks.ts';
 import { generateMap } from './random-map.ts';
 

@@ -3,10 +3,10 @@
  * any result, and writes a SUMO scenario for each.
  */
 import { join } from 'node:path';
-import { readSynchroInput } from '../../../integrations/synchro/synchro-input.ts';
-import type { Controller } from '../../../integrations/synchro/utdf/controllers.ts';
-import { SynchroError, type Tables } from '../../../integrations/synchro/utdf/tables.ts';
-import { buildScenario, writeScenario } from '../../../studies/corridor/scenario.ts';
+import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import { SynchroError, type Tables } from '../../../formats/synchro/utdf/tables.ts';
+import { buildScenario, writeScenario } from '../../../studies/scenario/scenario.ts';
 import { openRunCache } from '../run-cache.ts';
 
 export interface SingleSignal {

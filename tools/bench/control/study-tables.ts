@@ -1,5 +1,5 @@
 /** Measures the rows of a table in which nodes control SUMO's signals. */
-import { readScenario } from '../../../integrations/sumo/scenario.ts';
+import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { findInvalidReason } from '../../../studies/comparison/invalid-run.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
 import type { WorkerPool } from '../../../studies/runner/worker-pool.ts';

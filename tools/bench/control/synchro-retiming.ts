@@ -1,7 +1,7 @@
 /** Measures the rows of the table on `greenwave retime UTDF.csv`. */
-import { MATCHING_SHARE_MIN } from '../../../studies/corridor/turning-flows.ts';
-import type { VerificationOptions } from '../../../studies/corridor/verification.ts';
-import { countMatches } from '../../../studies/corridor/verification-text.ts';
+import { MATCHING_SHARE_MIN } from '../../../studies/scenario/turning-flows.ts';
+import type { VerificationOptions } from '../../../studies/scenario/verification.ts';
+import { countMatches } from '../../../studies/scenario/verification-text.ts';
 import { isKept, judgeRetiming, listDirections, listValues } from '../../synchro/judgement.ts';
 import type { Corridor } from './networks.ts';
 import type { Row } from './results.ts';

@@ -8,7 +8,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Command, Option } from 'commander';
 import { integerInRange, jobsOption, parseSeconds } from '../../../cli/options/options.ts';
-import { findSumo } from '../../../integrations/sumo/io/executables.ts';
+import { findSumo } from '../../../formats/sumo/io/executables.ts';
 import { VERSION } from '../../../runtime/version.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
 import { WorkerPool } from '../../../studies/runner/worker-pool.ts';

@@ -1,16 +1,12 @@
 /** Runs a SUMO scenario with an oracle for empty greens at each light under adaptive control. */
 import { followsPhases } from '../../../actors/observability/node-forecast.ts';
-import {
-  type DriveSetup,
-  type DriveStep,
-  drive,
-} from '../../../integrations/sumo/drive/drive-run.ts';
-import type { RunningScenario } from '../../../integrations/sumo/running-scenario.ts';
-import { get } from '../../../integrations/sumo/traci/commands.ts';
-import { lane } from '../../../integrations/sumo/traci/variables.ts';
-import { VEHICLE_SPACE_M } from '../../../machines/intersection-model/tuning.ts';
-import type { Context as Phases } from '../../../machines/signal-control/phases.ts';
+import { get } from '../../../formats/sumo/traci/commands.ts';
+import { lane } from '../../../formats/sumo/traci/variables.ts';
+import { VEHICLE_SPACE_M } from '../../../machines/signals/intersection-model/tuning.ts';
+import type { Context as Phases } from '../../../machines/signals/signal-control/phases.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
+import { type DriveSetup, type DriveStep, drive } from '../../../studies/drive/drive-run.ts';
+import type { RunningScenario } from '../../../studies/drive/simulator/running-scenario.ts';
 import { EmptyGreenOracle } from './oracle.ts';
 
 export const driveWithOracle = async (setup: DriveSetup) => {

@@ -7,7 +7,7 @@
  * planner interrupt the count, but do not end the period, so a tour of empty stages is one period. A
  * recall claims only a minimum green, which is such a rule.
  */
-import { timingTableOf } from '../../../machines/intersection-model/timing-table.ts';
+import { timingTableOf } from '../../../machines/signals/intersection-model/timing-table.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { groupBy } from '../../../protocol/collections.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

@@ -9,7 +9,7 @@
  */
 
 import { followsPhases } from '../../../actors/observability/node-forecast.ts';
-import type { ForecastCheck } from '../../../machines/signal-control/adaptive/forecast-check.ts';
+import type { ForecastCheck } from '../../../machines/signals/signal-control/adaptive/forecast-check.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../protocol/cabinet/lamp-safety-checker.ts';
 import { appendTo } from '../../../protocol/collections.ts';

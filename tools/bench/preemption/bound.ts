@@ -9,9 +9,9 @@
 import {
   type GroupTiming,
   timingTableOf,
-} from '../../../machines/intersection-model/timing-table.ts';
-import { TIMER_MARGIN_MS } from '../../../machines/signal-control/stages/splits.ts';
-import { COMMAND_LEAD_MS } from '../../../machines/signal-control/stages/stage-change.ts';
+} from '../../../machines/signals/intersection-model/timing-table.ts';
+import { TIMER_MARGIN_MS } from '../../../machines/signals/signal-control/stages/splits.ts';
+import { COMMAND_LEAD_MS } from '../../../machines/signals/signal-control/stages/stage-change.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 
 /**

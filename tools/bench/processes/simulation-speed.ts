@@ -10,7 +10,7 @@ import { once } from 'node:events';
 import { pathToFileURL } from 'node:url';
 import { SIMULATION_V8_FLAGS } from '../../../runtime/io/simulation-flags.ts';
 
-type Library = typeof import('../../../index.ts');
+type Library = typeof import('../../../library/greenwave.ts');
 
 /**
  * Virtual time allowed for 100 nodes to bootstrap their cluster and commit all pending commands.

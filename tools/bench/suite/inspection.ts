@@ -3,7 +3,7 @@
  * event. Two clusters run at the same time, and only one of them streams.
  */
 import { setTimeout as wait } from 'node:timers/promises';
-import { InspectorServer } from '../../../integrations/inspector/server.ts';
+import { InspectorServer } from '../../../visualizer/inspector/server.ts';
 import { Cluster } from '../cluster.ts';
 import { formatTwoDigits, summariseSamples } from '../statistics.ts';
 import { type BenchRun, log } from './run.ts';

@@ -5,9 +5,9 @@
 import type { Stop } from '../../../protocol/cluster/route.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import type { Action } from '../actions.ts';
 import { type DistrictView, leaderOf } from '../district-view.ts';
-import type { Corridor } from '../time-space/corridor.ts';
 
 /** Limits that keep the description of the outcome short. */
 const CUT_OFF_NODES_MAX = 2;

@@ -2,8 +2,9 @@
  * Derives the names along a corridor from intersection names such as "Rural Road / Broadway". The
  * street that neighbours share names the corridor, and the cross street names the intersection.
  */
+
+import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import type { Streets } from '../district-view.ts';
-import type { Corridor } from './corridor.ts';
 
 const listStreets = ({ stops }: Corridor, { names = {} }: Streets): string[][] =>
   stops.map(({ intersection: { id } }) =>

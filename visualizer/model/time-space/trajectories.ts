@@ -3,12 +3,17 @@
  * read incrementally: each call resumes where the previous one stopped.
  */
 import { VALUES_PER_VEHICLE } from '../../../protocol/journal/traffic-lines.ts';
+import type { Corridor } from '../../../simulation/time-space/corridor.ts';
+import {
+  appendPoint,
+  type Point,
+  type Polylines,
+  TRAJECTORY_TIMEOUT_MS,
+} from '../../../simulation/time-space/vehicle-line.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { History } from '../history.ts';
 import { IncrementalReader } from '../incremental-reader.ts';
 import type { TrafficView } from '../traffic-view.ts';
-import type { Corridor } from './corridor.ts';
-import { appendPoint, type Point, type Polylines, TRAJECTORY_TIMEOUT_MS } from './vehicle-line.ts';
 
 /** Position of a lane in the time-space diagram. */
 interface LanePosition {

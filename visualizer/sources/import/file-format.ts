@@ -1,5 +1,5 @@
 /** Detects the format of a file by its content, and names the formats that cannot be opened. */
-import { isUtdf } from '../../../integrations/synchro/utdf/tables.ts';
+import { isUtdf } from '../../../formats/synchro/utdf/tables.ts';
 import { describeWorkbook, EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
 
 export type FileFormat =

@@ -2,11 +2,16 @@
  * Reads a district file, or imports a Synchro file or a SUMO network, without a file system. It
  * uses the parsers, importers and validation of the commands, so the results are the same.
  */
-import { importNetwork } from '../../../integrations/sumo/import/import-network.ts';
-import { NetworkError, readSumoNetwork } from '../../../integrations/sumo/network/sumo-network.ts';
-import { importFileTables } from '../../../integrations/synchro/import/import-utdf.ts';
-import { listTimingPlans } from '../../../integrations/synchro/import/timing-plans.ts';
-import { readTables, SynchroError } from '../../../integrations/synchro/utdf/tables.ts';
+
+import {
+  type ImportedDistrict,
+  toDistrictName,
+} from '../../../formats/import/imported-district.ts';
+import { importNetwork } from '../../../formats/sumo/import/import-network.ts';
+import { NetworkError, readSumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
+import { importFileTables } from '../../../formats/synchro/import/import-utdf.ts';
+import { listTimingPlans } from '../../../formats/synchro/import/timing-plans.ts';
+import { readTables, SynchroError } from '../../../formats/synchro/utdf/tables.ts';
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -15,10 +20,6 @@ import { findTimingWarnings } from '../../../protocol/district/timing-warnings.t
 import { decodeText, EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
 import { JSON_BYTES_MAX, type ParsedFile, parseBytes } from '../../../runtime/files/json-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
-import {
-  type ImportedDistrict,
-  toDistrictName,
-} from '../../../runtime/import/imported-district.ts';
 import { FILE_BYTES_MAX, readFileBytes, readFileHead, streamFileBytes } from '../file-bytes.ts';
 import { detectFileFormat, type FileFormat } from './file-format.ts';
 import type { Finding, ImportOutcome, OpenedDistrict, RejectedFiles } from './import-messages.ts';

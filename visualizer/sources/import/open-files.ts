@@ -2,7 +2,7 @@
  * Opens the files that the user has selected as a source: a district to simulate, a journal, or
  * event logs. The files never leave the browser.
  */
-import { LogError } from '../../../integrations/event-log/log-error.ts';
+import { LogError } from '../../../formats/event-log/log-error.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { openEventLogs } from '../event-log-source.ts';
 import { readFileBytes } from '../file-bytes.ts';

@@ -1,10 +1,13 @@
 /**
  * Computes each node's suspicion level φ from the heartbeats in the leader's journal. It uses the
- * same formula as the phi accrual failure detector in `machines/membership/phi-accrual.ts`.
+ * same formula as the phi accrual failure detector in `machines/cluster/membership/phi-accrual.ts`.
  */
 
-import { computeIntervalStats, phiAfter } from '../../../machines/membership/phi-accrual.ts';
-import { intervalStatsOf } from '../../../machines/membership/suspicion.ts';
+import {
+  computeIntervalStats,
+  phiAfter,
+} from '../../../machines/cluster/membership/phi-accrual.ts';
+import { intervalStatsOf } from '../../../machines/cluster/membership/suspicion.ts';
 import { quantile } from '../../../protocol/quantile.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';

@@ -1,5 +1,5 @@
 /** The conflict and intergreen matrix, with the times that the controller's timing table contains. */
-import { timingTableOf } from '../../../machines/intersection-model/timing-table.ts';
+import { timingTableOf } from '../../../machines/signals/intersection-model/timing-table.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { hasPair, statedIntergreenS } from '../../../protocol/district/signal-rules.ts';
 

@@ -2,7 +2,7 @@
  * The charts of a node's machines. They are read from the machines of this build, which are also
  * those that the simulation in the browser runs.
  */
-import { steeringMachine } from '../../../integrations/ntcip/steering/steering.ts';
+import { steeringMachine } from '../../../gateways/ntcip/steering/steering.ts';
 import { concerns, nodeMachine } from '../../../machines/node.ts';
 import type { Chart } from './chart.ts';
 import { isRecord } from './definition-values.ts';

@@ -2,7 +2,7 @@
  * Determines which parts of each chart the generated tests cover. `npm run generate` writes the
  * coverage data.
  */
-import { transitionName } from '../../../simulation/test-generator/chart-elements.ts';
+import { transitionName } from '../../../xstate-tools/test-generator/chart-elements.ts';
 import type { Chart, ChartTransition } from './chart.ts';
 import coverageFile from './coverage.json' with { type: 'json' };
 

@@ -2,8 +2,8 @@
  * Repeats a node's failure detection from the heartbeats in its journal. Whether a peer is suspected
  * is the node's own verdict.
  */
-import { phiAfter } from '../../../machines/membership/phi-accrual.ts';
-import { intervalStatsOf } from '../../../machines/membership/suspicion.ts';
+import { phiAfter } from '../../../machines/cluster/membership/phi-accrual.ts';
+import { intervalStatsOf } from '../../../machines/cluster/membership/suspicion.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
 

@@ -4,10 +4,10 @@
  * intersection's line, and those for the opposite direction are below it.
  */
 
+import type { Corridor } from '../../../simulation/time-space/corridor.ts';
+import type { Polylines } from '../../../simulation/time-space/vehicle-line.ts';
 import type { Size } from '../../elements/use-size.ts';
 import type { DistrictView } from '../../model/district-view.ts';
-import type { Corridor } from '../../model/time-space/corridor.ts';
-import type { Polylines } from '../../model/time-space/vehicle-line.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import { createTimeScale, type Frame, NowLine, TimeAxis, TimeAxisTitle } from './axis.tsx';
 import type { BandScene, TimeSpaceScene, WayScene } from './scene.ts';

@@ -10,6 +10,12 @@
  */
 
 import type { Plan } from '../../../protocol/district/plan.ts';
+import type { Corridor, CorridorDirection, Stop } from '../../../simulation/time-space/corridor.ts';
+import {
+  computePlannedBand,
+  findLongestBands,
+  type PlannedBand,
+} from '../../../simulation/time-space/green-band.ts';
 import {
   buildPlannedStrip,
   buildShownStrip,
@@ -20,12 +26,6 @@ import {
   type Timetable,
 } from '../../../simulation/traffic/lamp-strip.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
-import type { Corridor, CorridorDirection, Stop } from '../../model/time-space/corridor.ts';
-import {
-  computePlannedBand,
-  findLongestBands,
-  type PlannedBand,
-} from '../../model/time-space/green-band.ts';
 
 /** Cycle length to assume if there is no plan. */
 const DEFAULT_CYCLE_S = 60;

@@ -4,8 +4,8 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import type { Corridor } from '../../../simulation/time-space/corridor.ts';
 import { type DistrictView, formatIntersection, type Streets } from '../../model/district-view.ts';
-import type { Corridor } from '../../model/time-space/corridor.ts';
 import { nameStops } from '../../model/time-space/street-names.ts';
 import type { ViewModel } from '../../view-model/view-model.ts';
 import type { Frame } from './axis.tsx';

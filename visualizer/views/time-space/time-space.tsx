@@ -4,10 +4,10 @@
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { type Corridor, findCorridors } from '../../../simulation/time-space/corridor.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import type { Streets } from '../../model/district-view.ts';
-import { type Corridor, findCorridors } from '../../model/time-space/corridor.ts';
 import { findMainStreet } from '../../model/time-space/street-names.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { Diagram } from './diagram.tsx';

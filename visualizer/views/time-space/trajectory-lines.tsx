@@ -2,7 +2,7 @@
  * Draws vehicle trajectories in the time-space diagram. Each direction is a single SVG path, which
  * renders quickly.
  */
-import type { Polylines } from '../../model/time-space/vehicle-line.ts';
+import type { Polylines } from '../../../simulation/time-space/vehicle-line.ts';
 
 interface Props {
   readonly trajectories: readonly Polylines[];

@@ -15,8 +15,8 @@ import { cabinetSocket, createSocketDirectory } from '../../../../cabinet/host/a
 import { memoryLatch } from '../../../../cabinet/latch.ts';
 import { type Cabinet, openCabinet } from '../../../../cabinet/server.ts';
 import { commandGroups, loadCommand } from '../../../../cli/commands.ts';
-import type { Replica } from '../../../../machines/consensus/replica-state.ts';
-import { commandMachine } from '../../../../machines/operator/command.ts';
+import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
+import { commandMachine } from '../../../../machines/district/operator/command.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import { decode } from '../../../../protocol/cluster/codec.ts';
 import { readDistrict } from '../../../../runtime/files/district-file.ts';
@@ -24,9 +24,9 @@ import { OperatorError, UnknownOutcomeError } from '../../../../runtime/files/op
 import { lampsAt } from '../../../../runtime/lamp-driver/lamp-driver-client.ts';
 import { serveStartup } from '../../../../runtime/sockets/startup-socket.ts';
 import { type RetainedStore, retainStore } from '../../../../runtime/store/retained-store.ts';
-import { compiledNodeMachines } from '../../../../simulation/stepper/compiled-copies.ts';
 import { MemoryNetwork } from '../../../../transport/simulated/memory.ts';
 import type { Transport } from '../../../../transport/transport.ts';
+import { compiledNodeMachines } from '../../../../xstate-tools/compiler/compiled-copies.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 
 /** What the commands of this process use in place of sockets and signals. */

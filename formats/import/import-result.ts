@@ -1,0 +1,80 @@
+/**
+ * Defines the public result type of an import, and the helper functions that the SUMO and Synchro
+ * importers share.
+ */
+import { basename } from 'node:path';
+import { formatProblemPath } from '../../protocol/assert.ts';
+import { checkCity } from '../../protocol/district/check-city.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { formatLines } from '../../protocol/list-text.ts';
+import { unreadableFileError } from '../../runtime/files/district-file.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { TextFileError } from '../../runtime/files/text-stream.ts';
+import { type ImportedDistrict, toDistrictName, type Warning } from './imported-district.ts';
+
+/** A warning about something that an import changed or omitted. */
+export interface ImportWarning {
+  /** The affected part of the input, such as the id of a traffic light. */
+  readonly location: string;
+  /** A human-readable description. The wording may change between releases. */
+  readonly message: string;
+}
+
+/** The result of importing a file: a district and the warnings about it. */
+export interface ImportResult {
+  /**
+   * The validated content of a district file. If it has more intersections than one district
+   * allows, it describes a city, which `greenwave split` divides into districts.
+   */
+  readonly district: DistrictFile;
+  /** One warning for each part of the input that the import changed or omitted. */
+  readonly warnings: readonly ImportWarning[];
+}
+
+/** Derives the default district name from the name of the imported file. */
+export const defaultDistrictName = (file: string): string => toDistrictName(basename(file));
+
+/** Returns true if a district file has more intersections than one district may contain. */
+export const isCity = ({ intersections }: DistrictFile): boolean =>
+  intersections.length > INTERSECTIONS_MAX;
+
+export const toImportWarning = ({ place, message }: Warning): ImportWarning => ({
+  location: place,
+  message,
+});
+
+/** Validates the district imported from `file`. Throws an `OperatorError` that lists the problems. */
+export const validateImport = (
+  file: string,
+  { district, warnings }: ImportedDistrict,
+): ImportResult => {
+  const result = isCity(district) ? checkCity(district) : checkDistrict(district);
+  if ('problems' in result) {
+    const list = result.problems.map(
+      ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
+    );
+    throw new OperatorError(`the district imported from ${file} is invalid:${formatLines(list)}`);
+  }
+  return { district, warnings: warnings.map(toImportWarning) };
+};
+
+/**
+ * Runs `read`, and converts file system errors and the given parser errors into an `OperatorError`
+ * that names the file.
+ */
+export const withImportErrors = async <T>(
+  file: string,
+  parserErrors: readonly (new (message: string) => Error)[],
+  read: () => Promise<T>,
+): Promise<T> => {
+  try {
+    return await read();
+  } catch (error) {
+    if (!(error instanceof Error)) throw error;
+    if ([TextFileError, ...parserErrors].some((kind) => error instanceof kind)) {
+      throw new OperatorError(`${file}: ${error.message}; nothing was imported`);
+    }
+    throw 'code' in error ? unreadableFileError(file, error) : error;
+  }
+};

@@ -1,0 +1,438 @@
+/** The events, delays, guards and actions of the statechart in `detector.ts`. */
+import { assertEvent, assign, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { VIEW_MAX } from '../../../protocol/cluster/messages.ts';
+import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
+import type { Timing } from '../../../protocol/district/timing.ts';
+import {
+  lookUp,
+  type Pairs,
+  sortedKeys,
+  valueAt,
+  withKey,
+  withoutKey,
+  withPair,
+} from '../../collections/immutable-map.ts';
+import { isVoter } from '../consensus/quorum.ts';
+import {
+  buildFailureEvents,
+  buildProbe,
+  CHECK_TIMER_ID,
+  chooseProbeRelays,
+  createPeerRecord,
+  isConnected,
+  type MonitoringState,
+  reassignMonitoredPeers,
+  scheduleNextCheck,
+} from './monitor-assignment.ts';
+import {
+  computeChecksum,
+  entryOf,
+  findEntry,
+  isSmall,
+  monitorsOf,
+  withEntry,
+  withoutEntry,
+} from './monitor-ring.ts';
+import { phiAfter } from './phi-accrual.ts';
+import {
+  escalateSuspicion,
+  intervalStatsOf,
+  type MonitoredPeer,
+  nextDeadline,
+} from './suspicion.ts';
+
+/** Number of heartbeat intervals retained per peer. */
+const INTERVAL_WINDOW_SIZE = 32;
+/** A timer that fires more than this late indicates that the local event loop stalled. */
+const STALL_THRESHOLD_MS = 200;
+/** Minimum delay before the next timeout check, in case rounding puts a deadline in the past. */
+const MIN_CHECK_DELAY_MS = 1;
+
+export interface DetectorInput {
+  readonly id: string;
+  readonly store: string;
+  readonly timing: Timing;
+}
+
+export interface Context extends DetectorInput, MonitoringState {
+  readonly voters: readonly Voter[];
+  /** Round-robin index that selects which of this node's monitors receives the next heartbeat. */
+  readonly nextMonitorIndex: number;
+  readonly term: number;
+  readonly index: number;
+  readonly commit: number;
+  /** The incarnation of each peer that has failed because of a refused connection. */
+  readonly refusedBy?: Pairs<number>;
+  /** Whether this node's store is stalled. Absent if it has never been. */
+  readonly cannotWrite?: boolean;
+  /** The peers whose last heartbeat reported a stalled store. */
+  readonly stalledPeers?: readonly string[];
+}
+
+type LivenessEvent = InboundMessageOf<(typeof LIVENESS_EVENTS)[number]>;
+const LIVENESS_EVENTS = [
+  'detector.beat',
+  'detector.pulse',
+  'detector.probe',
+  'detector.alive',
+  'detector.vouch',
+] as const;
+export type Events =
+  | LivenessEvent
+  | InboundMessageOf<'detector.ask' | 'detector.obituary'>
+  | FactOf<'clock.due' | 'wire.lost' | 'genesis.formed' | 'node.stopping' | 'enrolment.refused'>
+  | FactOf<'membership.joined' | 'membership.left' | 'membership.doubted'>
+  | FactOf<'election.advanced' | 'election.elected' | 'election.lost'>
+  | FactOf<'replica.appended' | 'replica.configured' | 'contract.changed'>
+  | FactOf<'storage.stalled' | 'storage.resumed'>;
+
+/**
+ * Returns the peer whose liveness this event proves, if this node monitors that incarnation of the
+ * peer.
+ */
+const findMonitoredPeer = (
+  { peers }: Context,
+  event: LivenessEvent,
+): { readonly peer: string; readonly record: MonitoredPeer } | undefined => {
+  const isIndirectAck = event.type === 'detector.vouch';
+  const peer = isIndirectAck ? event.peer : event.from;
+  const record = lookUp(peers, peer);
+  const incarnation = isIndirectAck ? event.peerIncarnation : event.incarnation;
+  return record?.incarnation === incarnation ? { peer, record } : undefined;
+};
+
+const withInterval = (previousMs: readonly number[], intervalMs: number): number[] => {
+  // `slice` and `push` are several times faster than `concat` here.
+  const intervalsMs = previousMs.slice(1 - INTERVAL_WINDOW_SIZE);
+  intervalsMs.push(intervalMs);
+  return intervalsMs;
+};
+
+/** Returns a peer's monitoring record, updated after a message has shown that the peer is alive. */
+const markAlive = (
+  { timing }: Context,
+  record: MonitoredPeer,
+  { type, at: now }: Events,
+): MonitoredPeer => {
+  const intervalMs = now - record.lastAt;
+  const isRegular =
+    (type === 'detector.beat' || type === 'detector.pulse') &&
+    intervalMs < timing.heartbeatTimeoutMs;
+  const { incarnation, expectedIntervalMs, intervalsMs: previousMs, purpose } = record;
+  const intervalsMs = isRegular ? withInterval(previousMs, intervalMs) : previousMs;
+  const status = 'trusted';
+  return {
+    incarnation,
+    expectedIntervalMs,
+    purpose,
+    lastAt: now,
+    intervalsMs,
+    status,
+    probe: 'none',
+  };
+};
+
+/**
+ * Extends every peer's deadline by the duration of a local stall, so that the stall does not count
+ * against the peers.
+ */
+const compensateForStall = ({ peers }: Context, lateMs: number, now: number): Context['peers'] =>
+  Object.fromEntries(
+    Object.entries(peers).map(([peer, record]) => {
+      return [peer, { ...record, lastAt: Math.min(now, record.lastAt + lateMs) }];
+    }),
+  );
+
+/**
+ * Evaluates every peer whose deadline has passed, and stops monitoring the peers that have failed.
+ */
+const checkTimeouts = (
+  context: Context,
+  now: number,
+): { readonly peers: Context['peers']; readonly outputs: readonly Emitted[] } => {
+  let { peers } = context;
+  const outputs: Emitted[] = [];
+  for (const peer of sortedKeys(peers)) {
+    const record = context.peers[peer] as MonitoredPeer;
+    if (nextDeadline(context.timing, record) > now) continue;
+    const suspect = { peer, record, relays: () => chooseProbeRelays(context, peer) };
+    const result = escalateSuspicion(context.timing, suspect, now);
+    outputs.push(...result.outputs);
+    if (result.failed === undefined) {
+      if (result.next !== record) peers = { ...peers, [peer]: result.next };
+      continue;
+    }
+    peers = withoutKey(peers, peer);
+    const shouldNotifyPeers = record.purpose === 'duty' && isConnected(context, peer, now);
+    const localFailure: Emitted = { type: 'detector.failed', peer, reason: result.failed };
+    outputs.push(
+      ...(shouldNotifyPeers ? buildFailureEvents(context, peer, result.failed) : [localFailure]),
+    );
+  }
+  return { peers, outputs };
+};
+
+const withoutStalledPeer = ({ stalledPeers }: Context, peer: string) =>
+  stalledPeers && { stalledPeers: stalledPeers.filter((other) => other !== peer) };
+
+/**
+ * Voters that follow a leader connect to each other to check their path (`progress.ts`). A refusal
+ * proves nothing there, unless the peer has also fallen silent.
+ */
+const isCheckOfPath = (context: Context, peer: string): boolean =>
+  context.leader !== null &&
+  [context.id, peer].every(
+    (id) => id !== context.leader && context.voters.some(({ node }) => node === id),
+  ) &&
+  (lookUp(context.peers, peer)?.probe ?? 'none') === 'none';
+
+const buildHeartbeat = (to: string, context: Context): Send => {
+  const { id, term, leader, store, index, commit, ring } = context;
+  const view = () => computeChecksum(ring.filter((entry) => entry.id !== id));
+  return {
+    type: 'wire.send',
+    to,
+    message: {
+      type: 'detector.beat',
+      term,
+      ...(leader !== null && { leader }),
+      store,
+      index,
+      commit,
+      ...(leader === id && { view: view() }),
+      ...(context.cannotWrite && { cannotWrite: true }),
+    },
+  };
+};
+
+export const detectorSetup = setup({
+  types: {} as { input: DetectorInput; context: Context; events: Events; emitted: Emitted },
+  delays: { beat: ({ context }) => context.timing.beatMs },
+  guards: {
+    isCheckDue: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === CHECK_TIMER_ID;
+    },
+    isMonitored: ({ context, event }) => {
+      assertEvent(event, ['detector.beat', 'detector.pulse']);
+      return findMonitoredPeer(context, event) !== undefined;
+    },
+    hasStoreChanged: ({ context: { stalledPeers, ring }, event }) => {
+      assertEvent(event, 'detector.beat');
+      const wasStalled = stalledPeers?.includes(event.from) ?? false;
+      return (
+        (event.cannotWrite ?? false) !== wasStalled && findEntry(ring, event.from) !== undefined
+      );
+    },
+    isSuspected: ({ context, event }) => {
+      assertEvent(event, LIVENESS_EVENTS);
+      return findMonitoredPeer(context, event)?.record.status === 'suspected';
+    },
+    /**
+     * True if this node is the leader of a large cluster. Such a leader must multicast a final
+     * heartbeat when it steps down, so that all nodes are notified.
+     */
+    mustAnnounceStepDown: ({ context }) => context.leader === context.id && !isSmall(context.ring),
+    isSelfElected: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
+  },
+  actions: {
+    sendHeartbeat: enqueueActions(({ context, enqueue }) => {
+      const { id, ring, leader, nextMonitorIndex } = context;
+      if (isSmall(ring) || leader === id) {
+        enqueue.emit(buildHeartbeat(ALL, context));
+        return;
+      }
+      // The leader must also know whether it may promote a learner whose store has stalled.
+      const sendsToLeader =
+        leader !== null && (isVoter(context) || context.cannotWrite !== undefined);
+      if (sendsToLeader) enqueue.emit(buildHeartbeat(leader, context));
+      const monitors = monitorsOf(ring, id);
+      const monitor = monitors[nextMonitorIndex % monitors.length] as string;
+      enqueue.assign({ nextMonitorIndex: (nextMonitorIndex + 1) % monitors.length });
+      if (sendsToLeader && monitor === leader) return;
+      enqueue.emit({ type: 'wire.send', to: monitor, message: { type: 'detector.pulse' } });
+    }),
+    announceStepDown: enqueueActions(({ context, enqueue }) => {
+      enqueue.emit(buildHeartbeat(ALL, { ...context, leader: null }));
+    }),
+    addPeer: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'membership.joined');
+      const { peer, peerIncarnation, at: now } = event;
+      const ring = withEntry(context.ring, entryOf(peer, peerIncarnation));
+      const { peers, outputs } = reassignMonitoredPeers(
+        { ...context, ring, peers: withoutKey(context.peers, peer) },
+        now,
+      );
+      enqueue.assign({ ring, peers, ...withoutStalledPeer(context, peer) });
+      for (const output of outputs) enqueue.emit(output);
+    }),
+    removePeer: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'membership.left');
+      const ring = withoutEntry(context.ring, event.peer);
+      const remaining = { ...context, ring, peers: withoutKey(context.peers, event.peer) };
+      const { peers, outputs } = reassignMonitoredPeers(remaining, event.at);
+      enqueue.assign({ ring, peers, ...withoutStalledPeer(context, event.peer) });
+      for (const output of outputs) enqueue.emit(output);
+    }),
+    recordOwnStore: enqueueActions(({ context: { id: peer, store }, event, enqueue }) => {
+      assertEvent(event, ['storage.stalled', 'storage.resumed']);
+      const canWrite = event.type === 'storage.resumed';
+      enqueue.assign({ cannotWrite: !canWrite });
+      enqueue.emit({ type: 'detector.storeChanged', peer, store, canWrite });
+    }),
+    recordPeerStore: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'detector.beat');
+      const { from: peer, store, cannotWrite } = event;
+      const others = withoutStalledPeer(context, peer)?.stalledPeers ?? [];
+      enqueue.assign({ stalledPeers: cannotWrite ? [...others, peer] : others });
+      enqueue.emit({ type: 'detector.storeChanged', peer, store, canWrite: !cannotWrite });
+    }),
+    /**
+     * Applies new timing parameters, and recomputes every peer's heartbeat interval and deadline.
+     */
+    applyTiming: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'contract.changed');
+      const { timing } = event;
+      const { peers } = reassignMonitoredPeers({ ...context, timing }, event.at);
+      enqueue.assign({ timing, peers });
+      // Never schedule the check in the past, because a late timer is interpreted as a local stall.
+      for (const output of scheduleNextCheck({ timing, peers }, event.at)) enqueue.emit(output);
+    }),
+    /**
+     * Records a leader change. Every node monitors the leader, because its failure triggers an
+     * election.
+     */
+    recordLeader: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, ['election.elected', 'election.lost']);
+      const isElected = event.type === 'election.elected';
+      const [leader, term] = isElected ? [event.leader, event.term] : [null, context.term];
+      const { peers, outputs } = reassignMonitoredPeers({ ...context, leader }, event.at);
+      enqueue.assign({ leader, term, peers });
+      for (const output of outputs) enqueue.emit(output);
+    }),
+    /** Probes a peer that is missing from the leader's membership view. */
+    probeUnconfirmedPeer: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'membership.doubted');
+      const { peer, at: now } = event;
+      const entry = findEntry(context.ring, peer);
+      if (!entry || lookUp(context.peers, peer)) return;
+      const { incarnation } = entry;
+      const expectedIntervalMs = context.timing.beatMs;
+      const record = createPeerRecord(now, { incarnation, expectedIntervalMs, purpose: 'doubt' });
+      const peers = { ...context.peers, [peer]: record };
+      enqueue.assign({ peers });
+      enqueue.emit(buildProbe(peer));
+      for (const output of scheduleNextCheck({ ...context, peers })) enqueue.emit(output);
+    }),
+    /** Records that a peer is alive, based on a direct message or an indirect ack. */
+    recordAlive: assign(({ context, event }) => {
+      assertEvent(event, LIVENESS_EVENTS);
+      const found = findMonitoredPeer(context, event);
+      if (!found) return {};
+      const { peer, record } = found;
+      if (record.purpose === 'doubt') return { peers: withoutKey(context.peers, peer) };
+      return { peers: withKey(context.peers, peer, markAlive(context, record, event)) };
+    }),
+    /** Clears the suspicion of a peer and resumes its normal timeout checks. */
+    clearSuspicion: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, LIVENESS_EVENTS);
+      const found = findMonitoredPeer(context, event);
+      if (!found) return;
+      const { peer, record } = found;
+      enqueue.emit({ type: 'detector.cleared', peer });
+      const peers = { ...context.peers, [peer]: markAlive(context, record, event) };
+      for (const output of scheduleNextCheck({ ...context, peers })) enqueue.emit(output);
+    }),
+    /** Checks for unresponsive peers, or extends their deadlines if this node has stalled. */
+    checkTimeouts: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'clock.due');
+      const { timing } = context;
+      const lateMs = event.at - event.atMs;
+      const isLate = lateMs > STALL_THRESHOLD_MS;
+      const [next] = scheduleNextCheck(context);
+      // Fast path: usually no peer has timed out, because the peer with the earliest deadline has
+      // sent a heartbeat since the timer was set.
+      if (!isLate && next && next.atMs >= event.at + MIN_CHECK_DELAY_MS) return enqueue.emit(next);
+      const { peers, outputs } = isLate
+        ? { peers: compensateForStall(context, lateMs, event.at), outputs: [] }
+        : checkTimeouts(context, event.at);
+      if (peers !== context.peers) enqueue.assign({ peers });
+      for (const output of outputs) enqueue.emit(output);
+      const soonestMs = event.at + (isLate ? timing.beatMs : MIN_CHECK_DELAY_MS);
+      for (const wake of scheduleNextCheck({ timing, peers }, soonestMs)) enqueue.emit(wake);
+    }),
+    /**
+     * Probes the peer after a connection reset. Marks the peer as failed if the connection is
+     * refused, because its process has exited.
+     */
+    handleConnectionLoss: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'wire.lost');
+      const { peer, why } = event;
+      const entry = findEntry(context.ring, peer);
+      if (!entry) return;
+      if (why === 'reset') enqueue.emit(buildProbe(peer));
+      const { refusedBy = [] } = context;
+      if (why !== 'refused' || valueAt(refusedBy, peer) === entry.incarnation) return;
+      if (isCheckOfPath(context, peer)) return;
+      enqueue.assign({ refusedBy: withPair(refusedBy, peer, entry.incarnation).slice(-VIEW_MAX) });
+      const reason = 'connection refused: the process is not running, or a firewall rejects it';
+      const record = lookUp(context.peers, peer);
+      if (record?.status === 'trusted') {
+        const arrivals = intervalStatsOf(context.timing, record);
+        const phi = Math.max(0, phiAfter(event.at - record.lastAt, arrivals));
+        enqueue.emit({ type: 'detector.suspected', peer, reason, phi, code: 'connectionRefused' });
+      }
+      for (const output of buildFailureEvents(context, peer, reason)) enqueue.emit(output);
+    }),
+    /**
+     * Handles a failure notification from a node that monitors the peer: marks the peer as failed,
+     * unless this node has recently received a message from that peer.
+     */
+    handleDeadNotice: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'detector.obituary');
+      const { peer, peerIncarnation, from } = event;
+      const entry = findEntry(context.ring, peer);
+      if (peer === context.id || entry?.incarnation !== peerIncarnation) return;
+      const record = lookUp(context.peers, peer);
+      const { heartbeatTimeoutMs } = context.timing;
+      if (record && event.at - record.lastAt <= heartbeatTimeoutMs / 2) return;
+      const reason = `${event.reason} (reported by ${from})`;
+      enqueue.emit({ type: 'detector.failed', peer, reason });
+    }),
+    sendProbeAck: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'detector.probe');
+      if (event.wantsBeat) enqueue.emit(buildHeartbeat(ALL, context));
+      const message = {
+        type: 'detector.alive' as const,
+        ...(event.for && { for: event.for }),
+        index: context.index,
+        ...(event.wantsBeat && { hasSentBeat: true }),
+      };
+      enqueue.emit({ type: 'wire.send', to: event.from, message });
+    }),
+    relayProbe: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'detector.ask');
+      if (!findEntry(context.ring, event.peer)) return;
+      const message = { type: 'detector.probe' as const, for: event.from };
+      enqueue.emit({ type: 'wire.send', to: event.peer, message });
+    }),
+    sendIndirectAck: enqueueActions(({ event, enqueue }) => {
+      assertEvent(event, 'detector.alive');
+      if (event.for === undefined) return;
+      enqueue.emit({
+        type: 'wire.send',
+        to: event.for,
+        message: {
+          type: 'detector.vouch',
+          peer: event.from,
+          peerIncarnation: event.incarnation,
+        },
+      });
+    }),
+  },
+});

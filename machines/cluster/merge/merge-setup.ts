@@ -1,0 +1,370 @@
+/** The events, delays, guards and actions of the statechart in `merge.ts`. */
+import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
+import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
+import type {
+  Emitted,
+  FactOf,
+  InboundMessageOf,
+  Message,
+  Stamped,
+} from '../../../protocol/cluster/event.ts';
+import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import { ALL, type Write } from '../../../protocol/cluster/requests.ts';
+import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
+import type { Timing } from '../../../protocol/district/timing.ts';
+import { buildOfferedState, exceedsOffer } from '../../compatibility/state-offer.ts';
+import {
+  applyStartupWrite,
+  type StartupRecord,
+  type StatusInput,
+  type StoreStatus,
+  toStartupPuts,
+  withholdsFile,
+} from '../../district/description/startup-status.ts';
+import type { StoredCountdowns } from '../../district/orders/countdowns.ts';
+import { pendingAdded, type StoredOrders } from '../../district/orders/stored-orders.ts';
+import { mergesOf } from '../../district/replicated-state/merges.ts';
+import {
+  buildParts,
+  computeWeight,
+  covers,
+  findCoveringVersion,
+  listCommandValues,
+  type Source,
+  versionOf,
+} from '../../district/state-transfer/state-transfer.ts';
+import type { StoredLog } from '../consensus/replica-state.ts';
+import { applyLogWrite, replayLog } from '../consensus/stored-log.ts';
+import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
+import { type CommittedMerges, decideMemberResponse, decideResponse } from './merge-response.ts';
+
+export interface MergeInput extends StatusInput {
+  readonly id: string;
+  readonly district: string;
+  readonly timing: Timing;
+  /** The id of the node's store. */
+  readonly store?: string;
+  /** The id of the node's intersection. An observer has none, and hands nothing over. */
+  readonly intersection?: string;
+  readonly isApplicationMember?: boolean;
+  /** True for an application's member whose store is on a disk. */
+  readonly isStoredMember?: boolean;
+  readonly stored?: StartupRecord & {
+    readonly log: StoredLog;
+    readonly orders?: StoredCountdowns;
+    readonly carried?: Carried;
+    readonly added?: StoredOrders;
+    readonly isRetired?: boolean;
+  };
+  /** Maximum size of a state transfer to a leader of release 0.3.0. Defaults to one TCP frame. */
+  readonly handoverBytesMax?: number;
+}
+
+export interface Context extends Omit<MergeInput, 'stored' | keyof StatusInput> {
+  readonly status: StoreStatus;
+  /**
+   * This node's reply address. It is sent with the merge request, because the other cluster's
+   * leader may not know it.
+   */
+  readonly address: { readonly host: string; readonly port: number } | null;
+  readonly group: string;
+  /** The voters before the first entry of the log. */
+  readonly firstVoters: readonly Voter[];
+  readonly leader: string | null;
+  /** Local time since which this node has had no leader. */
+  readonly leaderlessSinceAt: number;
+  /** The cluster to which this node has sent a merge request. */
+  readonly targetCluster: string;
+  /** Local time at which this node last chose `targetCluster`. */
+  readonly askedAt: number;
+  /** What a reset would erase: the stored log, including the writes that are in progress. */
+  readonly log: StoredLog;
+  readonly countdowns: StoredCountdowns;
+  readonly carried?: Carried;
+  readonly added?: StoredOrders;
+  /** True once another cluster, or the revocation of its key, has told this node that it is retired. */
+  readonly isRetired?: boolean;
+  readonly startup: StartupRecord;
+  readonly committed: CommittedMerges;
+}
+
+export type Events =
+  | InboundMessageOf<'merge.ask' | 'merge.invite' | 'merge.refuse' | 'merge.welcome'>
+  | FactOf<'membership.sighted' | 'genesis.formed' | 'election.elected' | 'election.lost'>
+  | FactOf<'wire.opened' | 'storage.written' | 'contract.changed' | 'clock.due'>
+  | FactOf<'replica.committed' | 'replica.restored' | 'wire.keysChanged'>
+  | Stamped<Write>;
+
+const RESET_TICKET = 1;
+const RETIREMENT_TICKET = 2;
+const UNBLOCK_TIMER_ID = 'merge:unblock';
+/** A merge no longer counts as blocked if no attempt has failed for this many announcements. */
+const UNBLOCK_ANNOUNCEMENTS = 4;
+
+const describeObstacle = (event: Events): string => {
+  switch (event.type) {
+    case 'membership.sighted':
+      return 'this recovered cluster has no leader: check the network and start its voters; if they are lost, repeat the recovery';
+    case 'merge.refuse':
+      return event.reason;
+    default:
+      return 'the other cluster cannot take over the commands of this one: upgrade its nodes';
+  }
+};
+
+const computeLeaderTimeoutMs = ({ timing }: Context) =>
+  timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
+
+const isLeaderless = (context: Context, now: number) =>
+  context.leader === null && now - context.leaderlessSinceAt >= computeLeaderTimeoutMs(context);
+
+/** True if this node may ask to join the cluster `other`, which is known to have a leader. */
+const canMergeInto = (context: Context, other: string, now: number) =>
+  ranksAbove(other, context.group) ||
+  context.committed.merges.directions.some(({ group, yields }) => group === other && yields) ||
+  (isLeaderless(context, now) && compareGenerations(other, context.group) >= 0);
+
+const isOtherLedCluster = (context: Context, { group, leader }: FactOf<'membership.sighted'>) =>
+  group !== '' && group !== context.group && leader !== undefined;
+
+const isFromTarget = (context: Context, { group, at }: { group: string; at: number }) =>
+  group === context.targetCluster && canMergeInto(context, group, at);
+
+const readSource = ({ log, group, status }: Context): Source => ({
+  ...replayLog(log),
+  group,
+  lacksFiles: withholdsFile(status),
+});
+
+const describeVoters = ({ log, firstVoters }: Context) => {
+  const { voters, members } = replayLog(log, firstVoters).state;
+  const isStored = (id: string) =>
+    members.some(({ node, features }) => node === id && !features?.includes(VOLATILE_STORE));
+  return {
+    storedVoters: voters.map(({ node }) => node).filter(isStored),
+    voterCount: voters.length,
+  };
+};
+
+const holdsCommands = (context: Context) =>
+  context.intersection !== undefined && listCommandValues(readSource(context)).length > 0;
+
+export const mergeSetup = setup({
+  types: {} as { input: MergeInput; context: Context; events: Events; emitted: Emitted },
+  delays: { retry: ({ context }) => context.timing.retryMs },
+  guards: {
+    isMergeTarget: ({ context, event }) => {
+      assertEvent(event, 'membership.sighted');
+      if (!isOtherLedCluster(context, event)) return false;
+      // A node that has no log yet would understate how established its cluster is.
+      const { log, store, group } = context;
+      const awaitsLog = store !== undefined && !log.base && log.entries.length === 0;
+      const needsWeight =
+        compareGenerations(event.group, group) === 0 && !isLeaderless(context, event.at);
+      return !(awaitsLog && needsWeight) && canMergeInto(context, event.group, event.at);
+    },
+    /** True for an observer whose cluster has a retired leader, or a retired node and no leader. */
+    observesRetiredNode: ({ context, event }) => {
+      assertEvent(event, 'membership.sighted');
+      const { isRetired = false, group, peer, leader = peer } = event;
+      const isObserver = context.intersection === undefined;
+      return isObserver && isRetired && group === context.group && leader === peer;
+    },
+    isLeaderlessBesideOther: ({ context, event }) => {
+      assertEvent(event, 'membership.sighted');
+      return isOtherLedCluster(context, event) && isLeaderless(context, event.at);
+    },
+    isFromTarget: ({ context, event }) => {
+      assertEvent(event, ['merge.invite', 'merge.refuse']);
+      return isFromTarget(context, event);
+    },
+    isNextInvitation: ({ context, event }) => {
+      assertEvent(event, 'merge.invite');
+      return isFromTarget(context, event) && (event.part ?? 0) > 0;
+    },
+    isRetirement: ({ context, event }) => {
+      assertEvent(event, 'merge.refuse');
+      const { records = [], unverified = [] } = event;
+      if (context.isRetired) return false;
+      return isFromTarget(context, event) && records.some(({ id }) => !unverified.includes(id));
+    },
+    isKeyRetired: ({ context, event }) => {
+      assertEvent(event, 'wire.keysChanged');
+      const isObserver = context.intersection === undefined;
+      return event.status.isRetired === true && !context.isRetired && !isObserver;
+    },
+    isOfferTooLarge: ({ context, event }) => {
+      assertEvent(event, 'merge.invite');
+      if (!isFromTarget(context, event) || event.part !== undefined) return false;
+      return exceedsOffer(readSource(context), context.countdowns, context.handoverBytesMax);
+    },
+    isStateTransferConfirmed: ({ context, event }) => {
+      assertEvent(event, 'merge.welcome');
+      if (!isFromTarget(context, event)) return false;
+      const version = versionOf(readSource(context));
+      return event.confirmed !== undefined && covers(event.confirmed.version, version);
+    },
+    /** A leader of an earlier release welcomes a node without taking anything over. */
+    wouldLoseCommands: ({ context, event }) => {
+      assertEvent(event, 'merge.welcome');
+      return isFromTarget(context, event) && !event.confirmed && holdsCommands(context);
+    },
+    hasNothingToLose: ({ context, event }) => {
+      assertEvent(event, 'merge.welcome');
+      return isFromTarget(context, event) && !event.confirmed && !holdsCommands(context);
+    },
+    hasNewRecords: ({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
+      return event.state?.merges !== undefined && event.state.merges !== context.committed.merges;
+    },
+    isUnblockTimer: ({ event }) => {
+      assertEvent(event, 'clock.due');
+      return event.id === UNBLOCK_TIMER_ID;
+    },
+    isLeaderOfTarget: ({ context, event }) => {
+      assertEvent(event, 'merge.ask');
+      return event.wanted === context.group && context.leader === context.id;
+    },
+    isOwnWrite: ({ event }) => {
+      assertEvent(event, 'storage.written');
+      return event.owner === 'merge' && event.ticket === RESET_TICKET;
+    },
+  },
+  actions: {
+    recordLeader: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { leader: event.leader };
+    }),
+    clearLeader: assign(({ event }) => {
+      assertEvent(event, 'election.lost');
+      return { leader: null, leaderlessSinceAt: event.at };
+    }),
+    abandonLeader: assign(({ context, event }) => ({
+      leader: null,
+      leaderlessSinceAt: event.at - computeLeaderTimeoutMs(context),
+    })),
+    recordWrite: assign(({ context, event }) => {
+      assertEvent(event, 'storage.write');
+      if (event.owner === 'replica') return { log: applyLogWrite(context.log, event) };
+      if (event.owner === 'startup') {
+        const startup = applyStartupWrite(context.startup, event);
+        return { startup, ...(!startup.loss && { status: 'verified' as const }) };
+      }
+      const saved = event.puts.find(({ key }) => key === 'orders');
+      return saved ? { countdowns: saved.value as StoredCountdowns } : {};
+    }),
+    recordMerges: assign(({ event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
+      const { state, index, term } = event;
+      const held = state?.registers?.held ?? [];
+      return { committed: { merges: mergesOf(state ?? {}), held, index, term } };
+    }),
+    recordTarget: assign(({ event }) => {
+      assertEvent(event, 'membership.sighted');
+      return { targetCluster: event.group, askedAt: event.at };
+    }),
+    requestMerge: enqueueActions(({ context, enqueue }) => {
+      const { district, address, targetCluster, intersection, id, askedAt, store } = context;
+      if (!address) return;
+      const source = readSource(context);
+      const message = {
+        type: 'merge.ask' as const,
+        district,
+        wanted: targetCluster,
+        reply: address,
+        ...(store !== undefined && { store }),
+        weight: computeWeight(source),
+        ...(intersection !== undefined && {
+          version: versionOf(source),
+          follows: listFollowed(source, { id, intersection }),
+        }),
+        ...(isLeaderless(context, askedAt) && {
+          isLeaderless: true,
+          ...(context.isStoredMember && describeVoters(context)),
+        }),
+      };
+      enqueue.emit({ type: 'wire.send', to: ALL, message });
+    }),
+    sendState: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'merge.invite');
+      const { district, address: reply, countdowns } = context;
+      if (!reply) return;
+      const source = readSource(context);
+      const { store, reply: leader, part } = event;
+      const common = { district, store, reply, version: versionOf(source) };
+      const send = (message: Message) => enqueue.emit({ type: 'wire.send', to: leader, message });
+      if (part === undefined) {
+        const state = buildOfferedState(source);
+        return send({ type: 'merge.offer', ...common, wanted: event.group, state, countdowns });
+      }
+      const parts = buildParts(source, { countdowns });
+      const content = parts[part];
+      const flags = { isLast: part === parts.length - 1, isInherited: !source.state.registers };
+      if (content) send({ type: 'merge.part', ...common, leader, part, ...flags, ...content });
+    }),
+    respond: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, 'merge.ask');
+      const { district, address, store = '', committed } = context;
+      const { merges, index, term } = committed;
+      const decide = context.isApplicationMember ? decideMemberResponse : decideResponse;
+      const {
+        command,
+        reply,
+        reason = '',
+        retirement = [],
+      } = decide(event, readSource(context), committed);
+      if (command) enqueue.emit({ type: 'replica.request', owner: 'merge', ticket: 1, command });
+      if (!reply || !address) return;
+      const version = event.version && findCoveringVersion(merges, event.group, event.version);
+      const confirmed = version && { confirmed: { version, index, term } };
+      const messages = {
+        invite: { type: 'merge.invite', district, store, reply: address, part: 0 },
+        refuse: { type: 'merge.refuse', district, reason, records: retirement },
+        confirm: { type: 'merge.welcome', district, ...confirmed },
+        welcome: { type: 'merge.welcome', district },
+      } as const;
+      enqueue.emit({ type: 'wire.send', to: event.reply, message: messages[reply] });
+    }),
+    reportBlocked: enqueueActions(({ context, event, enqueue }) => {
+      assertEvent(event, ['membership.sighted', 'merge.welcome', 'merge.invite', 'merge.refuse']);
+      const atMs = event.at + UNBLOCK_ANNOUNCEMENTS * context.timing.announceMs;
+      enqueue.emit({ type: 'merge.blocked', group: event.group, reason: describeObstacle(event) });
+      enqueue.emit({ type: 'clock.wake', id: UNBLOCK_TIMER_ID, atMs });
+    }),
+    persistRetirement: emit({
+      type: 'storage.write' as const,
+      owner: 'merge',
+      ticket: RETIREMENT_TICKET,
+      puts: [{ key: 'retired', value: true }],
+      removes: [],
+    }),
+    recordRetirement: enqueueActions(({ enqueue }) => {
+      enqueue.assign({ isRetired: true });
+      enqueue.emit({ type: 'merge.retired' });
+    }),
+    reportUnblocked: emit({ type: 'merge.unblocked' as const }),
+    resetStore: emit(({ context, event }) => {
+      assertEvent(event, 'merge.welcome');
+      const puts: Write['puts'] = [{ key: 'group', value: { group: event.group, voters: [] } }];
+      puts.push(...toStartupPuts(context.startup));
+      if (event.confirmed) {
+        const { index, term } = event.confirmed;
+        const { id, intersection = '' } = context;
+        const own =
+          pendingCarried(context) ?? selectCarried(readSource(context), { id, intersection });
+        const carried: Carried = { ...own, index, term };
+        puts.push({ key: 'carried', value: carried });
+      }
+      // Without a state transfer, the first entry of the new log replaces what a repair has added.
+      const { index = 1, term = 0 } = event.confirmed ?? {};
+      const added = pendingAdded(context);
+      if (added) puts.push({ key: 'added', value: { orders: added.orders, index, term } });
+      if (added || event.confirmed) puts.push({ key: 'orders', value: context.countdowns });
+      return { type: 'storage.reset' as const, owner: 'merge', ticket: RESET_TICKET, puts };
+    }),
+    reportMerged: emit(({ context }) => ({
+      type: 'merge.yielded' as const,
+      group: context.targetCluster,
+    })),
+  },
+});

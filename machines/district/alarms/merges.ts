@@ -1,0 +1,42 @@
+/** Raises the alarms about merges: one that is blocked, and values that an operator must decide on. */
+
+import { ACCEPT_MERGE_COMMAND, HISTORY_COMMAND } from '../../../protocol/cluster/alarm-advice.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { MERGE_SUBJECT } from '../../../protocol/cluster/merge-record.ts';
+import { suggestCommand } from '../../../protocol/suggested-command.ts';
+import { end, type NodeView, raise, type Watcher } from './watcher.ts';
+
+const CONFLICT_REMEDY = `see ${suggestCommand(HISTORY_COMMAND)}, then give the command that should apply, or run ${suggestCommand(ACCEPT_MERGE_COMMAND)}`;
+
+interface Merges {
+  /** The conflicts that the alarm names. */
+  readonly conflicts: string;
+}
+
+const compareConflicts = ({ state }: { readonly state?: State }, _: NodeView, known: Merges) => {
+  if (!state?.merges) return undefined;
+  const ofRegisters = (state.registers?.conflicts ?? []).map(({ text }) => text);
+  const conflicts = [...state.merges.conflicts, ...ofRegisters].join('; ');
+  if (conflicts === known.conflicts) return undefined;
+  const change =
+    conflicts === ''
+      ? end('mergeConflict', MERGE_SUBJECT)
+      : raise('mergeConflict', {
+          about: MERGE_SUBJECT,
+          cause: 'conflictingValues',
+          reason: `${CONFLICT_REMEDY}. Conflicts: ${conflicts}`,
+        });
+  return { state: { conflicts }, changes: [change] };
+};
+
+export const mergesWatcher: Watcher<'merges', Merges> = {
+  initial: { conflicts: '' },
+  on: {
+    'merge.blocked': ({ reason }) => ({
+      changes: [raise('mergeBlocked', { cause: 'mergeRefused', reason })],
+    }),
+    'merge.unblocked': () => ({ changes: [end('mergeBlocked')] }),
+    'replica.committed': compareConflicts,
+    'replica.restored': compareConflicts,
+  },
+};

@@ -1,0 +1,124 @@
+/**
+ * Raises an alarm for each intersection at which a plan of the schedule cannot be used, whether or not
+ * that plan is due. Only the leader's district file decides what runs, so the leader reports. One of
+ * an earlier release cannot, so its followers then report the plans that it keeps from running.
+ */
+import type { CauseOf } from '../../../protocol/alarm-table.ts';
+import { ALARMS_MAX } from '../../../protocol/alarms.ts';
+import { findUnsupported, listLacking } from '../../../protocol/cluster/features.ts';
+import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import { createAdoptCommand } from '../../../protocol/compatibility/free-plans.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
+import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
+import { listScheduledPlans } from '../../../protocol/district/schedule.ts';
+import { formatList } from '../../../protocol/list-text.ts';
+import {
+  findTimingProblem,
+  type PlanSources,
+  restrictPlan,
+} from '../../signals/coordination/configured-plans.ts';
+import { intersectionsOf } from '../replicated-state/apply-command.ts';
+import { endOthers, type NodeView, raise, type Watcher } from './watcher.ts';
+
+/** Delay between a change and the review, which batches the admissions of a starting district. */
+const REVIEW_DELAY_MS = 2_000;
+/** Leaves room for the node's other alarms. */
+const PLAN_ALARMS_MAX = ALARMS_MAX / 4;
+const PLAN_NAMES_MAX = 5;
+/** The commands that may change the members, their intersections, the timetable or the leader. */
+const REVIEWED_KINDS: ReadonlySet<Command['kind']> = new Set([
+  'district.admit',
+  'district.dismiss',
+  'timetable.set',
+  'merge.record',
+  'term.open',
+]);
+
+interface Obstacle {
+  readonly plan: string;
+  readonly about: string;
+  readonly cause: CauseOf<'planUnusable'>;
+  readonly reason: string;
+}
+
+const findObstacles = (plan: Plan, { state }: PlanSources, { id }: NodeView): Obstacle[] => {
+  const command = createAdoptCommand(restrictPlan(plan, state));
+  const outdated = state.members.filter(
+    (member) => findUnsupported({ ...state, members: [member] }, command).length > 0,
+  );
+  if (outdated.length > 0) {
+    return outdated.map(({ node, intersection }) => ({
+      plan: plan.id,
+      about: intersection?.id ?? node,
+      cause: 'earlierRelease',
+      reason: `the scheduled plan ${plan.id} needs a newer release on ${node}, so all signals run the default plan in its place; upgrade ${node}`,
+    }));
+  }
+  return intersectionsOf(state).flatMap((one): Obstacle[] => {
+    const problem = (isShared(one) || followsPlan(one)) && findTimingProblem(plan, one);
+    if (!problem) return [];
+    const reason = `the scheduled plan ${plan.id} ${problem}, so ${one.id} runs a substitute timing. Correct the plan in the district file of ${id}, and restart that node`;
+    return [{ plan: plan.id, about: one.id, cause: 'noTiming', reason }];
+  });
+};
+
+const listObstacles = (sources: PlanSources, node: NodeView): Obstacle[] => {
+  const { timetable } = sources.state;
+  const scheduled = listScheduledPlans(sources.filed);
+  const known = sources.filed.map(({ id }) => id);
+  const unknown = (timetable ? findUnknownPlans(timetable, known) : []).map(
+    (plan): Obstacle => ({
+      plan,
+      about: node.intersection ?? node.id,
+      cause: 'unknownPlan',
+      reason: `the timetable names the plan ${plan}, which the district file of ${node.id} lacks, so all signals run the default plan in its place. Add it, and restart that node`,
+    }),
+  );
+  return [...unknown, ...scheduled.flatMap((plan) => findObstacles(plan, sources, node))];
+};
+
+const listReportedObstacles = (node: NodeView, leader: string | null): Obstacle[] => {
+  const sources = node.readPlans();
+  if (!sources || leader === null) return [];
+  if (leader === node.id) return listObstacles(sources, node);
+  if (!listLacking(sources.state, 'freePlans').includes(leader)) return [];
+  return listObstacles(sources, node).filter(({ cause }) => cause === 'earlierRelease');
+};
+
+interface Schedule {
+  readonly leader: string | null;
+  readonly isReviewDue: boolean;
+}
+
+const requestReview = (state: Schedule) => ({
+  state: { ...state, isReviewDue: true },
+  ...(!state.isReviewDue && { timeoutMs: REVIEW_DELAY_MS }),
+});
+
+export const scheduleWatcher: Watcher<'schedule', Schedule> = {
+  initial: { leader: null, isReviewDue: false },
+  on: {
+    'election.elected': ({ leader }, _, state) => requestReview({ ...state, leader }),
+    'enrolment.replanned': (_event, _node, state) => requestReview(state),
+    'replica.restored': (_event, _node, state) => requestReview(state),
+    'replica.committed': ({ command }, _, state) =>
+      REVIEWED_KINDS.has(command.kind) ? requestReview(state) : undefined,
+    timeout: (_, node, state) => {
+      const obstacles = listReportedObstacles(node, state.leader);
+      const places = [...new Set(obstacles.map(({ about }) => about))].slice(0, PLAN_ALARMS_MAX);
+      const raised = places.flatMap((about) => {
+        const [first, ...more] = obstacles.filter((one) => one.about === about);
+        if (!first) return [];
+        const others = formatList(
+          more.map(({ plan }) => plan),
+          PLAN_NAMES_MAX,
+        );
+        const reason = more.length > 0 ? `${first.reason}. Also affected: ${others}` : first.reason;
+        return raise('planUnusable', { about, cause: first.cause, reason });
+      });
+      const changes = [...endOthers(node, 'planUnusable', places), ...raised];
+      return { state: { ...state, isReviewDue: false }, changes };
+    },
+  },
+};

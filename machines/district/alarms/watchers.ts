@@ -1,0 +1,39 @@
+/** All watchers of a node. They receive each event in this order. */
+
+import type { AlarmOwner } from '../../../protocol/alarm-table.ts';
+import { clocksWatcher } from './clocks.ts';
+import { descriptionWatcher } from './description.ts';
+import { keysWatcher } from './keys.ts';
+import { lampsWatcher } from './lamps.ts';
+import { leaderContactWatcher } from './leader-contact.ts';
+import { leadershipWatcher } from './leadership.ts';
+import { linksWatcher } from './links.ts';
+import { mergesWatcher } from './merges.ts';
+import { ordersWatcher } from './orders.ts';
+import { outsidersWatcher } from './outsiders.ts';
+import { pausesWatcher } from './pauses.ts';
+import { rosterWatcher } from './roster.ts';
+import { scheduleWatcher } from './schedule.ts';
+import { sensorsWatcher } from './sensors.ts';
+import { storeWatcher } from './store.ts';
+import { verificationWatcher } from './verification.ts';
+import type { AnyWatcher } from './watcher.ts';
+
+export const watchers: Readonly<Record<Exclude<AlarmOwner, 'host'>, AnyWatcher>> = {
+  clocks: clocksWatcher,
+  orders: ordersWatcher,
+  keys: keysWatcher,
+  merges: mergesWatcher,
+  outsiders: outsidersWatcher,
+  leaderContact: leaderContactWatcher,
+  links: linksWatcher,
+  pauses: pausesWatcher,
+  leadership: leadershipWatcher,
+  roster: rosterWatcher,
+  schedule: scheduleWatcher,
+  store: storeWatcher,
+  lamps: lampsWatcher,
+  sensors: sensorsWatcher,
+  description: descriptionWatcher,
+  verification: verificationWatcher,
+};

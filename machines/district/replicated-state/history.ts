@@ -1,0 +1,23 @@
+/**
+ * Keeps the most recent operator commands and their authors in the replicated state, where they
+ * survive log compaction. No decision depends on the history.
+ */
+import { HISTORY_MAX, readAudit } from '../../../protocol/cluster/audit.ts';
+import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
+import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+
+/** Maximum length of the description of a command. */
+const TEXT_CHARS_MAX = 300;
+
+/**
+ * Appends a command that has audit data. Transit priority is omitted, because buses would displace
+ * all other commands within hours.
+ */
+export const recordInHistory = (state: State, command: Command): State => {
+  if (!('by' in command) || command.kind === 'priority.call') return state;
+  const text = formatLogCommand(command).slice(0, TEXT_CHARS_MAX);
+  // Every release must record the same kind, so this is not the decoded one.
+  const kind = 'acknowledges' in command ? 'alarm.acknowledge' : command.kind;
+  const earlier = (state.history ?? []).slice(1 - HISTORY_MAX);
+  return { ...state, history: [...earlier, { kind, text, by: readAudit(command.by) }] };
+};

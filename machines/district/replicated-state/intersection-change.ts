@@ -1,0 +1,199 @@
+/**
+ * Validates and applies changes to the description of an intersection. Pure helper functions for
+ * `apply-command.ts`.
+ *
+ * One log entry, `description.change`, replaces the description. It names the digest of the
+ * description that it replaces, so the operator has seen and confirmed exactly this difference.
+ * Overrides stay as they are, and a change that would invalidate one is rejected. If the active
+ * plan no longer fits, the intersection is removed from it, and the leader selects another.
+ *
+ * Safety at an intersection with one node rests on its lamp driver (`cabinet/driver.ts`). At a
+ * shared intersection, greens of the old and the new description never meet:
+ * - The change deletes all right-of-way leases, and none is granted while the changeover is
+ *   pending. A partitioned node may still use its leases, but only beside other old leases.
+ * - A node uses leases only while it runs the description of the state that contains them
+ *   (`description/description.ts`).
+ * - The changeover ends when *every* node has confirmed (`changeover.ready`) that its driver has
+ *   loaded the new description and has then shown red for the longer of the old and the new
+ *   clearance. No cabinet shows green between its confirmation and the last one, so all cabinets
+ *   are red together while the last node waits. A cabinet that loses power after its confirmation
+ *   is dark instead, as it would be at any other time.
+ * - Loading a description discards the driver's sequences. If a change replaces a pending one, a
+ *   driver may already have the new description and still hold sequences, so the nodes also wait
+ *   until every earlier lease has expired.
+ * - A node that the change removes confirms nothing, and may be partitioned. The others then also
+ *   wait until its leases have expired, even if only one node remains.
+ *
+ * Rejected alternative: switching at an agreed time. A partitioned cabinet would miss that time.
+ */
+
+import { formatProblemPath } from '../../../protocol/assert.ts';
+import { hasSameNodes, hasSameWiring } from '../../../protocol/change/wiring.ts';
+import { createFlashOrderCommand } from '../../../protocol/cluster/alarm-advice.ts';
+import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
+import type { Changeover } from '../../../protocol/cluster/intersection-change.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { formatOverride } from '../../../protocol/cluster/order-text.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import { greenGroupsOf, isShared, nodesOf } from '../../../protocol/district/queries.ts';
+import { suggestCommand } from '../../../protocol/suggested-command.ts';
+import { findFlashOrder } from './flash-intervals.ts';
+import { computeSettlingTimeMs } from './right-of-way.ts';
+import { applyNodeChange, validateNodeChange } from './roster.ts';
+
+type ChangeCommand = Pick<Decoded<'description.change'>, 'change' | 'intersection'>;
+type ReadyCommand = Decoded<'changeover.ready'>;
+
+/** Returns the description of an intersection that the district has agreed on. */
+export const descriptionOf = ({ members }: State, id: string): Intersection | undefined =>
+  members.find(({ intersection }) => intersection?.id === id)?.intersection;
+
+/**
+ * Returns the pending changeover of a shared intersection. A node that no longer serves the
+ * intersection is not waited for.
+ */
+export const findChangeover = (state: State, id: string): Changeover | undefined => {
+  const changeover = state.changeovers?.find(({ intersection }) => intersection === id);
+  const agreed = changeover && descriptionOf(state, id);
+  const isPending = agreed && nodesOf(agreed).some((node) => changeover.waiting.includes(node));
+  return isPending ? changeover : undefined;
+};
+
+/** Returns the reason why no lease may be granted at an intersection, if it is being changed. */
+export const validateNoChangeover = (state: State, id: string): string[] =>
+  findChangeover(state, id) ? [`${id} is changing over to a new description`] : [];
+
+/** Returns the longest time from the end of a green until any green may start. */
+const computeLongestClearanceMs = ({ groups, intergreensS = {} }: Intersection): number =>
+  1000 *
+  Math.max(
+    ...groups.map(
+      ({ amberS, redClearanceS, minRedS = 0 }) => amberS + Math.max(redClearanceS, minRedS),
+    ),
+    ...Object.values(intergreensS).flatMap((row) => Object.values(row)),
+  );
+
+export const validateChange = (
+  state: State,
+  { change, intersection: to }: ChangeCommand,
+): string[] => {
+  if (!to) return ['a change needs the new description of the intersection'];
+  const { id } = to;
+  const agreed = descriptionOf(state, id);
+  if (!agreed) return [`${id} is not in the running district; start its node first`];
+  // Clients retry, so a change that has already been applied is valid and has no effect.
+  if (digestOf(agreed) === digestOf(to)) return [];
+  if (digestOf(agreed) !== change.from)
+    return [`${id} was changed meanwhile; run the command again`];
+  const problems = checkIntersection(to).map(
+    ({ path, message }) => `${id}.${formatProblemPath(path)}: ${message}`,
+  );
+  if (!hasSameNodes(agreed, to)) problems.push(...new Set(validateNodeChange(state, to)));
+  if (!hasSameWiring(agreed, to) && !change.isMerge && !findFlashOrder(state, id)) {
+    problems.push(
+      `the signal groups or their wiring change, so ${id} must flash or be dark first: ` +
+        suggestCommand(createFlashOrderCommand(id)),
+    );
+  }
+  return [...problems, ...findOrphanedOrders(state, to)];
+};
+
+const findOrphanedOrders = ({ orders = [] }: State, { id, stages, groups }: Intersection) => {
+  const targets: Readonly<Record<string, readonly string[]>> = {
+    stage: stages.map((stage) => stage.id),
+    input: groups.flatMap((group) => [`preempt:${group.id}`, `call:${group.id}`]),
+  };
+  return orders
+    .filter(({ intersection }) => intersection === id)
+    .flatMap((order) => [order, ...(order.suspended ?? [])])
+    .filter(({ order, of = '' }) => targets[order]?.includes(of) === false)
+    .map(
+      (order) =>
+        `the change removes the target of an override; cancel it first: ${formatOverride(order)}`,
+    );
+};
+
+/** True if a plan is valid for the new description and serves its new signal groups. */
+export const doesPlanFit = (plan: Plan, before: Intersection, after: Intersection): boolean => {
+  const own = plan.intersections.filter(({ id }) => id === after.id);
+  if (own.length === 0) return true;
+  const served = after.stages
+    .filter(({ id }) => own.some(({ splits }) => splits.some(({ stage }) => stage === id)))
+    .flatMap(greenGroupsOf);
+  const isNew = (group: string) => !before.groups.some(({ id }) => id === group);
+  return (
+    after.groups.every(({ id }) => !isNew(id) || served.includes(id)) &&
+    checkPlan({ ...plan, intersections: own }, [after]).length === 0
+  );
+};
+
+export const applyChange = (state: State, { change, intersection: to }: ChangeCommand): State => {
+  const agreed = to && descriptionOf(state, to.id);
+  if (!agreed || digestOf(agreed) === digestOf(to)) return state;
+  const { plan, preemptions = [], rights, ...rest } = state;
+  const calls = preemptions.filter(
+    ({ intersection, group }) => intersection !== to.id || to.groups.some(({ id }) => id === group),
+  );
+  const described: State = {
+    ...rest,
+    members: state.members.map((member) =>
+      member.intersection?.id === to.id ? { ...member, intersection: to } : member,
+    ),
+    ...(plan && { plan: doesPlanFit(plan, agreed, to) ? plan : withoutTimings(plan, to.id) }),
+    ...(calls.length > 0 && { preemptions: calls }),
+    ...(rights && { rights: rights.filter(({ intersection }) => intersection !== to.id) }),
+  };
+  const next = hasSameNodes(agreed, to) ? described : applyNodeChange(described, agreed, to);
+  const mayHaveLeases = isShared(agreed) || findChangeover(state, to.id) !== undefined;
+  if (!isShared(to) && !mayHaveLeases) return next;
+  const others = state.changeovers?.filter(({ intersection }) => intersection !== to.id) ?? [];
+  return withChangeovers(next, [...others, createChangeover(state, agreed, { id: change.id, to })]);
+};
+
+const withoutTimings = (plan: Plan, intersection: string): Plan => ({
+  ...plan,
+  intersections: plan.intersections.filter(({ id }) => id !== intersection),
+});
+
+const createChangeover = (
+  state: State,
+  agreed: Intersection,
+  { id, to }: { readonly id: string; readonly to: Intersection },
+): Changeover => {
+  const pending = findChangeover(state, to.id);
+  const clearanceMs = Math.max(pending?.redMs ?? 0, ...[agreed, to].map(computeLongestClearanceMs));
+  const removesNode = nodesOf(agreed).some((node) => !nodesOf(to).includes(node));
+  const redMs = clearanceMs + (pending || removesNode ? computeLeaseExpiryMs(state) : 0);
+  return { id, intersection: to.id, redMs, waiting: nodesOf(to) };
+};
+
+const computeLeaseExpiryMs = ({ timescales = [] }: State): number =>
+  Math.max(
+    0,
+    ...timescales.map(({ horizonMs, clockBoundMs, driftPpm }) =>
+      computeSettlingTimeMs({
+        rightHorizonMs: horizonMs,
+        clockBoundMsMax: clockBoundMs,
+        clockDriftPpmMax: driftPpm,
+      }),
+    ),
+  );
+
+/** A confirmation of a changeover that has ended or was replaced has no effect. */
+export const applyReady = (state: State, { change: id, node }: ReadyCommand): State =>
+  withChangeovers(
+    state,
+    (state.changeovers ?? [])
+      .map((one) =>
+        one.id === id ? { ...one, waiting: one.waiting.filter((other) => other !== node) } : one,
+      )
+      .filter(({ waiting }) => waiting.length > 0),
+  );
+
+const withChangeovers = (state: State, changeovers: Changeover[]): State => {
+  const { changeovers: _, ...rest } = state;
+  return changeovers.length > 0 ? { ...rest, changeovers } : rest;
+};

@@ -1,0 +1,51 @@
+/**
+ * Separates the past from the present after a restart. A store does not record the commit index, so
+ * a restarted replica emits its snapshot, and then each stored entry again as a leader confirms it.
+ * The leader confirms one batch per heartbeat, and a node without a leader stays at its snapshot.
+ *
+ * Every state before the end of the stored log has been superseded, so no machine may take a plan,
+ * a preemption, an override or a description from it.
+ */
+
+import type { FactOf } from '../../../protocol/cluster/event.ts';
+import { planOf } from '../../../protocol/compatibility/free-plans.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import type { StoredLog } from './snapshot.ts';
+
+export interface LogPosition {
+  readonly index: number;
+  readonly term: number;
+}
+
+type LogEvent = FactOf<'replica.committed' | 'replica.restored'>;
+
+export const findStoredEnd = ({ base, first, entries }: StoredLog): LogPosition => ({
+  index: Math.max(base?.index ?? 0, first + entries.length - 1),
+  term: entries.at(-1)?.term ?? base?.term ?? 0,
+});
+
+/** An entry of a later term is never superseded: it has replaced the end of the stored log. */
+export const isSuperseded = ({ index, term }: LogPosition, storedEnd: LogPosition): boolean =>
+  index < storedEnd.index && term <= storedEnd.term;
+
+/**
+ * Hides the replay from a machine that follows commands: drops the superseded events, and turns the
+ * event that ends the replay into a snapshot.
+ */
+export const skipReplay = (event: LogEvent, storedEnd?: LogPosition): LogEvent | undefined => {
+  const { index, term, state, at } = event;
+  if (!storedEnd || !state || index > storedEnd.index) return event;
+  if (isSuperseded(event, storedEnd)) return undefined;
+  return { type: 'replica.restored', index, term, state, at };
+};
+
+/** Returns the plan that an event puts in force, if any. */
+export const findNewPlan = (
+  event: LogEvent | FactOf<'timetable.selected'>,
+  storedEnd?: LogPosition,
+): Plan | undefined => {
+  if (event.type === 'timetable.selected') return event.plan;
+  const current = skipReplay(event, storedEnd);
+  if (current?.type === 'replica.restored') return planOf(current.state);
+  return current?.command.kind === 'plan.adopt' ? planOf(current.command) : undefined;
+};

@@ -1,0 +1,50 @@
+/**
+ * Decides whether the leader may retime an intersection. It leaves alone what the delay estimate
+ * cannot judge, and what would lose green by running stages in place of its timetable.
+ */
+import type { Intersection } from '../../../protocol/district/district.ts';
+import {
+  continuesOnSameStreet,
+  hasInnerStopLines,
+} from '../../../protocol/district/inner-stop-lines.ts';
+import { followsPlan } from '../../../protocol/district/queries.ts';
+import type { ExclusionReason } from '../../../protocol/retiming-exclusion.ts';
+import { findTimetable, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { computeGreenWindows, computeStageWindows } from './green-windows.ts';
+
+/** The green per cycle that vehicles may lose when stages replace a timetable. */
+const GREEN_LOSS_S_MAX = 2;
+
+/** Returns why the leader must keep an intersection's timing, or undefined if it may change it. */
+export const findObstacle = (
+  intersection: Intersection,
+  timing: SignalTiming,
+): ExclusionReason | undefined => {
+  if (!followsPlan(intersection)) return 'controlMode';
+  if (hasInnerStopLines(intersection)) return 'innerStopLines';
+  // Releases that stretch no timetable also take any two-way arm for an inner street.
+  if (!timing.stretchesTimetable && continuesOnSameStreet(intersection)) return 'earlierRelease';
+  if (isStretchable(intersection, timing) || doStagesMatchTimetable(intersection, timing)) {
+    return undefined;
+  }
+  return timing.stretchesTimetable ? 'unstretchableTimetable' : 'earlierRelease';
+};
+
+/** Returns the timing with an offset that no existing program has, as after any retiming. */
+export const asRetimed = (timing: SignalTiming): SignalTiming => ({ ...timing, offsetS: -1 });
+
+/** True if the intersection still runs its timetable once it has been retimed. */
+export const isStretchable = (intersection: Intersection, timing: SignalTiming): boolean =>
+  findTimetable(intersection, asRetimed(timing)) !== undefined;
+
+const doStagesMatchTimetable = (intersection: Intersection, timing: SignalTiming): boolean => {
+  const { greens = {} } = findTimetable(intersection, timing) ?? {};
+  const stages = computeStageWindows(intersection, timing.splits);
+  return intersection.groups.every(({ id, kind }) => {
+    const filedS = (greens[id] ?? []).reduce((sum, { fromS, untilS }) => sum + untilS - fromS, 0);
+    const windows = computeGreenWindows(stages, id, timing.cycleS);
+    if (filedS > 0 && windows.length === 0) return false;
+    const stagedS = windows.reduce((sum, { lengthS }) => sum + lengthS, 0);
+    return kind === 'pedestrian' || stagedS >= filedS - GREEN_LOSS_S_MAX;
+  });
+};

@@ -1,0 +1,137 @@
+/**
+ * Fits the plans of a node's district file to the district as the log describes it. Files are not
+ * replicated, so a plan may lack an intersection, or have been made for another description of it.
+ *
+ * One rule covers these cases: a plan runs wherever it can. Each other intersection gets a substitute
+ * timing, and an alarm names it. A plan is skipped as a whole only if it times no intersection,
+ * or if a member could not apply it.
+ */
+import { findUnsupported } from '../../../protocol/cluster/features.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/compatibility/free-plans.ts';
+import type { Days } from '../../../protocol/district/calendar.ts';
+import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
+import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
+import { isSelectionOf } from '../../district/replicated-state/plan-ids.ts';
+import { filedTimingOf } from '../signal-control/plans/filed-timing.ts';
+import { buildPlan } from './plan-builder.ts';
+import { applyPlanChanges } from './plan-changes.ts';
+
+/** What a node knows about plans from its district file and from the log. */
+export interface PlanSources {
+  /** The plans of the file, with the schedule in force as their `hours` (`resolveSchedule`). */
+  readonly filed: readonly ConfiguredPlan[];
+  /** The ids of the file's intersections, which the district may have outgrown. */
+  readonly filedIntersections?: readonly string[] | undefined;
+  readonly state: State;
+}
+
+/** True if every member can run the plan. Earlier releases know only one cycle, for example. */
+export const isSupported = (state: State, plan: Plan): boolean =>
+  findUnsupported(state, createAdoptCommand(plan)).length === 0;
+
+const indexes = new WeakMap<Plan['intersections'], ReadonlyMap<string, IntersectionPlan>>();
+
+const timingOf = ({ intersections }: Plan, id: string): IntersectionPlan | undefined => {
+  const index = indexes.get(intersections) ?? new Map(intersections.map((one) => [one.id, one]));
+  indexes.set(intersections, index);
+  return index.get(id);
+};
+
+/** Returns why a plan cannot time an intersection, or undefined if it can. */
+export const findTimingProblem = (plan: Plan, intersection: Intersection): string | undefined => {
+  const timing = timingOf(plan, intersection.id);
+  if (!timing) return `has no timing for ${intersection.id}`;
+  const [problem] = checkPlan({ ...plan, intersections: [timing] }, [intersection]);
+  return problem && `does not fit ${intersection.id} (${problem.message})`;
+};
+
+/** Returns a plan with only the timings that are valid in the district. */
+export const restrictPlan = (plan: Plan, state: State): Plan => {
+  const valid = intersectionsOf(state).filter((one) => !findTimingProblem(plan, one));
+  const ids = new Set(valid.map(({ id }) => id));
+  const intersections = plan.intersections.filter(({ id }) => ids.has(id));
+  return { id: plan.id, cycleS: plan.cycleS, intersections };
+};
+
+const isUsable = (restricted: Plan, state: State): boolean =>
+  restricted.intersections.length > 0 && isSupported(state, restricted);
+
+/**
+ * Returns a timing for an intersection that `plan` cannot time. In order of preference, it is the one
+ * that it already runs under that plan (from another leader's file), that of the default plan, that
+ * of its existing program, or a computed one.
+ */
+const findSubstitute = (
+  plan: Plan,
+  intersection: Intersection,
+  { filed, state }: PlanSources,
+): IntersectionPlan[] => {
+  const { id } = intersection;
+  const active = planOf(state);
+  const program = filedTimingOf(intersection);
+  const members = state.members.filter((member) => member.intersection?.id === id);
+  const computed = buildPlan({ ...state, members }, plan.id);
+  const candidates: Plan[] = [
+    ...(active && isSelectionOf(active, plan) ? [active] : []),
+    ...filed.filter(({ hours }) => !hours),
+    ...(program ? [{ ...plan, intersections: [program] }] : []),
+    applyPlanChanges(computed, { cycleS: plan.cycleS, offsets: [], splits: [] }, [intersection]),
+    computed,
+  ];
+  const timings = candidates.flatMap((source) =>
+    source.intersections
+      .filter((timing) => timing.id === id)
+      .map(({ cycleS = source.cycleS, ...timing }) =>
+        cycleS === plan.cycleS ? timing : { ...timing, cycleS },
+      ),
+  );
+  const fits = (timing: IntersectionPlan) =>
+    isUsable(restrictPlan({ ...plan, intersections: [timing] }, { ...state, members }), state);
+  return [timings.find(fits) ?? []].flat();
+};
+
+/** Returns a configured plan with a timing for every intersection, or undefined if it is unusable. */
+const fitPlan = (configured: Plan, sources: PlanSources): Plan | undefined => {
+  const { state } = sources;
+  const plan = restrictPlan(configured, state);
+  if (!isUsable(plan, state)) return undefined;
+  const timed = new Set(plan.intersections.map(({ id }) => id));
+  const others = intersectionsOf(state).filter(({ id }) => !timed.has(id));
+  const substitutes = others.flatMap((one) => findSubstitute(plan, one, sources));
+  if (substitutes.length < others.length) return undefined;
+  return { ...plan, intersections: [...plan.intersections, ...substitutes] };
+};
+
+/** Returns the usable plan that the schedule names for a time of day, if there is one. */
+export const findDuePlan = (sources: PlanSources, minute: number, days: Days): Plan | undefined => {
+  let schedule = sources.filed;
+  for (;;) {
+    const due = findScheduledPlan(schedule, minute, days);
+    const plan = due && fitPlan(due, sources);
+    if (plan || !due) return plan;
+    schedule = schedule.filter((one) => one !== due);
+  }
+};
+
+/**
+ * Returns the plan for the times without a due one: the first without `hours` that times the whole
+ * district, or else the first that times its whole file. One that the engineer wrote for only some
+ * intersections is meant for an operator.
+ */
+export const findDefaultPlan = (sources: PlanSources): Plan | undefined => {
+  const { filed, filedIntersections, state } = sources;
+  const untimed = filed.filter(({ hours }) => !hours);
+  const candidates = [
+    ...untimed.filter((plan) => intersectionsOf(state).every((x) => !findTimingProblem(plan, x))),
+    ...untimed.filter((plan) => filedIntersections?.every((id) => timingOf(plan, id))),
+  ];
+  for (const candidate of candidates) {
+    const plan = fitPlan(candidate, sources);
+    if (plan) return plan;
+  }
+  return undefined;
+};

@@ -1,0 +1,458 @@
+/**
+ * Proposes the district's signal plan while this node is the leader (`plan-selection.ts` selects
+ * the plan). A plan is proposed when an intersection is added or removed, when the schedule in
+ * force calls for another, when measured traffic makes another plan clearly better, and after
+ * an election if the new leader's district file specifies a different plan.
+ *
+ * Plan changes are kept rare, because each change disrupts coordination for one or two cycles:
+ * - The active plan is never proposed again.
+ * - An intersection that is absent for a few minutes does not change the plan of the others
+ *   (`compatibility/short-absence.ts`).
+ * - A plan computed from measured traffic must clearly reduce the expected delay, and the previous
+ *   plan must have been active for five minutes.
+ *
+ * A corridor plan, which is shared with other districts, must be renewed. Half an hour after the
+ * last renewal, the leader selects a new plan, because the client that adopted the corridor plan
+ * may have failed.
+ *
+ * Safety does not depend on the plan. Splits below their minimum are rejected both when a plan is
+ * proposed and when it is applied. Under any plan and any plan change, stages keep their minimum
+ * greens, ambers and clearances (`intersection-model/stage-sequence.ts`), and the lamp driver
+ * validates independently. A plan survives its leader: without a leader, each node continues with
+ * the last committed plan, and then keeps the timetable by itself (`timetable.ts`). The time of day
+ * is that of `time-base/timebase.ts`.
+ */
+
+import { assertEvent, assign, enqueueActions, setup } from 'xstate';
+import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/compatibility/free-plans.ts';
+import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
+import { resolveSchedule } from '../../../protocol/district/schedule.ts';
+import type { Timing } from '../../../protocol/district/timing.ts';
+import { withPair } from '../../collections/immutable-map.ts';
+import { reviewAbsences, updateAbsences } from '../../compatibility/short-absence.ts';
+import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
+import { hasCorridorPlan, isPlanReleased } from '../../district/replicated-state/plan-ids.ts';
+import { addReport } from './flow-history.ts';
+import {
+  coversDistrict,
+  findBetterPlan,
+  isSamePlan,
+  isTimedChangeDue,
+  type PlanningState,
+  readTimeOfDay,
+  selectDesiredPlan,
+  selectNextPlan,
+  servesIntersection,
+} from './plan-selection.ts';
+
+export interface CoordinationInput {
+  readonly id: string;
+  readonly timing: Timing;
+  readonly filed: readonly ConfiguredPlan[];
+  /** The ids of the intersections in the district file. */
+  readonly filedIntersections?: readonly string[] | undefined;
+}
+
+export interface Context extends CoordinationInput, PlanningState {
+  /**
+   * The plans as configured in the district file, before an operator's timetable replaces their
+   * time-of-day schedules.
+   */
+  readonly configuredPlans: readonly ConfiguredPlan[];
+  /**
+   * Number of plan checks since the active plan was adopted, capped at `CORRIDOR_EXPIRY_REVIEWS`.
+   * The leader checks the plan once a minute.
+   */
+  readonly reviews: number;
+}
+
+export type Events =
+  | FactOf<
+      | 'election.elected'
+      | 'election.lost'
+      | 'replica.committed'
+      | 'replica.restored'
+      | 'replica.answered'
+      | 'contract.changed'
+      | 'enrolment.replanned'
+      | 'clock.told'
+      | 'timekeeper.synced'
+      | 'timebase.changed'
+      | 'arrivals.counted'
+    >
+  | InboundMessageOf<'arrivals.tell'>;
+
+/** Interval at which the leader checks whether another plan would be better. */
+const REVIEW_INTERVAL_MS = 60_000;
+const MINUTES_PER_DAY = 1440;
+/**
+ * Minimum time for which a plan stays active before a plan computed from measured traffic may
+ * replace it. Counted in plan checks, which run once a minute.
+ */
+const REVIEWS_BEFORE_CHANGE_MIN = 5;
+/**
+ * A plan for a corridor through several districts expires unless it is renewed within this many
+ * plan checks, which run once a minute.
+ */
+const CORRIDOR_EXPIRY_REVIEWS = 30;
+
+/** Returns a request to adopt `plan`, or undefined if the plan is empty or already active. */
+const createAdoptRequest = (plan: Plan | null, { state, count: ticket }: PlanningState) => {
+  if (!plan || plan.intersections.length === 0 || isSamePlan(planOf(state), plan)) return undefined;
+  const command = createAdoptCommand(plan);
+  return { type: 'replica.request' as const, owner: 'coordination', ticket, command };
+};
+
+/**
+ * Selects the district's signal plan while this node is the leader, and proposes it with a
+ * `replica.request` event. Reviews the plan once a minute against the time of day and the measured
+ * traffic. The input `filed` lists the plans of the district file.
+ *
+ * @example
+ * ```ts
+ * const [start] = initialTransition(coordinationMachine, { id: 'n1', timing, filed: [] });
+ * ```
+ */
+export const coordinationMachine = setup({
+  types: {} as { input: CoordinationInput; context: Context; events: Events; emitted: Emitted },
+  delays: { gather: ({ context }) => context.timing.retryMs, review: REVIEW_INTERVAL_MS },
+  guards: {
+    isSelfElected: ({ context, event }) => {
+      assertEvent(event, 'election.elected');
+      return event.leader === context.id;
+    },
+    opensOwnTerm: ({ context, event }) => {
+      assertEvent(event, 'replica.committed');
+      return event.command.kind === 'term.open' && event.term === context.term;
+    },
+    /**
+     * True if the committed command adds or removes a member, and the active plan no longer has
+     * timings for exactly the district's intersections.
+     */
+    invalidatesPlan: ({ context, event }) => {
+      assertEvent(event, 'replica.committed');
+      const { kind } = event.command;
+      if (kind !== 'district.admit' && kind !== 'district.dismiss') return false;
+      const state = applyEventToState(context.state, event);
+      return !coversDistrict(state.plan, state);
+    },
+    isUnplanned: ({ context: { state } }) => !coversDistrict(state.plan, state),
+    /**
+     * True if the latest plan proposal was appended to the log. The entry cannot be overwritten
+     * while this node remains the leader.
+     */
+    isAccepted: ({ context, event }) => {
+      assertEvent(event, 'replica.answered');
+      return (
+        event.owner === 'coordination' &&
+        event.ticket === context.count &&
+        event.problems.length === 0
+      );
+    },
+    adoptsPlan: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      return event.command.kind === 'plan.adopt';
+    },
+    /**
+     * True if the committed command ends an operator's manual plan selection, so that the leader
+     * selects plans automatically again.
+     */
+    releasesPlan: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      return event.command.kind === 'plan.adopt' && isPlanReleased(event.command.plan);
+    },
+    /** The timetable decides which plan is due, and the members whether it can run. */
+    affectsSchedule: ({ event }) => {
+      assertEvent(event, 'replica.committed');
+      const { kind } = event.command;
+      return kind === 'timetable.set' || kind === 'district.admit' || kind === 'district.dismiss';
+    },
+    isTimedChangeDue: ({ context, event }) => {
+      assertEvent(event, 'clock.told');
+      return isTimedChangeDue({ ...context, ...readTimeOfDay(event) });
+    },
+  },
+  actions: {
+    applyEntry: assign(({ context, event }) => {
+      assertEvent(event, ['replica.committed', 'replica.restored']);
+      const state = applyEventToState(context.state, event);
+      const hasTimetableChanged = state.timetable !== context.state.timetable;
+      return {
+        state,
+        ...(hasTimetableChanged && {
+          filed: resolveSchedule({ plans: context.configuredPlans }, state.timetable),
+        }),
+        absences: updateAbsences(context.absences, context.state, event),
+        ...(state.plan?.id !== context.state.plan?.id && { reviews: 0 }),
+      };
+    }),
+    replacePlans: assign(({ context, event }) => {
+      assertEvent(event, 'enrolment.replanned');
+      const { plans, intersections: filedIntersections = context.filedIntersections } = event;
+      return {
+        configuredPlans: plans,
+        filedIntersections,
+        filed: resolveSchedule({ plans }, context.state.timetable),
+      };
+    }),
+    recordTerm: assign(({ event }) => {
+      assertEvent(event, 'election.elected');
+      return { term: event.term, count: 0, reports: [] };
+    }),
+    recordTimeOfDay: assign(({ event }) => {
+      assertEvent(event, 'clock.told');
+      return readTimeOfDay(event);
+    }),
+    /**
+     * Records an intersection's traffic flows. Ignores reports from nodes that do not control that
+     * intersection.
+     */
+    recordFlows: assign(({ context, event }) => {
+      assertEvent(event, ['arrivals.tell', 'arrivals.counted']);
+      const { intersection, flows, at: atMs } = event;
+      const node = event.type === 'arrivals.tell' ? event.from : context.id;
+      if (!servesIntersection(context.state, node, intersection)) return {};
+      const previous = context.reports.find(([id]) => id === intersection)?.[1];
+      const report = addReport(previous, { flows, atMs });
+      return { reports: withPair(context.reports, intersection, report) };
+    }),
+    recordTimeBase: assign(({ event }) => {
+      assertEvent(event, 'timebase.changed');
+      return { clockOffsetMs: event.planOffsetMs ?? 0 };
+    }),
+    requestTimeOfDay: enqueueActions(({ context, enqueue }) => {
+      // The answer also ends a plan that a removed schedule has left behind.
+      if (context.filed.some(({ hours }) => hours) || isTimedChangeDue(context))
+        enqueue.emit({ type: 'clock.ask' });
+    }),
+    proposePlan: enqueueActions(({ context, enqueue }) => {
+      const planning = { ...context, count: context.count + 1 };
+      const request = createAdoptRequest(selectDesiredPlan(planning), planning);
+      if (!request) return;
+      enqueue.assign({ count: planning.count });
+      enqueue.emit(request);
+    }),
+    reviewPlan: enqueueActions(({ context, enqueue }) => {
+      const absences = reviewAbsences(context.absences);
+      const reviews = Math.min(CORRIDOR_EXPIRY_REVIEWS, context.reviews + 1);
+      enqueue.assign({ absences, reviews });
+      // `context.minute` (the time of day) is one minute old, so advance it. With the stale value,
+      // the leader could adopt a signal plan whose scheduled period is about to end.
+      const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_PER_DAY;
+      const planning = { ...context, absences, minute, count: context.count + 1 };
+      const hasAbsenceExpired = absences.length < context.absences.length;
+      const isDue = context.reviews >= REVIEWS_BEFORE_CHANGE_MIN && absences.length === 0;
+      const isExpired = reviews === CORRIDOR_EXPIRY_REVIEWS && hasCorridorPlan(context.state);
+      const selectPlan = () => {
+        if (isExpired) return selectNextPlan(planning);
+        if (hasAbsenceExpired) return selectDesiredPlan(planning);
+        // A plan whose time is over must not become the start of a retiming.
+        return isDue && !isTimedChangeDue(planning) ? findBetterPlan(planning) : null;
+      };
+      const request = createAdoptRequest(selectPlan(), planning);
+      if (!request) return;
+      enqueue.assign({ count: planning.count });
+      enqueue.emit(request);
+    }),
+  },
+}).createMachine({
+  id: 'coordination',
+  description: "Selects and proposes the district's signal plan while this node is the leader.",
+  context: ({ input }) => ({
+    ...input,
+    configuredPlans: input.filed,
+    state: initialState([]),
+    term: 0,
+    count: 0,
+    minute: null,
+    reports: [],
+    absences: [],
+    reviews: 0,
+  }),
+  initial: 'following',
+  on: {
+    'contract.changed': {
+      description: 'Applies new timing parameters.',
+      actions: assign({ timing: ({ event }) => event.timing }),
+    },
+    'timebase.changed': { description: 'Records the time base.', actions: 'recordTimeBase' },
+    'replica.committed': { description: 'Applies a committed entry.', actions: 'applyEntry' },
+    'replica.restored': {
+      description: 'Restores the state from a snapshot.',
+      actions: 'applyEntry',
+    },
+    'enrolment.replanned': {
+      description: 'Stores the changed plans of the district file.',
+      actions: 'replacePlans',
+    },
+    'election.elected': [
+      {
+        description: 'This node was elected leader.',
+        guard: 'isSelfElected',
+        target: '.elected',
+        actions: 'recordTerm',
+      },
+      { description: 'Another node was elected leader.', target: '.following' },
+    ],
+    'election.lost': { description: 'No leader is known any more.', target: '.following' },
+  },
+  states: {
+    following: { description: 'This node is not the leader.' },
+    elected: {
+      description: 'The new leader waits for a commit in its own term (Raft, 5.4.2).',
+      entry: 'requestTimeOfDay',
+      on: {
+        'timebase.changed': {
+          description: 'The time base has changed: asks for the time of day again.',
+          actions: ['recordTimeBase', 'requestTimeOfDay'],
+        },
+        'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
+        'replica.committed': [
+          {
+            description: 'The first entry of this term is committed.',
+            guard: 'opensOwnTerm',
+            target: 'planning',
+            actions: 'applyEntry',
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
+        ],
+      },
+    },
+    planning: {
+      description: 'Selects a plan, and proposes it unless it is active.',
+      entry: 'proposePlan',
+      // Retries the proposal if it has not been accepted.
+      after: {
+        gather: [
+          {
+            description: 'Proposal timeout: no plan covers the district yet.',
+            guard: 'isUnplanned',
+            target: 'gathering',
+          },
+          {
+            description: 'Proposal timeout: the active plan covers the district.',
+            target: 'planned',
+          },
+        ],
+      },
+      on: {
+        'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
+        'replica.answered': {
+          description: 'The proposal was appended to the log.',
+          guard: 'isAccepted',
+          target: 'proposed',
+        },
+        'replica.committed': [
+          {
+            description: 'An intersection was added or removed.',
+            guard: 'invalidatesPlan',
+            target: 'gathering',
+            actions: 'applyEntry',
+          },
+          {
+            description: 'An operator has restored automatic plan selection.',
+            guard: 'releasesPlan',
+            target: 'planning',
+            reenter: true,
+            actions: 'applyEntry',
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
+        ],
+      },
+    },
+    proposed: {
+      description: 'Waits for the plan to commit, without retries even on slow disks.',
+      on: {
+        'clock.told': { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
+        'replica.committed': [
+          {
+            description: 'An intersection was added or removed.',
+            guard: 'invalidatesPlan',
+            target: 'gathering',
+            actions: 'applyEntry',
+          },
+          {
+            description: 'An operator has restored automatic plan selection.',
+            guard: 'releasesPlan',
+            target: 'planning',
+            reenter: true,
+            actions: 'applyEntry',
+          },
+          {
+            description: 'A plan is committed.',
+            guard: 'adoptsPlan',
+            target: 'planned',
+            actions: 'applyEntry',
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
+        ],
+      },
+    },
+    planned: {
+      description: 'The active plan covers all intersections.',
+      entry: 'requestTimeOfDay',
+      after: {
+        review: {
+          description: 'Review interval (one minute): proposes a better plan, if any.',
+          target: 'planned',
+          reenter: true,
+          actions: 'reviewPlan',
+        },
+      },
+      on: {
+        'timebase.changed': {
+          description: 'The time base has changed: asks for the time of day again.',
+          actions: ['recordTimeBase', 'requestTimeOfDay'],
+        },
+        'clock.told': [
+          {
+            description: 'The time-of-day schedule calls for another plan.',
+            guard: 'isTimedChangeDue',
+            target: 'planning',
+            actions: 'recordTimeOfDay',
+          },
+          { description: 'Records the time of day.', actions: 'recordTimeOfDay' },
+        ],
+        'enrolment.replanned': {
+          description: 'The plans of the district file have changed.',
+          target: 'gathering',
+          actions: 'replacePlans',
+        },
+        'arrivals.tell': {
+          description: 'Records the traffic flows that a peer has measured.',
+          actions: 'recordFlows',
+        },
+        'arrivals.counted': {
+          description: 'Records the traffic flows that this node has measured.',
+          actions: 'recordFlows',
+        },
+        'replica.committed': [
+          {
+            description: 'An intersection was added or removed.',
+            guard: 'invalidatesPlan',
+            target: 'gathering',
+            actions: 'applyEntry',
+          },
+          {
+            description: 'An operator has restored automatic plan selection.',
+            guard: 'releasesPlan',
+            target: 'planning',
+            reenter: true,
+            actions: 'applyEntry',
+          },
+          {
+            description: 'The timetable or a member has changed: asks for the time of day.',
+            guard: 'affectsSchedule',
+            actions: ['applyEntry', 'requestTimeOfDay'],
+          },
+          { description: 'Applies a committed entry.', actions: 'applyEntry' },
+        ],
+      },
+    },
+    gathering: {
+      description: 'Debounces planning, so that several changes cause only one new plan.',
+      after: { gather: { description: 'Debounce delay: selects a plan.', target: 'planning' } },
+    },
+  },
+});

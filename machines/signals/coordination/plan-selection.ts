@@ -1,0 +1,321 @@
+/**
+ * Selects the plan that should be active. Pure helper functions for `coordination.ts` and
+ * `timetable.ts`.
+ *
+ * A plan that an operator selected stays active until the operator returns to automatic selection.
+ * Otherwise the plan that is due runs, wherever it can (`configured-plans.ts`). If none is due,
+ * the leader starts with the default plan of its district file, or else with the existing
+ * programs (`signal-control/plans/filed-timing.ts`). Other intersections get a computed timing. It
+ * switches to another plan once measured flows promise clearly less delay. A district with existing
+ * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
+ *
+ * Plans are compared by content, because several configured plans may be identical, and the active
+ * plan must not be adopted again under another id. Only its id says where the active plan came
+ * from, however, and so whether it may stay while no plan is due.
+ */
+
+import type { FactOf } from '../../../protocol/cluster/event.ts';
+import { isCommonFeature } from '../../../protocol/cluster/features.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { planOf } from '../../../protocol/compatibility/free-plans.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
+import type { Days } from '../../../protocol/district/calendar.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
+import { followsPlan, nodesOf } from '../../../protocol/district/queries.ts';
+import type { ExclusionReason, RetimingExclusion } from '../../../protocol/retiming-exclusion.ts';
+import type { Pairs } from '../../collections/immutable-map.ts';
+import {
+  type Absence,
+  hasAbsentMember,
+  restoreReturnedIntersections,
+} from '../../compatibility/short-absence.ts';
+import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
+import {
+  appendSuffix,
+  isAutomaticPlan,
+  isPlanReleased,
+  isSelectionOf,
+  MEASURED_NAME,
+  planNameOf,
+  STRETCHING_NAME,
+  stretchesTimetables,
+  suffixOf,
+} from '../../district/replicated-state/plan-ids.ts';
+import {
+  assemblePlan,
+  filedTimingOf,
+  keepsFiledActuation,
+  listTimings,
+} from '../signal-control/plans/filed-timing.ts';
+import { findObstacle } from './adjustable.ts';
+import { findDefaultPlan, findDuePlan, isSupported, type PlanSources } from './configured-plans.ts';
+import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
+import {
+  computeDesignFlows,
+  isWellMeasured,
+  REPORT_AGE_MAX_MS,
+  type TrafficReport,
+} from './flow-history.ts';
+import { buildPlan } from './plan-builder.ts';
+import { refinePlan } from './plan-refinement.ts';
+
+export interface PlanningState extends PlanSources {
+  /** All plans of the file, including those that an operator's timetable has dropped from `filed`. */
+  readonly configuredPlans?: readonly ConfiguredPlan[];
+  readonly term: number;
+  readonly count: number;
+  /** Minutes since midnight, or null until the time of day is known. */
+  readonly minute: number | null;
+  /**
+   * The day types (weekday or special day) of today and yesterday. If undefined, only plans that
+   * run every day can be selected by time of day.
+   */
+  readonly days?: Days | undefined;
+  /** The latest traffic report of each intersection. */
+  readonly reports: Pairs<TrafficReport>;
+  readonly absences: readonly Absence[];
+  /** The time in which the plan's cycles count, minus the node's clock, once it is known. */
+  readonly clockOffsetMs?: number;
+  /** True if a computed plan must have one cycle, as a corridor through several districts needs. */
+  readonly needsCommonCycle?: boolean;
+}
+
+export const readTimeOfDay = ({
+  minute,
+  today,
+  yesterday,
+}: FactOf<'clock.told'>): Pick<PlanningState, 'minute' | 'days'> => ({
+  minute,
+  days: today && yesterday && { today, yesterday },
+});
+
+/**
+ * Minimum fraction of the delay that a whole new plan must save. A plan change disrupts one or two
+ * cycles, and the delay estimate is rough.
+ */
+const DELAY_SAVING_MIN = 0.1;
+
+/** True if the plan times exactly the district's intersections, except those an operator omitted. */
+export const coversDistrict = (plan: Plan | undefined, state: State): boolean => {
+  if (!plan) return false;
+  const planned = new Set(plan.intersections.map(({ id }) => id));
+  const omitted =
+    plan.id === state.plan?.id && !isAutomaticPlan(plan) ? state.unplanned : undefined;
+  const served = intersectionsOf(state).filter(({ id }) => !omitted?.includes(id));
+  return planned.size === served.length && served.every(({ id }) => planned.has(id));
+};
+
+/** Serialises a plan's timings without its id, for comparison. */
+const serialiseTimings = ({ cycleS, intersections }: Plan): string => {
+  const sorted = intersections
+    .map((one) => ({ ...one, free: !!one.free }))
+    .sort((a, b) => (a.id < b.id ? -1 : 1));
+  return canonicalJson({ cycleS, intersections: sorted });
+};
+
+export const isSamePlan = (a: Plan | undefined, b: Plan): boolean =>
+  a !== undefined && (a === b || serialiseTimings(a) === serialiseTimings(b));
+
+/**
+ * True if an operator selected the plan manually and it still has timings for exactly the
+ * district's intersections. Such a plan stays active regardless of the time of day, the traffic and
+ * leader changes.
+ */
+const isOperatorPlan = (plan: Plan, state: State): boolean =>
+  suffixOf(plan) === undefined && coversDistrict(plan, state);
+
+/** True if the plan was computed from measured flows. A new leader keeps such a plan. */
+const isMeasured = (plan: Plan): boolean =>
+  [MEASURED_NAME, STRETCHING_NAME].includes(planNameOf(plan));
+
+/** Appends the leader's term and a sequence number to the id of a configured plan. */
+const withSuffix = (plan: Plan | undefined, { term, count }: PlanningState): Plan | undefined =>
+  plan && { ...plan, id: appendSuffix(plan.id, `t${term}.${count}`) };
+
+const NO_DAYS: Days = { today: [], yesterday: [] };
+
+/** Returns the usable plan that is due, if any. */
+export const selectDuePlan = (planning: PlanningState): Plan | undefined => {
+  const { minute, days = NO_DAYS } = planning;
+  return minute === null ? undefined : withSuffix(findDuePlan(planning, minute, days), planning);
+};
+
+/**
+ * True if the plan may not stay while none is due, because it is a configured or an initial computed
+ * plan, but not the default one. It does not matter why: its hours may have ended, or the timetable
+ * or the members may have changed. A plan that only another node's file has is left alone.
+ */
+const isLeftOver = (plan: Plan, planning: PlanningState): boolean => {
+  const { filed, configuredPlans = filed, minute, absences, state } = planning;
+  if (minute === null && filed.some(({ hours }) => hours)) return false;
+  if (plan.id === suffixOf(plan))
+    return !hasAbsentMember(absences, state) && findDefaultPlan(planning) !== undefined;
+  const isConfigured = configuredPlans.some((one) => isSelectionOf(plan, one));
+  return isConfigured && !isSamePlan(findDefaultPlan(planning), plan);
+};
+
+/** True if the schedule in force requires a different plan from the active one. */
+export const isTimedChangeDue = (planning: PlanningState): boolean => {
+  const plan = planOf(planning.state);
+  if (!plan || isOperatorPlan(plan, planning.state)) return false;
+  const due = selectDuePlan(planning);
+  if (due) return !isSamePlan(plan, due);
+  return isLeftOver(plan, planning) && !isSamePlan(plan, selectNextPlan(planning));
+};
+
+/** Returns the plan that a leader starts with when no plan is due. */
+const selectInitialPlan = (planning: PlanningState): Plan => {
+  const { filed, state, term, count } = planning;
+  const untimed = filed.find(({ hours }) => !hours);
+  return (
+    withSuffix(findDefaultPlan(planning), planning) ??
+    withFiledTimings(planning, buildPlan(state, `t${term}.${count}`, new Map(), untimed))
+  );
+};
+
+/**
+ * Gives each intersection of a computed plan its existing timing, if it has one. An intersection
+ * with actuated coordination keeps its entry, which comes from a configured plan.
+ */
+const withFiledTimings = ({ state, needsCommonCycle }: PlanningState, computed: Plan): Plan => {
+  const filed = new Map(intersectionsOf(state).map((one) => [one.id, filedTimingOf(one)]));
+  if (![...filed.values()].some(Boolean)) return computed;
+  const timings = listTimings(computed).map(
+    (one) => (!one.coordinated && filed.get(one.id)) || one,
+  );
+  const plan = assemblePlan(computed.id, timings);
+  const hasOwnCycles = plan.intersections.some(({ cycleS }) => cycleS !== undefined);
+  return isSupported(state, plan) && !(needsCommonCycle && hasOwnCycles) ? plan : computed;
+};
+
+/** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
+export const selectNextPlan = (planning: PlanningState): Plan => {
+  const due = selectDuePlan(planning);
+  if (due) return due;
+  const first = selectInitialPlan(planning);
+  return findBetterPlan(planning, first) ?? first;
+};
+
+/**
+ * Selects the plan that should be active, preferring the current plan. While a member is
+ * temporarily offline, the plan changes only according to the time-of-day schedule.
+ */
+export const selectDesiredPlan = (planning: PlanningState): Plan => {
+  const { state, absences } = planning;
+  const active = planOf(state);
+  if (active && isOperatorPlan(active, state)) return active;
+  const current = restoreReturnedIntersections(state, absences);
+  if (!current) return selectNextPlan(planning);
+  if (isOperatorPlan(current, state)) return current;
+  const due = selectDuePlan(planning);
+  if (due) return isSamePlan(current, due) ? current : due;
+  if (isLeftOver(current, planning) || isPlanReleased(current)) return selectNextPlan(planning);
+  if (isMeasured(current) || hasAbsentMember(absences, state)) return current;
+  return isSamePlan(current, selectInitialPlan(planning)) ? current : selectNextPlan(planning);
+};
+
+const hasExistingTimings = (state: State): boolean => intersectionsOf(state).some(filedTimingOf);
+
+const canStretch = (state: State): boolean => isCommonFeature(state, 'stretchedTimetables');
+
+const nameMeasuredPlan = (state: State): string =>
+  canStretch(state) && hasExistingTimings(state) ? STRETCHING_NAME : MEASURED_NAME;
+
+/** Returns why measured flows must not change any part of a plan, if that is so. */
+const findPlanObstacle = (planning: PlanningState, plan: Plan): ExclusionReason | undefined => {
+  if (isOperatorPlan(plan, planning.state)) return 'operatorPlan';
+  if (selectDuePlan(planning)) return 'timeOfDayPlan';
+  if (plan.intersections.some(({ free }) => free)) return 'freePlan';
+  // Actuated coordination adapts its greens by itself, which the delay estimate cannot model.
+  return plan.intersections.some(({ coordinated }) => coordinated)
+    ? 'actuatedCoordination'
+    : undefined;
+};
+
+/** Lists the intersections whose timing `findBetterPlan` keeps whatever their traffic, by reason. */
+export const listRetimingExclusions = (planning: PlanningState): RetimingExclusion[] => {
+  const { state } = planning;
+  const plan = planOf(state);
+  if (!plan) return [];
+  const planObstacle = findPlanObstacle(planning, plan);
+  const timings = listTimings({ ...plan, id: nameMeasuredPlan(state) });
+  const measured = new Set(listRecentReports(planning).map(([id]) => id));
+  const isRefined = hasExistingTimings(state);
+  const findReason = (intersection: Intersection): ExclusionReason | undefined => {
+    const timing = timings.find(({ id }) => id === intersection.id);
+    if (!followsPlan(intersection)) return 'controlMode';
+    if (planObstacle) return planObstacle;
+    // A whole new plan also times the intersections without measurements.
+    if (!isRefined) return measured.size > 0 ? undefined : 'noMeasurements';
+    if (keepsFiledActuation(intersection, plan)) return 'actuatedProgram';
+    const obstacle = timing && findObstacle(intersection, timing);
+    return obstacle ?? (measured.has(intersection.id) ? undefined : 'noMeasurements');
+  };
+  const byReason = new Map<ExclusionReason, string[]>();
+  for (const intersection of intersectionsOf(state)) {
+    const reason = findReason(intersection);
+    if (reason) byReason.set(reason, [...(byReason.get(reason) ?? []), intersection.id]);
+  }
+  return [...byReason].map(([reason, ids]) => ({ reason, intersections: ids.sort() }));
+};
+
+/**
+ * Computes a plan from measured flows. Returns it if it is expected to cause clearly less delay
+ * than `plan`, which defaults to the active plan. Returns null otherwise.
+ */
+export const findBetterPlan = (
+  planning: PlanningState,
+  plan = planOf(planning.state),
+): Plan | null => {
+  const { state, term, count } = planning;
+  const reports = listRecentReports(planning);
+  if (!plan || findPlanObstacle(planning, plan)) return null;
+  // A member of an earlier release has joined, and runs this plan stage by stage.
+  if (stretchesTimetables(plan) && !canStretch(state)) return selectInitialPlan(planning);
+  if (reports.length === 0) return null;
+  const id = appendSuffix(nameMeasuredPlan(state), `t${term}.${count}`);
+  if (hasExistingTimings(state)) return findRefinedPlan(planning, plan, id);
+  const measured: MeasuredFlows = new Map(
+    reports.map(([of, { flows }]) => [of, new Map(flows.map((one) => [one.group, one]))]),
+  );
+  const candidate = buildPlan(state, id, measured, plan);
+  const currentDelayS = estimateDelayS(state, plan, measured);
+  const candidateDelayS = estimateDelayS(state, candidate, measured);
+  return currentDelayS !== null &&
+    candidateDelayS !== null &&
+    candidateDelayS <= (1 - DELAY_SAVING_MIN) * currentDelayS
+    ? candidate
+    : null;
+};
+
+/** Adjusts a plan that started from existing timings, as far as every member can run the result. */
+const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan | null => {
+  const { state } = planning;
+  const reports = listRecentReports(planning);
+  const options = {
+    id,
+    measured: new Map(reports.map(([of, report]) => [of, computeDesignFlows(report)])),
+    wellMeasured: new Set(reports.flatMap(([of, report]) => (isWellMeasured(report) ? of : []))),
+    configured: withSuffix(findDefaultPlan(planning), planning),
+    nowS: estimateCycleTimeS(planning),
+  };
+  const refined = refinePlan(state, plan, { ...options, keepsCycles: false });
+  if (!refined || isSupported(state, refined)) return refined;
+  const withSameCycles = refinePlan(state, plan, { ...options, keepsCycles: true });
+  return withSameCycles && isSupported(state, withSameCycles) ? withSameCycles : null;
+};
+
+/** Estimates cycle time from the latest report, which is half a minute old on average. */
+const estimateCycleTimeS = ({ reports, clockOffsetMs = 0 }: PlanningState): number =>
+  (Math.max(...reports.map(([, { atMs }]) => atMs)) + clockOffsetMs) / 1000 + 30;
+
+const listRecentReports = ({ reports, state }: PlanningState): Pairs<TrafficReport> => {
+  const served = new Set(intersectionsOf(state).map(({ id }) => id));
+  const latestMs = Math.max(...reports.map(([, { atMs }]) => atMs));
+  return reports.filter(([id, { atMs }]) => served.has(id) && atMs >= latestMs - REPORT_AGE_MAX_MS);
+};
+
+/** True if `node` controls the intersection and may therefore report its traffic. */
+export const servesIntersection = (state: State, node: string, intersection: string): boolean =>
+  intersectionsOf(state).some((one) => one.id === intersection && nodesOf(one).includes(node));

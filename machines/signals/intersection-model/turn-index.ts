@@ -1,0 +1,52 @@
+/** Tells the turn lanes of an intersection, and the turns that have an arrow or need none. */
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { timingTableOf } from './timing-table.ts';
+
+interface TurnIndex {
+  readonly turnLanes: ReadonlySet<string>;
+  readonly protectedGroups: ReadonlySet<string>;
+  readonly unopposedTurns: ReadonlySet<string>;
+  readonly opposedTurns: ReadonlySet<string>;
+}
+
+const cache = new WeakMap<Intersection, TurnIndex>();
+
+const turnIndexOf = (intersection: Intersection): TurnIndex => {
+  const cached = cache.get(intersection);
+  if (cached) return cached;
+  const { groups, stages, adaptiveStages = [] } = intersection;
+  const movements = groups.flatMap((group) => group.movements ?? []);
+  const through = movements.filter(({ direction = 's' }) => direction === 's');
+  const turnLanes = new Set(movements.map(({ from }) => from));
+  for (const { from } of through) turnLanes.delete(from);
+  const protectedGroups = new Set([...stages, ...adaptiveStages].flatMap(({ green }) => green));
+  const permissiveTurns = groups
+    .filter(({ movements: own = [] }) => own.every(({ from }) => turnLanes.has(from)))
+    .map(({ id }) => id)
+    .filter((id) => stages.some(({ permissive }) => permissive?.includes(id)));
+  const opposed = new Set(timingTableOf(intersection).opposing.map(([turn]) => turn));
+  const index = {
+    turnLanes,
+    protectedGroups,
+    unopposedTurns: new Set(permissiveTurns.filter((id) => !opposed.has(id))),
+    opposedTurns: new Set(permissiveTurns.filter((id) => opposed.has(id))),
+  };
+  cache.set(intersection, index);
+  return index;
+};
+
+/** True if the `movements` of a lane are known, and none goes straight on. */
+export const isTurnLane = (intersection: Intersection, lane: string): boolean =>
+  turnIndexOf(intersection).turnLanes.has(lane);
+
+/** True if a stage gives a signal group a protected green. */
+export const hasArrow = (intersection: Intersection, group: string): boolean =>
+  turnIndexOf(intersection).protectedGroups.has(group);
+
+/** True for a turn whose permissive green has no oncoming traffic, such as a near-side overlap. */
+export const isUnopposedTurn = (intersection: Intersection, group: string): boolean =>
+  turnIndexOf(intersection).unopposedTurns.has(group);
+
+/** True for a turn with its own lanes whose permissive green serves it only in oncoming gaps. */
+export const isOpposedTurn = (intersection: Intersection, group: string): boolean =>
+  turnIndexOf(intersection).opposedTurns.has(group);

@@ -1,0 +1,60 @@
+/**
+ * Finds the vehicles that a stage change would catch in the dilemma zone, where some drivers stop at
+ * amber and others do not. Only through traffic on fast roads is protected. Pure helper functions
+ * for `green-rules.ts`.
+ */
+import type { Intersection } from '../../../../protocol/district/district.ts';
+import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
+import { type GreenTimes, openGreenOf } from '../../intersection-model/green-times.ts';
+import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
+import { lanesByIdOf } from '../../intersection-model/lane-index.ts';
+import type { TrafficView } from '../planner/planner-input.ts';
+
+/** The through movements of fast roads. */
+type FastMovements = readonly { readonly lane: string; readonly group: string }[];
+
+const cache = new WeakMap<Intersection, FastMovements>();
+
+const fastMovementsOf = (intersection: Intersection): FastMovements => {
+  const lanes = lanesByIdOf(intersection);
+  const fast =
+    cache.get(intersection) ??
+    intersection.groups.flatMap(({ id, kind, speedMps, movements = [] }) =>
+      movements
+        .filter(({ direction = 's' }) => kind === 'vehicle' && direction === 's')
+        .filter(({ from }) => (speedMps ?? lanes.get(from)?.speedMps ?? 0) >= DILEMMA_ZONE.fromMps)
+        .map(({ from }) => ({ lane: from, group: id })),
+    );
+  cache.set(intersection, fast);
+  return fast;
+};
+
+/** The greens before and after a stage change that is decided for `atMs`. */
+interface Ends {
+  readonly before: GreenTimes;
+  readonly after: GreenTimes;
+  readonly atMs: number;
+}
+
+/** True if a detected vehicle would be in the dilemma zone when its green ends. */
+export const catchesVehicle = (
+  { intersection, expected }: TrafficView,
+  { before, after, atMs }: Ends,
+): boolean => {
+  // Counts tell neither a vehicle's turn, nor when it passed the sensor during the last step.
+  const isTracked = expected.sensing === 'vehicles';
+  const untilS = DILEMMA_ZONE.untilS + (isTracked ? 0 : expected.stepS);
+  return fastMovementsOf(intersection).some(({ lane, group }) => {
+    const endMs = after[group]?.findLast(({ untilMs }) => untilMs !== null)?.untilMs ?? 0;
+    const continues = openGreenOf(after, group)?.fromMs === endMs;
+    if (!openGreenOf(before, group) || endMs < atMs || continues) return false;
+    const vehicles = expected.lanes.find((one) => one.lane === lane)?.vehicles ?? [];
+    const queueS = HEADWAY_S * vehicles.filter(({ waitedS }) => waitedS > 0).length;
+    return vehicles.some(({ groups, etaS, waitedS }) => {
+      // A vehicle that has stopped, or that brakes for a queue, is slow enough to stop.
+      if (waitedS > 0 || etaS < queueS || (isTracked && !groups.includes(group))) return false;
+      const remainingS = etaS - (endMs - atMs) / 1000;
+      return remainingS >= DILEMMA_ZONE.fromS && remainingS <= untilS;
+    });
+  });
+};

@@ -1,0 +1,209 @@
+/**
+ * Sensor-based control of one intersection. Decides whether a green is extended or ends, and which
+ * stage follows. Pure helper functions for `phases.ts`.
+ *
+ * Adaptive control ignores the district's plan as long as sensors report. Following the plan while
+ * no vehicle was detected increased delay, because the next vehicle would arrive just after a stage
+ * change had started.
+ *
+ * Minimum green, amber and red clearance always apply, regardless of the sensors. Each sequence
+ * ends a few seconds ahead and is extended repeatedly, so a node or sensor failure cannot leave a
+ * signal green for long.
+ */
+
+import type { Intersection } from '../../../../protocol/district/district.ts';
+import { withRule } from '../../intersection-model/green-reasons.ts';
+import { type GreenTimes, lastGreenOf } from '../../intersection-model/green-times.ts';
+import type { Green, GreenHold } from '../../intersection-model/stage-sequence.ts';
+import { cancelWalkEndsAfter, endWalksAtMinimum } from '../../intersection-model/walks.ts';
+import {
+  advance,
+  findCycle,
+  isActuatedCoordination,
+  planFieldOf,
+} from '../actuated/actuated-coordination.ts';
+import { chooseActuatedStage, explainActuatedEnds } from '../actuated/actuation.ts';
+import { GREEN_DELAY_MS_MAX } from '../stages/clearance-hold.ts';
+import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from '../stages/splits.ts';
+import type { StartedGreen } from '../stages/stage-change.ts';
+import { explainAdaptiveEnds } from './adaptive-ends.ts';
+import { decideGreen } from './green-rules.ts';
+import {
+  canEndSoon,
+  canRecycle,
+  createUpdate,
+  type DueChange,
+  elapsedGreenMs,
+  isExtendedForTransit,
+  isOwnGroupOverdue,
+  keepWaitingLimit,
+  latenessOf,
+  timeChosenChange,
+  timeRecycle,
+  type Update,
+} from './sensor-update.ts';
+
+/** Length of each green extension, in multiples of `sequenceLeadMs`. */
+const EXTENSION_LEADS = 5;
+/**
+ * A green is extended when its remaining time drops to this multiple of `sequenceLeadMs` (the lead
+ * time for sending a lamp sequence).
+ */
+const EXTEND_WITHIN_LEADS = 3;
+/**
+ * Actuated coordination never postpones a green. Its starts also stand if another plan is adopted
+ * during the change, because they have been announced to vehicles.
+ */
+const NOT_POSTPONABLE = { postponedMs: GREEN_DELAY_MS_MAX };
+
+/** True if every sensor update decides whether the green is extended or ends. */
+export const isSensorDriven = (state: ControllerState): boolean =>
+  state.sensorMode !== undefined ||
+  (state.intersection.control === 'coordinated' && isActuatedCoordination(state));
+
+/**
+ * A decision by sensor-based control to extend or end the current green. The lamp driver must
+ * receive it before `beforeMs`.
+ */
+export interface SensorDecision {
+  readonly current: Green;
+  /** The next green, or null if the current green is extended. */
+  readonly next: Green | null;
+  readonly beforeMs: number;
+}
+
+/** The change that begins now, if any, and the rule that makes it or that holds the green. */
+interface Choice extends GreenHold {
+  readonly change: DueChange | null;
+}
+
+/**
+ * Decides whether to extend or end the current green. If no new sequence is needed yet, returns only
+ * why the green goes on.
+ */
+export const adaptGreen = (
+  state: ControllerState,
+  at: number,
+  leadMs: number,
+): SensorDecision | { readonly hold: GreenHold } | null => {
+  const update = state.current && createUpdate(state, state.current, at);
+  if (!update) return null;
+  const { current, atMs } = update;
+  const { intersection } = state;
+  const isCoordinated = state.sensorMode === undefined;
+  const { change, rule, groups } = decideChange(update);
+  const isDilemma = rule === 'dilemmaZone';
+  const planField = isCoordinated && planFieldOf(state);
+  if (!change) {
+    const hold = { rule, ...(groups && { groups }) };
+    // A green that began under a plan has planned walk ends, which no longer apply.
+    const open = { ...current, times: cancelWalkEndsAfter(intersection, current, atMs) };
+    const times = isCoordinated ? current.times : endWalksAtMinimum(intersection, open, atMs);
+    const endOf = (all: GreenTimes, group: string) => lastGreenOf(all, group)?.untilMs;
+    const hasNewWalkEnd = Object.keys(times).some(
+      (group) => endOf(times, group) !== endOf(current.times, group),
+    );
+    const isCovered = current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs;
+    if (isCovered && !hasNewWalkEnd && !isDilemma) return { hold };
+    const { plan: _, ...unplanned } = current;
+    const untilMs = Math.max(current.untilMs, at + EXTENSION_LEADS * leadMs);
+    const dilemmaMs = (current.dilemmaMs ?? 0) + update.nextAtMs - atMs;
+    const extended = {
+      ...unplanned,
+      untilMs,
+      times,
+      hold,
+      ...planField,
+      ...(isDilemma && { dilemmaMs }),
+    };
+    return { current: extended, next: null, beforeMs: current.untilMs };
+  }
+  const next = {
+    ...withFirstEnd(intersection, explainChange(update, change, rule), leadMs),
+    ...planField,
+    ...(isCoordinated && NOT_POSTPONABLE),
+  };
+  return {
+    current: { ...current, untilMs: change.beginMs },
+    next,
+    beforeMs: Math.min(current.untilMs, change.beginMs),
+  };
+};
+
+const decideChange = (update: Update): Choice => {
+  const { sensorMode } = update.state;
+  if (sensorMode === 'adaptive') return decideGreen(update);
+  const follow = sensorMode === undefined ? followPlan : followActuation;
+  const chosen = isExtendedForTransit(update)
+    ? { change: null, rule: 'transitExtension' }
+    : follow(update);
+  const change = keepWaitingLimit(update, chosen.change);
+  return change === chosen.change ? chosen : begin('waitingLimit', change);
+};
+
+/** Gives a new green a provisional end, which later sensor updates extend. */
+const withFirstEnd = (intersection: Intersection, green: StartedGreen, leadMs: number): Green => {
+  const { stage, fromMs, times } = green;
+  const greenMs = Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
+  return { stage, fromMs, times, untilMs: fromMs + greenMs, hold: { rule: 'minimumGreen' } };
+};
+
+/**
+ * Under actuated coordination, adds the changes that become due while the change to `next` is still
+ * in progress, as those of a second ring do. Returns null if there are none.
+ */
+export const advanceChange = (
+  state: ControllerState,
+  next: Green,
+  { at, leadMs }: { readonly at: number; readonly leadMs: number },
+): Green | null => {
+  const isCoordinated = isSensorDriven(state) && state.sensorMode === undefined;
+  const update = isCoordinated ? createUpdate(state, next, at) : null;
+  const change = update && followPlan(update).change;
+  if (!change || latenessOf(update, change) > 0) return null;
+  return {
+    ...withFirstEnd(state.intersection, change.next, leadMs),
+    ...planFieldOf(state),
+    ...NOT_POSTPONABLE,
+  };
+};
+
+/** Decides which change actuated coordination makes before the next sensor update, if any. */
+const followPlan = ({ state, current, atMs, nextAtMs }: Update): Choice => {
+  const cycle = findCycle(state);
+  // The next update may be late, so look slightly beyond it.
+  const untilOf = () => nextAtMs + TIMER_MARGIN_MS;
+  const { green = current, hold = { rule: 'plan' } } = cycle
+    ? advance(state, cycle, current, { atMs, untilOf })
+    : {};
+  return green === current
+    ? { change: null, ...hold }
+    : { change: { next: green, beginMs: atMs }, rule: 'plan' };
+};
+
+/** Decides which change actuated control makes now, if any. */
+const followActuation = (update: Update): Choice => {
+  if (!canEndSoon(update)) return begin('minimumGreen', null);
+  if (isOwnGroupOverdue(update)) return begin('longWait', timeRecycle(update));
+  const { stage, ...hold } = chooseActuatedStage(update.view, (id) => elapsedGreenMs(update, id));
+  if (stage) return begin(hold.rule, timeChosenChange(update, stage));
+  const change = canRecycle(update) ? timeRecycle(update) : null;
+  return change ? begin('pedestrianRecycle', change) : { change, ...hold };
+};
+
+/** A change that need not begin yet is waiting for a minimum green or a pedestrian clearance. */
+const begin = (rule: string, change: DueChange | null): Choice => ({
+  change,
+  rule: change ? rule : 'minimumGreen',
+});
+
+/** Records in the next green why it begins, and why each green before it ends. */
+const explainChange = (update: Update, { next }: DueChange, rule: string): StartedGreen => {
+  const { state, view } = update;
+  if (state.sensorMode === undefined) return withRule(next, rule);
+  const endOf =
+    state.sensorMode === 'adaptive'
+      ? explainAdaptiveEnds(view, rule)
+      : explainActuatedEnds(view, rule, (group) => elapsedGreenMs(update, group));
+  return withRule(next, rule, endOf);
+};

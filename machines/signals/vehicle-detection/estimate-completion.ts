@@ -1,0 +1,98 @@
+/**
+ * Completes the detected traffic with the vehicles that the sensors probably miss, the quality of
+ * detection, and the signs of congestion. It reports only facts: signal control decides what follows
+ * from them (`estimate-quality.ts`, `congestion-policy.ts`). Pure helper functions for `arrivals.ts`.
+ */
+import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
+import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { GreenUtilisation } from './green-utilisation.ts';
+import type { LoopUpdate } from './loop-activity.ts';
+import { pedestrianLanes } from './pedestrian-demand.ts';
+import { expectedFromNeighbours, type Neighbourhood, type Platoon } from './platoon-forecast.ts';
+import { addStorageRatios } from './queue-storage.ts';
+import { recallVehicles } from './recall.ts';
+import { type FullStreet, findBlockedGroups } from './spillback.ts';
+import {
+  addQueueMeasurements,
+  type StandingQueues,
+  updateStandingQueues,
+} from './standing-queues.ts';
+import { describeInside, type EstimatorState, type TrafficEstimate } from './traffic-estimate.ts';
+import { describeDetection, estimateUnseenDemand, type UnseenDemand } from './unseen-demand.ts';
+
+/** The state that carries over between sensor updates. */
+export interface CompletionState {
+  readonly unseen: UnseenDemand;
+  readonly standing: StandingQueues;
+}
+
+/** What one sensor update has established. */
+interface Observation extends LoopUpdate {
+  readonly at: number;
+  readonly read: SensorFrame;
+  readonly lamps: Lamps;
+  readonly expected: TrafficEstimate;
+  readonly estimator: EstimatorState;
+  readonly greenUtilisation: GreenUtilisation;
+  readonly platoons: readonly Platoon[];
+  readonly fullStreets: readonly FullStreet[];
+  /** The signal groups whose sensor has failed. */
+  readonly recalled: readonly string[];
+  /** The signal groups whose sensor an operator has forced on. */
+  readonly called: readonly string[];
+  /** The signal groups for which the upstream neighbours have announced nobody. */
+  readonly unfed: readonly string[];
+}
+
+/** Returns the estimate for the stage controller, and the state for the next sensor update. */
+export const completeEstimate = (
+  neighbourhood: Neighbourhood,
+  previous: CompletionState,
+  observation: Observation,
+): { estimate: TrafficEstimate; state: CompletionState } => {
+  const { intersection } = neighbourhood;
+  const { at, read, lamps, expected, estimator, recalled, called, unfed } = observation;
+  const coming = expectedFromNeighbours(observation.platoons, neighbourhood, {
+    expected,
+    read,
+    at,
+  });
+  const crossings = pedestrianLanes(read, estimator.groups);
+  const completed = estimateUnseenDemand(neighbourhood, previous.unseen, {
+    read,
+    lamps,
+    estimator,
+    utilisation: observation.greenUtilisation,
+    frame: observation.frame,
+    diagnosis: observation.diagnosis,
+    detected: expected.lanes,
+    recalled,
+    unfed,
+  });
+  const { unseen } = completed;
+  const standing = updateStandingQueues(previous.standing, {
+    read,
+    lamps,
+    lanes: expected.lanes,
+    tracks: estimator.lanes,
+  });
+  const lanes = [
+    ...addStorageRatios(addQueueMeasurements(completed.lanes, standing), neighbourhood),
+    ...crossings,
+    ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
+  ];
+  const spillback = findBlockedGroups(observation.fullStreets, neighbourhood, at);
+  const estimate: TrafficEstimate = {
+    ...expected,
+    lanes,
+    barred: [...new Set([...expected.barred, ...completed.barred])],
+    ...describeInside(
+      completed.inside.map((group) => [group]),
+      expected,
+    ),
+    ...(coming.length > 0 && { coming }),
+    ...(spillback.length > 0 && { spillback }),
+    ...describeDetection(unseen),
+  };
+  return { estimate, state: { unseen, standing } };
+};

@@ -1,2 +1,0 @@
-/** The entry point `greenwave/compiled`. It imports only XState, so it also runs in a browser. */
-export { compiled, interpreted } from './compiled-machine.ts';

@@ -1,0 +1,77 @@
+/**
+ * Writes the event log of all intersections of a run, and the matching detector file, in the format
+ * that `greenwave measures` reads. SUMO time has no date, so timestamps start at 1 January 2001.
+ */
+import { appendFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { compareEvents, type LogEvent } from '../../formats/event-log/log-event.ts';
+import {
+  createJournalEvents,
+  type JournalEvents,
+} from '../../formats/event-log/recording/journal-events.ts';
+import { LATE_MS_MAX } from '../../formats/event-log/recording/merge-records.ts';
+import { CSV_HEADER, formatEventsCsv } from '../../formats/event-log/writing/csv-text.ts';
+import { formatDetectorsCsv } from '../../formats/event-log/writing/detectors-text.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import { numbersOf } from '../../protocol/district/numbers.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { makeWritableFolder } from '../../runtime/files/system-errors.ts';
+
+const EPOCH_MS = Date.UTC(2001, 0, 1);
+/** Number of buffered events above which the buffer is sorted and flushed. */
+const FLUSH_THRESHOLD = 10_000;
+
+export class DriveLog {
+  readonly #file: string;
+  readonly #events: JournalEvents;
+  readonly #nodes: ReadonlyMap<string, readonly string[]>;
+  #buffer: LogEvent[] = [];
+  /** Offset that converts the nodes' virtual time to SUMO time. */
+  #offsetMs = 0;
+
+  constructor(folder: string, district: District) {
+    makeWritableFolder(folder);
+    this.#file = join(folder, 'events.csv');
+    writeFileSync(this.#file, CSV_HEADER);
+    const { intersections } = district;
+    const tables = intersections.map((one) => formatDetectorsCsv(district, one));
+    const [header = ''] = (tables[0] ?? '').split('\n');
+    const rows = tables.flatMap((table) => table.trim().split('\n').slice(1));
+    writeFileSync(join(folder, 'detectors.csv'), [header, ...rows, ''].join('\n'));
+    this.#events = createJournalEvents(district, numbersOf(district));
+    this.#nodes = new Map(intersections.map((one) => [one.id, nodesOf(one)]));
+  }
+
+  /**
+   * Aligns the nodes' virtual time with SUMO's begin time. Warm-up events get earlier timestamps.
+   */
+  begin(virtualMs: number, sumoS: number): void {
+    this.#offsetMs = EPOCH_MS + sumoS * 1000 - virtualMs;
+  }
+
+  addJournalLine(line: JournalLine): void {
+    this.#buffer.push(...this.#events.read(line));
+    if (this.#buffer.length > FLUSH_THRESHOLD) this.#flush(line.t - LATE_MS_MAX);
+  }
+
+  sense(intersection: string, frame: SensorFrame, virtualMs: number): void {
+    for (const node of this.#nodes.get(intersection) ?? []) {
+      this.#buffer.push(
+        ...this.#events.handle(node, { type: 'sensors.read', ...frame }, virtualMs),
+      );
+    }
+  }
+
+  end(): void {
+    this.#flush(Number.POSITIVE_INFINITY);
+  }
+
+  #flush(untilMs: number): void {
+    const due = this.#buffer.filter(({ at }) => at < untilMs).sort(compareEvents);
+    this.#buffer = this.#buffer.filter(({ at }) => at >= untilMs);
+    const shifted = due.map((event) => ({ ...event, at: event.at + this.#offsetMs }));
+    appendFileSync(this.#file, formatEventsCsv(shifted));
+  }
+}

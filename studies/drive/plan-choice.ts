@@ -1,0 +1,142 @@
+/**
+ * Chooses the plan of a run: the one that the user names, or else the one that is due in the hour
+ * of the scenario's counts. The demand is constant, so that plan applies to the whole run. Without
+ * either, the district keeps its schedule, and SUMO time is the time of day (`scenario-time.ts`).
+ */
+
+import { type CountedHour, formatCountedHour } from '../../formats/sumo/io/counted-hour.ts';
+import { WEEKDAYS } from '../../protocol/district/calendar.ts';
+import type { DistrictFile } from '../../protocol/district/district.ts';
+import { numbersOf } from '../../protocol/district/numbers.ts';
+import { followsPlan } from '../../protocol/district/queries.ts';
+import {
+  findScheduledPlan,
+  resolveSchedule,
+  type ScheduleSource,
+} from '../../protocol/district/schedule.ts';
+import { formatList } from '../../protocol/list-text.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { createDailyTimetable, MINUTES_PER_DAY, SCENARIO_DAY, toMinute } from './scenario-time.ts';
+
+/** How the plan of a run is selected. */
+export interface PlanChoice {
+  /** `option` is `--plan`, `counts` the hour of the counts, and `time` the scenario's own time. */
+  readonly selectedBy: 'option' | 'counts' | 'time';
+  /** The start of the hour of the counts, such as `tue 07:15`, if that selects the plan. */
+  readonly countedHour?: string;
+  /** The plan that is selected for the whole run, if any. */
+  readonly selected?: string;
+}
+
+/** The plans of a run, and how they were selected. */
+export interface PlanOutcome extends PlanChoice {
+  /**
+   * The plan at the start, and each later one. `measured` is a plan of automatic retiming, and
+   * `computed` one that the leader derived from the district, because no plan of the file applied.
+   */
+  readonly periods: readonly { readonly atS: number; readonly plan: string }[];
+}
+
+interface ChoiceOptions {
+  readonly plan: string | undefined;
+  readonly countedHour?: CountedHour | undefined;
+}
+
+export interface PlannedDistrict {
+  readonly district: DistrictFile;
+  readonly choice: PlanChoice;
+  readonly warnings: readonly string[];
+}
+
+const HOUR_MINUTES = 60;
+
+/** Throws `OperatorError` if the district has no plan of that name. */
+export const choosePlan = (
+  district: DistrictFile,
+  { plan, countedHour }: ChoiceOptions,
+): PlannedDistrict => {
+  const ids = (district.plans ?? []).map(({ id }) => id);
+  if (plan !== undefined) {
+    if (!ids.includes(plan)) {
+      const remedy = ids.length > 0 ? `choose from ${formatList(ids)}` : 'add --district FILE';
+      throw new OperatorError(`--plan: the district has no plan ${plan}; ${remedy}`);
+    }
+    const choice = { selectedBy: 'option', selected: plan } as const;
+    return { district: holdPlan(district, plan), choice, warnings: [] };
+  }
+  if (!countedHour) {
+    const days = district.plans?.some(({ hours }) => hours?.days) || hasWeeklyTimetable(district);
+    const warning = `a scenario has no date, so it runs the schedule of ${SCENARIO_DAY}; --plan selects another plan`;
+    return { district, choice: { selectedBy: 'time' }, warnings: days ? [warning] : [] };
+  }
+  const { due, changes } = findPlanOfHour(district, countedHour);
+  const hour = formatCountedHour(countedHour);
+  const warning = `the schedule changes the plan within the hour from ${hour}, but the run keeps the one that is due for most of it; --plan selects another`;
+  return {
+    district: holdPlan(district, due),
+    choice: { selectedBy: 'counts', countedHour: hour, ...(due && { selected: due }) },
+    warnings: changes ? [warning] : [],
+  };
+};
+
+/** True if a plan has an effect on some intersection. */
+export const usesPlans = ({ plans = [], intersections }: DistrictFile): boolean =>
+  plans.length > 0 &&
+  intersections.some((one) => one.control === 'coordinated' || one.nodes || one.mainStreetPriority);
+
+/**
+ * Warns of intersections whose control mode ignores the plans. A single plan that nobody asked for
+ * only repeats the timing that fixed-time and actuated intersections have themselves.
+ */
+export const findIgnoredPlans = (district: DistrictFile, named: string | undefined): string[] => {
+  const { plans = [], intersections } = district;
+  const ids = intersections.flatMap((one) => (one.nodes || followsPlan(one) ? [] : one.id));
+  const hasChoice = plans.length > 1 || named !== undefined;
+  if (usesPlans(district)) {
+    return hasChoice && ids.length > 0
+      ? [`the plan does not apply at ${formatList(ids)}, whose \`control\` is fixed or actuated`]
+      : [];
+  }
+  return hasChoice || (plans.length > 0 && ids.length < intersections.length)
+    ? ['has plans, but no intersection is `coordinated`; add --control coordinated to run them']
+    : [];
+};
+
+const hasWeeklyTimetable = ({ timetable }: DistrictFile): boolean =>
+  new Set(timetable?.week).size > 1;
+
+/** Returns the plan that is due for most of the hour. It is undefined where the default applies. */
+export const findPlanOfHour = (
+  district: ScheduleSource,
+  { weekday = SCENARIO_DAY, from }: CountedHour,
+): { due: string | undefined; changes: boolean } => {
+  const schedule = resolveSchedule(district);
+  const counts = new Map<string | undefined, number>();
+  const startMinute = toMinute(from);
+  for (let minute = startMinute; minute < startMinute + HOUR_MINUTES; minute += 1) {
+    const day = WEEKDAYS.indexOf(weekday) + Math.floor(minute / MINUTES_PER_DAY);
+    const namesOf = (k: number) => [WEEKDAYS.at(k % WEEKDAYS.length) ?? weekday];
+    const days = { today: namesOf(day), yesterday: namesOf(day - 1) };
+    const id = findScheduledPlan(schedule, minute % MINUTES_PER_DAY, days)?.id;
+    counts.set(id, (counts.get(id) ?? 0) + 1);
+  }
+  const [[due] = []] = [...counts].sort(([, a], [, b]) => b - a);
+  return { due, changes: counts.size > 1 };
+};
+
+/**
+ * Schedules one plan at all times, so that the leader does not retime it. Without `id`, only the
+ * candidates for the default plan remain. The plans keep their numbers in the event log.
+ */
+const holdPlan = (
+  { timetable: _, ...district }: DistrictFile,
+  id: string | undefined,
+): DistrictFile => {
+  if (!district.plans) return district;
+  const numbers = numbersOf(district).plans;
+  const plans = district.plans
+    .filter((plan) => (id === undefined ? !plan.hours : plan.id === id))
+    .map(({ hours: _hours, ...plan }) => ({ ...plan, number: numbers.get(plan.id) ?? 1 }));
+  const timetable = id !== undefined && createDailyTimetable([{ minute: 0, plan: id }]);
+  return { ...district, plans, ...(timetable && { timetable }) };
+};

@@ -1,0 +1,50 @@
+/** Compares a district file with the safety times that the programs of a scenario state. */
+
+import type { Warning } from '../../formats/import/imported-district.ts';
+import { sanitiseId } from '../../formats/sumo/import/ids.ts';
+import type { SignalIndex } from '../../formats/sumo/match/signal-links.ts';
+import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
+import { withCrossingMinimums } from '../../formats/sumo/programs/crossing-minimums.ts';
+import { mergePrograms } from '../../formats/sumo/programs/signal-programs.ts';
+import type { StatedCrossing } from '../../formats/sumo/programs/stated-times.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+
+/**
+ * Returns a warning for each stated minimum green or crossing that the file does not guarantee. A
+ * district from Synchro has the crossings themselves, for which the stated times only stand in.
+ */
+export const findUnkeptTimes = (
+  intersections: readonly Intersection[],
+  { programs }: SumoNetwork,
+  signals: SignalIndex,
+): Warning[] => {
+  const statedByLight = new Map(
+    mergePrograms(programs).map((one) => [one.light, withCrossingMinimums(one).stated]),
+  );
+  return intersections.flatMap((intersection) => {
+    if (signals.namesStreets(intersection)) return [];
+    const { minGreensS = [], uncovered = [] } =
+      statedByLight.get(signals.findLight(intersection) ?? '') ?? {};
+    const greens = intersection.groups.flatMap(({ id, minGreenS, movements = [] }) => {
+      const statedS = Math.max(0, ...movements.map(({ link = -1 }) => minGreensS[link] ?? 0));
+      return minGreenS < statedS
+        ? `${id} has a minimum green of ${minGreenS} s, but the scenario's safety times need ${statedS} s; raise minGreenS`
+        : [];
+    });
+    const isKept = ({ id, walkS, clearanceS }: StatedCrossing) =>
+      intersection.groups.some(
+        (group) =>
+          group.id === sanitiseId(id) &&
+          // The existing program may itself be too short, which the import reports.
+          (intersection.control === 'fixed' ||
+            (group.minGreenS >= walkS && group.amberS >= clearanceS)),
+      );
+    const crossings = uncovered
+      .filter((crossing) => !isKept(crossing))
+      .map(
+        ({ id, neededS }) =>
+          `no signal group guarantees the ${neededS} s of crossing ${id}; import the scenario again`,
+      );
+    return [...crossings, ...greens].map((message) => ({ place: intersection.id, message }));
+  });
+};

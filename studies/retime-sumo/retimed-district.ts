@@ -1,0 +1,122 @@
+/**
+ * Builds the district file of a retiming. Its signal groups and timing rules are those of the
+ * existing programs, and only its programs are new, so validating it checks the new timing against
+ * the old rules. It also has a plan with the same cycles, splits and offsets, for `coordinated`
+ * control.
+ */
+
+import { defaultDistrictName, validateImport } from '../../formats/import/import-result.ts';
+import { importNetwork } from '../../formats/sumo/import/import-network.ts';
+import { modToMs } from '../../formats/sumo/import/program-greens.ts';
+import { withRecalledCrossings } from '../../formats/sumo/programs/uncalled-crossings.ts';
+import type { SumoScenario } from '../../formats/sumo/scenario.ts';
+import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
+import { assert } from '../../protocol/assert.ts';
+import { checkPlan } from '../../protocol/district/check-intersection.ts';
+import {
+  CITY_INTERSECTIONS_MAX,
+  type DistrictFile,
+  type Intersection,
+} from '../../protocol/district/district.ts';
+import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { FiledLight } from './filed-lights.ts';
+import { isRetimed, RETIMED_ID } from './retimed-programs.ts';
+import type { Timing } from './timing.ts';
+
+/**
+ * Imports the district of the existing programs, whose intersections are in the order of the
+ * lights. The stages of a dual-ring controller depend on its splits, which `timing` may replace.
+ * The result runs on fixed times, so its greens cover the crossings on call too.
+ */
+export const importFiledDistrict = (
+  { file, roads }: Pick<SumoScenario, 'file' | 'roads'>,
+  lights: readonly FiledLight[] = [],
+  timing: Timing = [],
+): DistrictFile => {
+  const replacements = new Map(
+    lights.map((light, k) => [light.rings?.program, light.toFixedTime(timing[k] ?? light.filed)]),
+  );
+  const programs = roads.programs.map((program) =>
+    withRecalledCrossings(replacements.get(program) ?? program),
+  );
+  const imported = importNetwork(
+    { ...roads, programs },
+    {
+      name: defaultDistrictName(file),
+      isNumbered: true,
+      asFiled: true,
+      lightsMax: CITY_INTERSECTIONS_MAX,
+    },
+  );
+  return validateImport(file, imported).district;
+};
+
+/** Throws an `OperatorError` if the timing breaks a rule, so that it is never written. */
+export const buildRetimedDistrict = (
+  filed: DistrictFile,
+  lights: readonly FiledLight[],
+  timing: Timing,
+): DistrictFile => {
+  const intersections = filed.intersections.map((intersection, k): Intersection => {
+    const [light, one] = [lights[k], timing[k]];
+    assert(light !== undefined, 'every imported intersection has a traffic light');
+    if (!isRetimed(light, one)) return { ...intersection, control: 'fixed' };
+    const isWithinLimits = one.durationsS.every((durationS, phase) =>
+      light.adjustable.includes(phase)
+        ? durationS >= (light.minimumsS[phase] ?? 0)
+        : durationS === light.filed.durationsS[phase],
+    );
+    const converted = isWithinLimits
+      ? light.convert(one)
+      : { problem: 'it changes a fixed phase or goes below a minimum' };
+    if ('problem' in converted) {
+      throw new OperatorError(
+        `the timing for ${light.id} breaks a signal timing rule, so nothing was written: ${converted.problem}`,
+      );
+    }
+    return {
+      ...intersection,
+      ...(!light.rings && { intergreensS: light.rules.intergreensS ?? {} }),
+      control: 'fixed',
+      programs: [{ ...converted.program, id: RETIMED_ID }],
+    };
+  });
+  const plan = buildPlan(intersections.filter((_, k) => lights[k]?.rules.control !== 'fixed'));
+  const district = { ...filed, intersections, ...(plan && { plans: [plan] }) };
+  return validateImport('the retimed programs', { district, warnings: [] }).district;
+};
+
+/** The cycle lengths that the schema of a plan allows. */
+const PLAN_CYCLE_S = { min: 5, max: 600 };
+
+/**
+ * A plan has stages instead of a timetable, and serves each stage once. An intersection whose
+ * program it cannot express is omitted.
+ */
+const buildPlan = (intersections: readonly Intersection[]): Plan | undefined => {
+  const entries = intersections.flatMap(
+    (intersection): (IntersectionPlan & { cycleS: number })[] => {
+      const { id, programs: [program] = [] } = intersection;
+      const splits = (program?.steps ?? []).map(({ stage, splitS = 0 }) => ({ stage, splitS }));
+      const cycleS = roundToMs(sumOf(splits.map(({ splitS }) => splitS)));
+      if (!program || cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return [];
+      const entry = { id, cycleS, offsetS: modToMs(program.offsetS, cycleS), splits };
+      const problems = checkPlan({ id: RETIMED_ID, cycleS, intersections: [entry] }, [
+        intersection,
+      ]);
+      return problems.length === 0 ? [entry] : [];
+    },
+  );
+  const countUsers = ({ cycleS }: { cycleS: number }) =>
+    entries.filter((entry) => entry.cycleS === cycleS).length;
+  const [common] = entries.toSorted((a, b) => countUsers(b) - countUsers(a) || b.cycleS - a.cycleS);
+  if (!common) return undefined;
+  return {
+    id: RETIMED_ID,
+    cycleS: common.cycleS,
+    intersections: entries.map(({ cycleS, ...entry }) =>
+      cycleS === common.cycleS ? entry : { ...entry, cycleS },
+    ),
+  };
+};

@@ -1,0 +1,115 @@
+/** Finds the streets that run through several signals, and the through lanes of each direction. */
+import {
+  buildSignalGroups,
+  type PhasedGroup,
+} from '../../../formats/synchro/import/signal-groups.ts';
+import { normaliseStreet } from '../../../formats/synchro/utdf/signal-selection.ts';
+import { assert } from '../../../protocol/assert.ts';
+import type { DistrictFile } from '../../../protocol/district/district.ts';
+import {
+  type Corridor,
+  type CorridorDirection,
+  findCorridors,
+  type Stop,
+} from '../../../simulation/time-space/corridor.ts';
+import type { LaneGroup } from './lane-groups.ts';
+import type { Approach, Signal } from './network.ts';
+
+/** A stop line that through traffic passes. */
+export interface ThroughStop {
+  readonly signal: Signal;
+  readonly distanceM: number;
+  /** The time from the street's first stop line, at the speed limit. */
+  readonly travelS: number;
+  /** The signal groups that control the through traffic. */
+  readonly lamps: readonly PhasedGroup[];
+  readonly street: string | undefined;
+  readonly lanes: { readonly approach: Approach; readonly group: LaneGroup } | undefined;
+}
+
+/** One direction of an arterial. */
+export interface Route {
+  readonly way: CorridorDirection;
+  readonly stops: readonly ThroughStop[];
+}
+
+/** A street, or a section of a long one. */
+export interface Arterial {
+  readonly title: string;
+  /** The names that the street has along its length. */
+  readonly names: readonly string[];
+  /** The id and the cross street of each signal. */
+  readonly labels: ReadonlyMap<string, string>;
+  readonly corridor: Corridor;
+  readonly routes: readonly Route[];
+}
+
+type Layout = Pick<DistrictFile, 'intersections' | 'links'>;
+
+/** With more signals, the bars of a diagram overlap, and a green band rarely passes them all. */
+const SECTION_SIGNALS_MAX = 8;
+
+/** `layout` is the import of `signals`. */
+export const findArterials = (layout: Layout, signals: readonly Signal[]): Arterial[] => {
+  const byId = new Map(signals.map((signal) => [signal.controller.id, signal]));
+  return findSections(layout).map((corridor) => {
+    const routes = corridor.ways.map((way) => ({
+      way,
+      stops: way.stops.map((stop) => readStop(stop, byId.get(stop.intersection.id))),
+    }));
+    return { ...nameArterial(corridor, routes, byId), corridor, routes };
+  });
+};
+
+/** Divides each long street into sections that share their end signals. */
+const findSections = ({ intersections, links = [] }: Layout): Corridor[] =>
+  findCorridors({ intersections, links }).flatMap((corridor) => {
+    const street = corridor.stops.map(({ intersection }) => intersection);
+    const count = Math.ceil((street.length - 1) / (SECTION_SIGNALS_MAX - 1));
+    if (count === 1) return corridor;
+    const startOf = (k: number) => Math.round((k * (street.length - 1)) / count);
+    return Array.from({ length: count }, (_, k) =>
+      street.slice(startOf(k), startOf(k + 1) + 1),
+    ).flatMap((section) => findCorridors({ intersections: section, links }).slice(0, 1));
+  });
+
+const readStop = ({ groups, distanceM, travelMs }: Stop, signal?: Signal): ThroughStop => {
+  assert(signal !== undefined, 'every intersection of the district was analysed');
+  const lamps = buildSignalGroups(signal.controller).filter(({ group }) =>
+    groups.includes(group.id),
+  );
+  const movements = lamps.flatMap((one) => one.movements);
+  const approach = signal.approaches.find(({ node, heading }) =>
+    movements.some((one) => one.node === node && one.heading === heading),
+  );
+  const group = approach?.groups.find(({ column }) => column.turn === 's');
+  return {
+    signal,
+    distanceM,
+    travelS: travelMs / 1000,
+    lamps,
+    street: approach?.street,
+    lanes: approach && group && { approach, group },
+  };
+};
+
+const nameArterial = (
+  { stops }: Corridor,
+  routes: readonly Route[],
+  signals: ReadonlyMap<string, Signal>,
+) => {
+  const spellings = routes.flatMap((route) => route.stops.flatMap(({ street }) => street || []));
+  const own = new Map(spellings.map((name) => [normaliseStreet(name), name]));
+  const labels = stops.map(({ intersection: { id } }) => {
+    const cross = signals
+      .get(id)
+      ?.approaches.find(({ street }) => street && !own.has(normaliseStreet(street)));
+    return [id, `${id} ${cross?.street ?? ''}`.trim()] as const;
+  });
+  const names = own.size > 0 ? [...own.values()] : ['Street'];
+  return {
+    title: `${names.join(' / ')}, from signal ${labels[0]?.[0]} to ${labels.at(-1)?.[0]}`,
+    names,
+    labels: new Map(labels),
+  };
+};

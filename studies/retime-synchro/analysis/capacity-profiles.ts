@@ -1,0 +1,332 @@
+/**
+ * Computes the capacity of each lane group in each second of a cycle, in the form that the plan
+ * evaluation of `machines/signals/coordination` takes. An actuated phase has its average green. Permitted
+ * turns and turns on red use the gaps in the conflicting traffic once its queue has cleared.
+ */
+import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
+import type { LaneColumn } from '../../../formats/synchro/utdf/lanes.ts';
+import { defaultExitOf, HEADINGS } from '../../../formats/synchro/utdf/movements.ts';
+import { changeOf, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
+import {
+  computeGreenShare,
+  type Discharge,
+  dischargeQueue,
+} from '../../../machines/signals/coordination/lane-service.ts';
+import { mod, sumOf } from '../../../protocol/arithmetic.ts';
+import { estimateActuatedTiming, type RunningTiming, runFullSplits } from './actuated-greens.ts';
+import { isLeft, isRight, type LaneGroup, sumFlows } from './lane-groups.ts';
+import { groupsOf, isActuated, type Signal } from './network.ts';
+import { type LaneDemand, listPhaseDemands, type PhaseDemand, SNEAKERS } from './phase-demand.ts';
+import { computeFlowOnRed } from './turns-on-red.ts';
+
+export type Timing = Pick<Controller, 'cycleS' | 'offsetS' | 'phases'>;
+
+/** What a timing offers to a lane group. It does not depend on the offset. */
+export interface Service {
+  /** The capacity in each second, relative to the saturation flow. */
+  readonly capacity: Float64Array;
+  readonly capacityVph: number;
+  /** The volume-to-capacity ratio. */
+  readonly degree: number;
+  /** The ratio if its phase ran for exactly its split. It shows the reserve of an actuated phase. */
+  readonly splitDegree: number;
+  /** The effective green in each second. */
+  readonly green: Float64Array;
+  /** The vehicles that turn on red in an hour. */
+  readonly turnOnRedVph: number;
+  /** The discharge with evenly spread arrivals. */
+  readonly isolated: Discharge;
+}
+
+export type Services = ReadonlyMap<LaneGroup, Service>;
+
+export interface ServedTiming extends Timing {
+  /** The average cycle that the controller runs with this timing. */
+  readonly running: RunningTiming;
+  readonly services: Services;
+}
+
+/** The part of the lost time that falls at the start of a green. */
+const START_UP_LOSS_S = 2;
+const LEFT_TURN_GAPS = { criticalS: 4.5, followUpS: 2.5 };
+const TURN_ON_RED_GAPS = { criticalS: 6.2, followUpS: 3.3 };
+const NO_FLOWS = new Float64Array();
+const ROUNDING_S = 0.25;
+/** Keeps the ratio finite if a split is much shorter than the average green. */
+const CAPACITY_MIN_VPH = 1;
+
+/** A lane group with the traffic to which its turns yield. */
+interface Conflicts {
+  readonly group: LaneGroup;
+  /** The left turn that has a permitted green, if there is one. */
+  readonly leftTurn: LaneColumn | undefined;
+  readonly leftShare: number;
+  readonly opposing: readonly LaneGroup[];
+  /** The right turns that may turn on red. */
+  readonly rightVph: number;
+  readonly merging: readonly LaneGroup[];
+}
+
+/** Returns a function that computes the service of each lane group with traffic. */
+export const createServiceModel = (signal: Signal): ((timing: Timing) => ServedTiming) => {
+  const { controller, missingCounts } = signal;
+  const groups = groupsOf(signal).filter(({ flowVph }) => flowVph > 0);
+  const conflicts = groups.map((group) => findConflicts(group, groups));
+  // Without counts, nothing says that a phase ends early.
+  const demands =
+    isActuated(controller) && !missingCounts ? describeDemands(signal, conflicts) : undefined;
+  return ({ cycleS, offsetS, phases }) => {
+    const timing = { cycleS, offsetS, phases };
+    const running = demands ? estimateActuatedTiming(timing, demands) : runFullSplits(timing);
+    const greens = new Map(groups.map((group) => [group, computeGreen(group, running)]));
+    // The capacity that a lane group would gain, or lose, if its phases ran for their splits.
+    const reservesVph = new Map<LaneGroup, number>();
+    demands?.forEach(({ lanes }, k) => {
+      const unusedS = (phases[k]?.splitS ?? 0) - (running.phases[k]?.splitS ?? 0);
+      for (const { group, dischargeVph } of lanes)
+        reservesVph.set(
+          group,
+          (reservesVph.get(group) ?? 0) + (unusedS * dischargeVph) / running.cycleS,
+        );
+    });
+    const services = new Map(
+      conflicts.map((one) => [
+        one.group,
+        serveGroup(one, running, { greens, reserveVph: reservesVph.get(one.group) ?? 0 }),
+      ]),
+    );
+    return { cycleS, offsetS, phases, running, services };
+  };
+};
+
+/** Turns on red, and left turns that find a gap at once, need no green of their own. */
+const describeDemands = (signal: Signal, conflicts: readonly Conflicts[]): PhaseDemand[] => {
+  const { controller } = signal;
+  // Their number is that of the existing splits, so that the demand does not depend on the timing.
+  const greens = new Map(conflicts.map(({ group }) => [group, computeGreen(group, controller)]));
+  const lanes = conflicts
+    .filter(({ group }) => !group.column.isFree)
+    .map((one): LaneDemand => {
+      const { group, leftTurn, leftShare, opposing } = one;
+      const { column, flowVph, saturationVph } = group;
+      const { protectedBy, permittedBy } = column;
+      const green = greens.get(group) ?? new Float64Array();
+      const redShare = 1 - computeGreenShare(green);
+      const duringRedVph =
+        redShare > 0 ? averageOf(listFlowsOnRed(one, green, greens)) / redShare : 0;
+      const permitted = paintEffectiveGreen(permittedBy, column, controller);
+      const inGapsVph =
+        leftTurn === column && protectedBy.length > 0
+          ? Math.min(
+              flowVph * computeGreenShare(permitted),
+              saturationVph * computeGreenShare(computeLeftTurnCapacity(one, permitted, greens)),
+            )
+          : 0;
+      const opposingRatio = sumOf(opposing.map((foe) => foe.flowVph / foe.saturationVph));
+      return {
+        group,
+        protectedBy,
+        permittedBy: protectedBy.length > 0 ? permittedBy : phaseNumbersOf(group),
+        queuingVph: Math.max(0, flowVph - duringRedVph - inGapsVph),
+        permittedVph: estimatePermittedVph(one),
+        blockedShare: leftTurn ? leftShare * opposingRatio : 0,
+      };
+    });
+  return listPhaseDemands(signal, lanes);
+};
+
+const estimatePermittedVph = ({ group, leftTurn, leftShare, opposing }: Conflicts): number => {
+  const { saturationVph, effectiveLanes, pedestrianFactor } = group;
+  if (!leftTurn) return saturationVph * pedestrianFactor;
+  const gapsVph =
+    (computeGapFactor(sumFlows(opposing), LEFT_TURN_GAPS) * 3600) / LEFT_TURN_GAPS.followUpS;
+  const turnVph = Math.min(saturationVph, gapsVph * effectiveLanes);
+  return 1 / (leftShare / turnVph + (1 - leftShare) / saturationVph);
+};
+
+const findConflicts = (group: LaneGroup, groups: readonly LaneGroup[]): Conflicts => {
+  const { column: host, streams } = group;
+  const others = groups.filter(
+    ({ column }) => column.node === host.node && column.heading !== host.heading,
+  );
+  const lefts = streams.filter(({ column, flowVph }) => flowVph > 0 && isLeft(column));
+  const rights = streams.filter(({ column }) => isRight(column) && column.allowsTurnOnRed);
+  const left = isLeft(host) ? host : lefts[0]?.column;
+  const isPermitted = left && (left.permittedBy.length > 0 || left.protectedBy.length === 0);
+  const opposing = others.filter(
+    ({ column }) =>
+      column.turn === 's' &&
+      (column.to === host.from || defaultExitOf(column) === HEADINGS[host.heading]),
+  );
+  return {
+    group,
+    leftTurn: isPermitted && opposing.length > 0 && !host.isFree ? left : undefined,
+    leftShare: sumFlows(lefts) / group.flowVph,
+    opposing,
+    rightVph: sumFlows(rights),
+    merging: others.filter(({ column }) => column.to === rights[0]?.column.to),
+  };
+};
+
+/** True if no phase serves a lane group, as for a free right turn. */
+export const isUnsignalised = (group: LaneGroup, { phases }: Timing): boolean =>
+  group.column.isFree || selectPhases(phases, phaseNumbersOf(group)).length === 0;
+
+/** Lanes that only turns use may have their phases in the columns of those turns. */
+export const phaseNumbersOf = ({ column, streams }: LaneGroup): number[] => {
+  const list = ({ protectedBy, permittedBy }: LaneColumn) => [...protectedBy, ...permittedBy];
+  const own = list(column);
+  return own.length > 0 ? own : streams.flatMap((stream) => list(stream.column));
+};
+
+const computeGreen = (group: LaneGroup, timing: Timing): Float64Array =>
+  isUnsignalised(group, timing)
+    ? new Float64Array(Math.round(timing.cycleS)).fill(1)
+    : paintEffectiveGreen(phaseNumbersOf(group), group.column, timing);
+
+/** A green that continues into the next of the phases loses no time between them. */
+const paintEffectiveGreen = (
+  numbers: readonly number[],
+  { lostTimeAdjustS }: LaneColumn,
+  { phases, cycleS }: Timing,
+): Float64Array => {
+  const profile = new Float64Array(Math.round(cycleS));
+  const scale = profile.length / cycleS;
+  const own = selectPhases(phases, numbers);
+  for (const phase of own) {
+    const endS = phase.startS + phase.splitS;
+    const continues = own.some((next) =>
+      next === phase
+        ? Math.abs(phase.splitS - cycleS) < ROUNDING_S
+        : wrapToCycle(endS + ROUNDING_S - next.startS, cycleS) < next.splitS,
+    );
+    const lostS = continues ? 0 : Math.max(0, changeOf(phase) + lostTimeAdjustS);
+    const from = (phase.startS + START_UP_LOSS_S) * scale;
+    const until = (endS + START_UP_LOSS_S - lostS) * scale;
+    for (let k = Math.floor(from); k < until && from < until; k += 1) {
+      const index = k % profile.length;
+      profile[index] = Math.min(
+        1,
+        (profile[index] ?? 0) + Math.min(until, k + 1) - Math.max(from, k),
+      );
+    }
+  }
+  return profile;
+};
+
+type Greens = ReadonlyMap<LaneGroup, Float64Array>;
+
+const serveGroup = (
+  conflicts: Conflicts,
+  timing: Timing,
+  { greens, reserveVph }: { greens: Greens; reserveVph: number },
+): Service => {
+  const { group, leftTurn } = conflicts;
+  const { column, flowVph, saturationVph, pedestrianFactor } = group;
+  const green = greens.get(group) ?? new Float64Array();
+  const capacity = green.slice();
+  if (leftTurn || pedestrianFactor < 1) {
+    const arrow = paintEffectiveGreen((leftTurn ?? column).protectedBy, column, timing);
+    const permitted = green.map((share, k) => Math.max(0, share - (arrow[k] ?? 0)));
+    const usable = leftTurn
+      ? computeLeftTurnCapacity(conflicts, permitted, greens)
+      : permitted.map((share) => share * pedestrianFactor);
+    for (let k = 0; k < green.length; k += 1)
+      capacity[k] = (green[k] ?? 0) - (permitted[k] ?? 0) + (usable[k] ?? 0);
+  }
+  // Only the gaps that are used count as capacity, so the profile keeps the queue that waits for them.
+  const onRedVph = listFlowsOnRed(conflicts, green, greens);
+  for (let k = 0; k < onRedVph.length; k += 1)
+    capacity[k] = (capacity[k] ?? 0) + (onRedVph[k] ?? 0) / saturationVph;
+  const capacityVph = saturationVph * computeGreenShare(capacity);
+  return {
+    capacity,
+    capacityVph,
+    degree: flowVph / capacityVph,
+    splitDegree: flowVph / Math.max(CAPACITY_MIN_VPH, capacityVph + reserveVph),
+    green,
+    turnOnRedVph: averageOf(onRedVph),
+    isolated: dischargeQueue(capacity, flowVph / saturationVph),
+  };
+};
+
+/** Returns the share of its unopposed flow that a turn reaches across a random flow. */
+const computeGapFactor = (flowVph: number, { criticalS, followUpS }: typeof LEFT_TURN_GAPS) => {
+  const perSecond = flowVph / 3600;
+  return (
+    (perSecond * followUpS * Math.exp(-perSecond * criticalS)) /
+    (1 - Math.exp(-perSecond * followUpS))
+  );
+};
+
+/** Returns the flow that finds gaps in each second, in vehicles per hour and lane. */
+const computeGapProfile = (
+  foes: readonly LaneGroup[],
+  { criticalS, followUpS }: typeof LEFT_TURN_GAPS,
+  {
+    greens,
+    length,
+    flowOf,
+  }: { greens: Greens; length: number; flowOf: (foe: LaneGroup) => number },
+): Float64Array => {
+  const gaps = new Float64Array(length).fill(3600 / followUpS);
+  for (const foe of foes) {
+    const green = greens.get(foe) ?? new Float64Array(length);
+    const ratio = foe.flowVph / foe.saturationVph;
+    const factor = computeGapFactor(flowOf(foe), { criticalS, followUpS });
+    const { departures } = dischargeQueue(green, ratio);
+    for (let k = 0; k < length; k += 1) {
+      // Departures are relative to the mean flow, so they exceed 1 while a queue discharges.
+      const queued =
+        ratio < 1 ? Math.min(1, (Math.max(0, (departures[k] ?? 0) - 1) * ratio) / (1 - ratio)) : 1;
+      gaps[k] = (gaps[k] ?? 0) * (1 - (green[k] ?? 0) * (1 - factor * (1 - queued)));
+    }
+  }
+  return gaps;
+};
+
+const computeLeftTurnCapacity = (
+  { group, opposing, leftShare }: Conflicts,
+  permitted: Float64Array,
+  greens: Greens,
+): Float64Array => {
+  const { length } = permitted;
+  const laneVph = group.saturationVph / group.effectiveLanes;
+  const gaps = computeGapProfile(opposing, LEFT_TURN_GAPS, {
+    greens,
+    length,
+    flowOf: ({ flowVph }) => flowVph,
+  });
+  const usable = permitted.map((share, k) => share * Math.min(1, (gaps[k] ?? 0) / laneVph));
+  const last = permitted.findIndex((share, k) => share > 0 && permitted[(k + 1) % length] === 0);
+  let missingS = (SNEAKERS * 3600) / laneVph - length * computeGreenShare(usable);
+  for (let step = 0; missingS > 0 && step < length; step += 1) {
+    const k = mod(last - step, length);
+    const addedS = Math.min(missingS, (permitted[k] ?? 0) - (usable[k] ?? 0));
+    usable[k] = (usable[k] ?? 0) + addedS;
+    missingS -= addedS;
+  }
+  if (leftShare === 1) return usable;
+  // In a shared lane, each left turn takes the time of several through vehicles.
+  const equivalent = computeGreenShare(permitted) / computeGreenShare(usable);
+  return permitted.map((share) => share / (1 + leftShare * (equivalent - 1)));
+};
+
+/** Returns the flow on red in each second, or an empty profile if nobody may turn on red. */
+const listFlowsOnRed = (
+  { group, merging, rightVph }: Conflicts,
+  green: Float64Array,
+  greens: Greens,
+): Float64Array => {
+  if (rightVph === 0) return NO_FLOWS;
+  const gapsVph = computeGapProfile(merging, TURN_ON_RED_GAPS, {
+    greens,
+    length: green.length,
+    flowOf: (foe) => foe.flowVph / foe.effectiveLanes,
+  });
+  return computeFlowOnRed({ group, rightVph, green, gapsVph });
+};
+
+const averageOf = (profile: Float64Array): number =>
+  profile.reduce((sum, value) => sum + value, 0) / (profile.length || 1);

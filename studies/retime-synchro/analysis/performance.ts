@@ -1,0 +1,98 @@
+/**
+ * Computes control delay and level of service for each lane group.
+ *
+ * Source: Highway Capacity Manual 2000, chapter 16. The uniform delay comes from the arrival profile
+ * instead of a progression factor. With even arrivals and one green, it equals the manual's d1.
+ */
+import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import { RECALL, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
+import { computeIncrementalDelayS } from '../../../machines/signals/coordination/lane-service.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
+import { levelOfServiceOf } from '../../report/comparison.ts';
+import { isUnsignalised, phaseNumbersOf } from './capacity-profiles.ts';
+import { type LaneGroup, sumFlows } from './lane-groups.ts';
+import type { Approach, Signal } from './network.ts';
+import type { Traffic } from './platoons.ts';
+import { STOP_LOSS_S } from './turns-on-red.ts';
+
+export interface GroupPerformance {
+  readonly approach: Approach;
+  readonly group: LaneGroup;
+  readonly flowVph: number;
+  readonly capacityVph: number;
+  readonly volumeToCapacity: number;
+  readonly delayS: number;
+  /** The part of the delay that random arrivals and overload cause. */
+  readonly incrementalDelayS: number;
+  readonly levelOfService: string;
+  /** The share of the vehicles that stop. */
+  readonly stoppedShare: number;
+}
+
+/** The length of a queued vehicle with its gap: 25 ft. */
+export const VEHICLE_SPACING_M = 7.62;
+
+/** Returns the performance of the signalised lane groups that have traffic. */
+export const assessSignal = (signal: Signal, traffic: Traffic): GroupPerformance[] =>
+  signal.approaches.flatMap((approach) => assessApproach(approach, traffic));
+
+export const assessApproach = (approach: Approach, traffic: Traffic): GroupPerformance[] =>
+  [...(traffic.discharges.get(approach) ?? [])].flatMap(([group, { waitS, stopped }]) => {
+    const { signal } = approach;
+    const timing = traffic.timings.get(signal);
+    const service = timing?.services.get(group);
+    if (!timing || !service || isUnsignalised(group, timing)) return [];
+    const { degree, splitDegree, capacityVph, turnOnRedVph } = service;
+    const randomness =
+      computeActuationFactor(signal.controller, group, splitDegree) *
+      computeFilteringFactor(approach, traffic);
+    const incrementalS = computeIncrementalDelayS(degree, capacityVph, randomness);
+    const delayS = waitS + incrementalS + (STOP_LOSS_S * turnOnRedVph) / group.flowVph;
+    return {
+      approach,
+      group,
+      flowVph: group.flowVph,
+      capacityVph,
+      volumeToCapacity: degree,
+      delayS,
+      incrementalDelayS: incrementalS,
+      levelOfService: degree > 1 ? 'F' : levelOfServiceOf(delayS),
+      stoppedShare: Math.min(1, stopped),
+    };
+  });
+
+/** Returns the mean delay per vehicle, or 0 without traffic. */
+export const averageDelayS = (groups: readonly GroupPerformance[]): number =>
+  sumOf(groups.map(({ flowVph, delayS }) => flowVph * delayS)) / (sumFlows(groups) || 1);
+
+/** Returns the mean number of stops per vehicle, or 0 without traffic. */
+export const averageStops = (groups: readonly GroupPerformance[]): number =>
+  sumOf(groups.map(({ flowVph, stoppedShare }) => flowVph * stoppedShare)) /
+  (sumFlows(groups) || 1);
+
+/** Returns k, which is lower for a green that ends when its queue has cleared. */
+const computeActuationFactor = (
+  { control, phases, referencePhases }: Controller,
+  group: LaneGroup,
+  degree: number,
+): number => {
+  const [phase] = selectPhases(phases, phaseNumbersOf(group).slice(0, 1));
+  if (phase?.gapS === undefined || phase.recall === RECALL.maximum) return 0.5;
+  const isActuated =
+    control === 'actuated' ||
+    (control === 'coordinated' && !referencePhases.includes(phase.number));
+  if (!isActuated) return 0.5;
+  // The lower limit rises from 0.04 at a passage time of 2 s to 0.23 at 5 s.
+  const lowest = Math.min(0.5, 0.04 + 0.063 * Math.max(0, phase.gapS - 2));
+  return Math.min(0.5, lowest + (1 - 2 * lowest) * Math.max(0, degree - 0.5));
+};
+
+/** Returns I, which is lower behind a busy signal, because that signal evens out the arrivals. */
+const computeFilteringFactor = ({ feeder }: Approach, { timings }: Traffic): number => {
+  if (!feeder || feeder.signal.missingCounts) return 1;
+  const services = timings.get(feeder.signal)?.services;
+  const weighted = feeder.sources.map(
+    ({ group, flowVph }) => flowVph * (services?.get(group)?.degree ?? 0),
+  );
+  return Math.max(0.09, 1 - 0.91 * (sumOf(weighted) / sumFlows(feeder.sources)) ** 2.68);
+};

@@ -1,0 +1,109 @@
+/**
+ * Follows platoons from signal to signal, with the dispersion and the queues of the plan evaluation
+ * in `machines/signals/coordination`. Turning counts are known here, so a platoon is followed along
+ * the whole street. Profiles are in each signal's local time: shifting signals together changes
+ * nothing.
+ */
+import { dispersePlatoon } from '../../../machines/signals/coordination/delay-estimate.ts';
+import {
+  type Discharge,
+  dischargeQueue,
+} from '../../../machines/signals/coordination/lane-service.ts';
+import { findCommonCycleS } from '../../../machines/signals/coordination/own-cycle.ts';
+import type { ServedTiming } from './capacity-profiles.ts';
+import { type LaneGroup, sumFlows } from './lane-groups.ts';
+import { type Approach, runsFree, type Signal } from './network.ts';
+
+export type Discharges = ReadonlyMap<LaneGroup, Discharge>;
+
+/** The timing of some signals, and the traffic under it. */
+export interface Traffic {
+  readonly timings: Map<Signal, ServedTiming>;
+  readonly discharges: Map<Approach, Discharges>;
+}
+
+/** Some traffic joins between the signals even where the counts balance. */
+const PLATOON_SHARE_MAX = 0.9;
+/** Each round carries the platoons at least one signal further. */
+const SETTLING_ROUNDS = 3;
+
+/** The signals of `surroundings` that are not in `timings` are included, but not computed again. */
+export const computeTraffic = (
+  timings: ReadonlyMap<Signal, ServedTiming>,
+  surroundings?: Traffic,
+): Traffic => {
+  const traffic: Traffic = {
+    timings: new Map([...(surroundings?.timings ?? []), ...timings]),
+    discharges: new Map(surroundings?.discharges),
+  };
+  const approaches = [...timings.keys()].flatMap((signal) => signal.approaches);
+  for (const approach of approaches) traffic.discharges.delete(approach);
+  for (let round = 0; round < SETTLING_ROUNDS; round += 1) {
+    for (const approach of approaches.reverse())
+      traffic.discharges.set(approach, dischargeApproach(approach, traffic));
+  }
+  return traffic;
+};
+
+/** Runs the queues of an approach, given the current departures of the previous signal. */
+export const dischargeApproach = (approach: Approach, traffic: Traffic): Discharges => {
+  const arrivals = computeArrivals(approach, traffic);
+  const discharges = new Map<LaneGroup, Discharge>();
+  for (const group of approach.groups) {
+    const service = traffic.timings.get(approach.signal)?.services.get(group);
+    if (!service) continue;
+    const ratio = group.flowVph / group.saturationVph;
+    discharges.set(
+      group,
+      arrivals
+        ? dischargeQueue(repeatProfile(service.capacity, arrivals.length), ratio, arrivals)
+        : service.isolated,
+    );
+  }
+  return discharges;
+};
+
+/**
+ * Returns the arrivals in each second relative to their mean, or undefined if they are even. At a
+ * signal with a half cycle they span two cycles, because the platoon comes in only one of them.
+ */
+export const computeArrivals = (
+  { signal, feeder, groups }: Approach,
+  { timings, discharges }: Traffic,
+): Float64Array | undefined => {
+  const from = feeder && timings.get(feeder.signal);
+  const to = timings.get(signal);
+  if (!feeder || !from || !to || findCommonCycleS(from.cycleS, to.cycleS) === undefined)
+    return undefined;
+  if (
+    feeder.signal !== signal &&
+    (runsFree(signal.controller) || runsFree(feeder.signal.controller))
+  )
+    return undefined;
+  const inflowVph = sumFlows(feeder.sources);
+  const share = Math.min(PLATOON_SHARE_MAX, inflowVph / sumFlows(groups));
+  const sources = feeder.sources.flatMap(({ approach, group, flowVph }) => {
+    const discharge = discharges.get(approach)?.get(group) ?? from.services.get(group)?.isolated;
+    return discharge
+      ? { departures: discharge.departures, weight: (share * flowVph) / inflowVph }
+      : [];
+  });
+  const leaving = new Float64Array(
+    Math.max(...sources.map(({ departures }) => departures.length)),
+  ).fill(1 - share);
+  for (const { departures, weight } of sources) {
+    const profile = repeatProfile(departures, leaving.length);
+    for (let k = 0; k < leaving.length; k += 1)
+      leaving[k] = (leaving[k] ?? 0) + weight * (profile[k] ?? 0);
+  }
+  const ownS = to.running.cycleS;
+  const cycleS = Math.round(ownS) * Math.max(1, Math.round(leaving.length / ownS));
+  return dispersePlatoon(leaving, feeder.travelS, { from, to: { cycleS, offsetS: to.offsetS } });
+};
+
+export const repeatProfile = (profile: Float64Array, length: number): Float64Array => {
+  if (profile.length === length) return profile;
+  const repeated = new Float64Array(length);
+  for (let k = 0; k < length; k += 1) repeated[k] = profile[k % profile.length] ?? 0;
+  return repeated;
+};

@@ -1,0 +1,125 @@
+/**
+ * Computes the trip and the green band of those who drive along a street from end to end. The search
+ * and the report use the same figures. The search asks for them at every step, so greens are cached.
+ */
+
+import { buildTimetable } from '../../../formats/synchro/import/cycle-greens.ts';
+import { buildTimeline } from '../../../formats/synchro/import/timeline.ts';
+import type { GreenWindow } from '../../../machines/signals/coordination/bandwidth.ts';
+import { findCommonCycleS } from '../../../machines/signals/coordination/own-cycle.ts';
+import { mod, sumOf } from '../../../protocol/arithmetic.ts';
+import { assert } from '../../../protocol/assert.ts';
+import { BAND_MS_MIN } from '../../../simulation/time-space/green-band.ts';
+import type { ThroughStop } from './arterials.ts';
+import type { Timing } from './capacity-profiles.ts';
+import { runsFree } from './network.ts';
+import type { Traffic } from './platoons.ts';
+import { followThroughTrip, type ThroughTrip } from './through-trip.ts';
+
+export interface Band {
+  /** The widest green band at full splits. Undefined if a signal has no fixed cycle. */
+  readonly bandwidthS: number | undefined;
+  /** The bandwidth or, without a band, minus the time by which the greens miss each other. */
+  readonly overlapS: number;
+  /** The longest cycle of the signals. */
+  readonly cycleS: number;
+}
+
+export interface ThroughFigures extends ThroughTrip, Band {
+  /** The delay, plus the time from the first to the last signal at the speed limit. */
+  readonly travelTimeS: number;
+}
+
+/** Greens that are closer than this form one green. */
+const ROUNDING_S = 1e-3;
+
+const greens = new WeakMap<Timing['phases'], Map<ThroughStop, readonly GreenWindow[]>>();
+
+export const assessThroughTraffic = (
+  stops: readonly ThroughStop[],
+  traffic: Traffic,
+): ThroughFigures => {
+  const trip = followThroughTrip(stops, traffic);
+  return {
+    ...trip,
+    travelTimeS: trip.delayS + (stops.at(-1)?.travelS ?? 0) - (stops[0]?.travelS ?? 0),
+    ...measureBand(stops, traffic),
+  };
+};
+
+export const measureBand = (stops: readonly ThroughStop[], traffic: Traffic): Band => {
+  const isTimed = stops.every(
+    ({ signal, lamps }) => !runsFree(signal.controller) && lamps.length > 0,
+  );
+  const overlapS = isTimed ? measureOverlapS(stops, traffic) : 0;
+  const widthS = overlapS >= BAND_MS_MIN / 1000 ? overlapS : 0;
+  return {
+    bandwidthS: isTimed ? widthS : undefined,
+    overlapS,
+    cycleS: Math.max(...stops.map(({ signal }) => traffic.timings.get(signal)?.cycleS ?? 0)),
+  };
+};
+
+/** Returns the mean through flow of the signals with counts. */
+export const averageThroughFlowVph = (stops: readonly ThroughStop[]): number => {
+  const flowsVph = stops.flatMap(({ signal, lanes }) =>
+    signal.missingCounts ? [] : (lanes?.group.flowVph ?? []),
+  );
+  return sumOf(flowsVph) / (flowsVph.length || 1);
+};
+
+/** Returns the greens of the through traffic in the signal's local time, at full splits. */
+export const listThroughGreens = (stop: ThroughStop, timing: Timing): readonly GreenWindow[] => {
+  const known = greens.get(timing.phases) ?? new Map<ThroughStop, readonly GreenWindow[]>();
+  greens.set(timing.phases, known);
+  const windows = known.get(stop) ?? computeGreens(stop, timing);
+  known.set(stop, windows);
+  return windows;
+};
+
+/** Each green is extended through the greens that it runs into. */
+const computeGreens = ({ signal, lamps }: ThroughStop, timing: Timing): GreenWindow[] => {
+  const timetable = buildTimetable(buildTimeline({ ...signal.controller, ...timing }), lamps);
+  const parts = Object.values(timetable.greens).flat();
+  const extend = (fromS: number, lengthS: number): GreenWindow => {
+    if (lengthS >= timing.cycleS - ROUNDING_S) return { fromS, lengthS: Number.POSITIVE_INFINITY };
+    const addedS = Math.max(
+      ...parts.map(
+        (part) =>
+          part.untilS - part.fromS - mod(fromS + lengthS + ROUNDING_S - part.fromS, timing.cycleS),
+      ),
+    );
+    return addedS > 0 ? extend(fromS, lengthS + addedS + ROUNDING_S) : { fromS, lengthS };
+  };
+  return parts.map(({ fromS, untilS }) => extend(fromS, untilS - fromS));
+};
+
+/** The widest band begins with one of the greens, and ends with the first green that ends. */
+const measureOverlapS = (stops: readonly ThroughStop[], { timings }: Traffic): number => {
+  const signals = stops.map((stop) => {
+    const timing = timings.get(stop.signal);
+    assert(timing !== undefined, 'every signal of a street has a timing');
+    const { cycleS, offsetS } = timing;
+    return { cycleS, zeroS: offsetS - stop.travelS, windows: listThroughGreens(stop, timing) };
+  });
+  const commonS = Math.max(...signals.map(({ cycleS }) => cycleS));
+  let widestS = -commonS;
+  if (signals.some(({ cycleS }) => !findCommonCycleS(cycleS, commonS))) return widestS;
+  const measureFrom = (startS: number) => {
+    let widthS = commonS;
+    for (const { cycleS, zeroS, windows } of signals) {
+      let leftS = -commonS;
+      for (const { fromS, lengthS } of windows)
+        leftS = Math.max(leftS, lengthS - mod(startS - zeroS - fromS, cycleS));
+      widthS = Math.min(widthS, leftS);
+    }
+    return widthS;
+  };
+  for (const { cycleS, zeroS, windows } of signals) {
+    for (const { fromS } of windows) {
+      for (let laterS = ROUNDING_S; laterS < commonS; laterS += cycleS)
+        widestS = Math.max(widestS, measureFrom(zeroS + fromS + laterS));
+    }
+  }
+  return Math.round(100 * widestS) / 100;
+};

@@ -1,0 +1,95 @@
+/** Builds the time-space diagrams of each street from the timings, without any simulated vehicle. */
+
+import { buildTimetable } from '../../../formats/synchro/import/cycle-greens.ts';
+import { buildTimeline } from '../../../formats/synchro/import/timeline.ts';
+import { readUnits } from '../../../formats/synchro/utdf/streets.ts';
+import { mod } from '../../../protocol/arithmetic.ts';
+import { assert } from '../../../protocol/assert.ts';
+import { computeBands } from '../../../simulation/time-space/green-band.ts';
+import { buildShownStrip, type TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
+import type { DirectionData, TimeSpaceDiagram } from '../../diagrams/time-space-diagram.ts';
+import { listLampChanges } from '../../retime-sumo/timing-check.ts';
+import type { Route, ThroughStop } from '../analysis/arterials.ts';
+import { runsFree } from '../analysis/network.ts';
+import { computeArrivals, repeatProfile, type Traffic } from '../analysis/platoons.ts';
+import { assessThroughTraffic } from '../analysis/through-traffic.ts';
+import type { BeforeAndAfter, UtdfRetiming } from '../retime-utdf.ts';
+
+export interface StreetDiagrams extends BeforeAndAfter<TimeSpaceDiagram> {
+  readonly title: string;
+}
+
+const SPAN: TimeRange = { fromMs: 0, toMs: 360_000 };
+/** Bands that began this long before the diagram are still drawn. */
+const TRAVEL_MAX_MS = 1_200_000;
+
+export const buildStreetDiagrams = ({
+  arterials,
+  traffic,
+  tables,
+}: UtdfRetiming): StreetDiagrams[] =>
+  arterials.map(({ title, labels, corridor, routes }) => {
+    const draw = (side: Traffic) => ({
+      isImperial: readUnits(tables, () => {}).lengthM !== 1,
+      corridor,
+      span: SPAN,
+      beginS: 0,
+      planLabels: labels,
+      ways: routes.map((route) => describeDirection(route, side)),
+    });
+    return { title, before: draw(traffic.before), after: draw(traffic.after) };
+  });
+
+const timingOf = ({ signal }: ThroughStop, { timings }: Traffic) => {
+  const timing = timings.get(signal);
+  assert(timing !== undefined, 'every signal of a street has a timing');
+  return timing;
+};
+
+const describeDirection = ({ way, stops: lines }: Route, traffic: Traffic): DirectionData => {
+  const travelMs = Math.min(TRAVEL_MAX_MS, way.stops.at(-1)?.travelMs ?? 0);
+  const wide = { fromMs: SPAN.fromMs - travelMs, toMs: SPAN.toMs + travelMs };
+  const stops = lines.map((stop) => {
+    const strip = buildStrip(stop, traffic, wide);
+    return {
+      travelMs: 1000 * stop.travelS,
+      greens: strip.filter(({ lamp }) => lamp === 'green' || lamp === 'greenPermissive'),
+      shown: strip.filter(({ fromMs, toMs }) => toMs > SPAN.fromMs && fromMs < SPAN.toMs),
+      onGreen: describeArrivalsOnGreen(stop, traffic),
+    };
+  });
+  // If the cycles do not fit, greens still line up now and then, but there is no band.
+  const hasBand = (assessThroughTraffic(lines, traffic).bandwidthS ?? 0) > 0;
+  return { way, stops, lines: [], bands: hasBand ? computeBands(stops) : [] };
+};
+
+const buildStrip = (stop: ThroughStop, traffic: Traffic, span: TimeRange) => {
+  const { lamps } = stop;
+  const { controller } = stop.signal;
+  const timing = timingOf(stop, traffic);
+  if (runsFree(controller)) return [];
+  const timetable = buildTimetable(buildTimeline({ ...controller, ...timing }), lamps);
+  const cycleMs = 1000 * timing.cycleS;
+  const originMs = span.fromMs - cycleMs - mod(span.fromMs - 1000 * timing.offsetS, cycleMs);
+  const changes = listLampChanges(
+    lamps.map(({ group }) => group),
+    timetable,
+    Math.ceil((span.toMs - originMs) / cycleMs),
+  );
+  return buildShownStrip(
+    changes.map((change) => ({ ...change, atMs: originMs + change.atMs })),
+    lamps.map(({ group }) => group.id),
+    span,
+  );
+};
+
+const describeArrivalsOnGreen = (stop: ThroughStop, traffic: Traffic): string => {
+  const { signal, lanes } = stop;
+  const { services } = timingOf(stop, traffic);
+  const green = lanes && services.get(lanes.group)?.green;
+  if (!lanes || !green || signal.missingCounts) return '–';
+  const arrivals = computeArrivals(lanes.approach, traffic);
+  const profile = repeatProfile(green, (arrivals ?? green).length);
+  const onGreen = profile.reduce((sum, share, k) => sum + share * (arrivals?.[k] ?? 1), 0);
+  return `${Math.round((100 * onGreen) / profile.length)} %`;
+};

@@ -1,0 +1,297 @@
+/**
+ * Searches each system of signals, and decides whether its new timing is required or worth proposing.
+ * The search for the least delay runs first, because its result is the measure of what progression
+ * costs. A second search follows if that result loses progression, or if the user named a street.
+ * Systems that share a protected band are joined for that second search. A result that is worth
+ * proposing is repaired if it lets a lane group fall to level of service F, and is then judged again.
+ */
+import type { Controller } from '../../formats/synchro/utdf/controllers.ts';
+import type { CycleRange } from '../retime-sumo/timing.ts';
+import type { ServedTiming, Timing } from './analysis/capacity-profiles.ts';
+import { runsFree, type Signal } from './analysis/network.ts';
+import { assessSignal, averageDelayS } from './analysis/performance.ts';
+import { computeTraffic } from './analysis/platoons.ts';
+import { searchSystem } from './search/cycle-search.ts';
+import { HillClimb, type SignalSystem, shiftTiming, type Timings } from './search/hill-climb.ts';
+import {
+  countBrokenGoals,
+  listBandSignals,
+  listFavoured,
+  measureFavouredGainPercent,
+} from './search/progression.ts';
+import { compareViolations, countViolations, listUnmetLimits } from './search/requirements.ts';
+import { measureCycleS, splitsOf } from './search/rings.ts';
+import { findGuardedGroups } from './search/service-level.ts';
+import { repairServiceLevels } from './search/service-repair.ts';
+import { buildSignalTrees, type SignalTree } from './search/signal-tree.ts';
+import { SplitSearch } from './search/split-search.ts';
+import { type KeptReason, type SignalStudy, serveTiming } from './signal-study.ts';
+
+export type Decision =
+  | { readonly retimed: Controller; readonly kept?: never }
+  | { readonly retimed?: never; readonly kept: KeptReason };
+
+/** A smaller predicted gain is within the error of the method. */
+export const GAIN_MIN_PERCENT = 5;
+
+const ENDS_COORDINATION =
+  'the timing found would end the coordination with a neighbour; --break-coordination allows that';
+
+const LOSES_PROGRESSION =
+  'every timing found makes through traffic worse; --least-delay allows that';
+
+const NO_BETTER_PROGRESSION = `no timing was found that improves the progression of the named street by ${GAIN_MIN_PERCENT} %`;
+
+/** The queues of an impossible volume would outweigh the delay of all other signals. */
+export const joinsSearch = ({ signal, kept }: SignalStudy): boolean =>
+  !runsFree(signal.controller) && kept?.code !== 'impossible-volume';
+
+type Decisions = readonly (readonly [SignalStudy, Decision])[];
+
+export interface Proposal {
+  /** A decision for each signal that may change. */
+  readonly decisions: ReadonlyMap<SignalStudy, Decision>;
+  /** The timings of all signals if progression does not count. */
+  readonly leastDelay: Timings;
+}
+
+export const proposeTimings = (
+  studies: readonly SignalStudy[],
+  {
+    cycles,
+    arterials,
+    goals,
+  }: Pick<SignalSystem, 'arterials' | 'goals'> & { cycles: CycleRange | undefined },
+): Proposal => {
+  // Offsets spread from the root of a tree, so it should be a signal whose offset is given.
+  const rank = ({ kept, isMaster }: SignalStudy) => (kept ? 0 : isMaster ? 1 : 2);
+  const ordered = studies.filter(joinsSearch).sort((a, b) => rank(a) - rank(b));
+  let timings: Timings = new Map(studies.map(({ signal, existing }) => [signal, existing]));
+  let leastDelay = timings;
+  const signals = ordered.map(({ signal }) => signal);
+  const listMembers = (tree: SignalTree) => ordered.filter(({ signal }) => tree.has(signal));
+  const systems = buildSignalTrees(signals).map((tree) =>
+    buildSystem(tree, listMembers(tree), arterials),
+  );
+  const guarded = findGuardedGroups(computeTraffic(timings));
+  const decide = (system: SignalSystem, found: Timings): Decisions => {
+    const members = listMembers(system.tree);
+    const decided = decideSystem(system, members, { found, timings });
+    if (decided.every(([, { kept }]) => kept)) return decided;
+    const guarding = { ...system, guarded, surroundings: computeTraffic(timings) };
+    const repaired = repairServiceLevels(guarding, found, cycles);
+    return repaired === found
+      ? decided
+      : decideSystem(guarding, members, { found: repaired, timings });
+  };
+  // A band needs a common cycle, also where no platoon is followed from one signal to the next.
+  const decisions = buildSignalTrees(signals, listBandSignals(goals)).flatMap((tree) => {
+    const members = listMembers(tree);
+    const parts = systems.filter((part) => members.some(({ signal }) => part.tree.has(signal)));
+    const results = parts.map((part) => {
+      if (part.searches.size === 0) return { found: part.existing, decided: [] };
+      const found = searchSystem(part, cycles);
+      return { found, decided: decide(part, found) };
+    });
+    let decided: Decisions = results.flatMap((one) => one.decided);
+    if (decided.length === 0) return [];
+    leastDelay = applyDecisions(leastDelay, decided);
+    const bound: SignalSystem = {
+      tree,
+      existing: joinMaps(parts.map(({ existing }) => existing)),
+      searches: joinMaps(parts.map(({ searches }) => searches)),
+      requirements: joinMaps(parts.map(({ requirements }) => requirements)),
+      arterials,
+      goals: goals.filter(({ stops }) => stops.some(({ signal }) => tree.has(signal))),
+      surroundings: computeTraffic(timings),
+    };
+    if (favoursStreet(bound) || addsLosses(bound, timings, decided))
+      decided = decide(
+        bound,
+        searchSystem(bound, cycles, [joinMaps(results.map(({ found }) => found))]),
+      );
+    timings = applyDecisions(timings, decided);
+    return decided;
+  });
+  return { decisions: new Map(decisions), leastDelay };
+};
+
+const joinMaps = <K, V>(maps: readonly ReadonlyMap<K, V>[]): Map<K, V> =>
+  new Map(maps.flatMap((map) => [...map]));
+
+const buildSystem = (
+  tree: SignalTree,
+  members: readonly SignalStudy[],
+  arterials: SignalSystem['arterials'],
+): SignalSystem => {
+  const movable = members.filter(({ kept }) => !kept);
+  const mayOverload = movable.some((one) => listUnmetLimits(one, one.existing).length > 0);
+  const searches = new Map(
+    movable.map((one) => [one.signal, new SplitSearch(one, { mayOverload })]),
+  );
+  return {
+    tree,
+    existing: new Map(members.map(({ signal, existing }) => [signal, existing])),
+    searches,
+    requirements: listRequirements(movable, searches),
+    arterials,
+    goals: [],
+  };
+};
+
+const applyDecisions = (timings: Timings, decisions: Decisions): Timings =>
+  new Map([
+    ...timings,
+    ...decisions.flatMap(([{ signal }, { retimed }]) =>
+      retimed ? [[signal, serveTiming(signal, retimed)] as const] : [],
+    ),
+  ]);
+
+/** `timings` are those of all signals, so that the figures are those of the report. */
+const addsLosses = ({ goals }: SignalSystem, timings: Timings, decisions: Decisions): boolean => {
+  const count = (some: Timings) => countBrokenGoals(goals, computeTraffic(some));
+  return goals.length > 0 && count(applyDecisions(timings, decisions)) > count(timings);
+};
+
+/**
+ * The analysis cannot see what a new cycle costs the neighbours that were not chosen. They therefore
+ * hold the cycle, unless a chosen signal breaks a user's limit, or is over capacity and stays so with
+ * the best splits for that cycle.
+ */
+const listRequirements = (
+  movable: readonly SignalStudy[],
+  searches: SignalSystem['searches'],
+): SignalSystem['requirements'] => {
+  const isOverCapacity = ({ services }: ServedTiming) =>
+    [...services.values()].some(({ degree }) => degree > 1);
+  const needsOtherCycle = ({ signal, existing }: SignalStudy) =>
+    isOverCapacity(existing) &&
+    isOverCapacity(searches.get(signal)?.findTiming(existing.cycleS) ?? existing);
+  const mayLeave = movable.some(
+    (one) =>
+      needsOtherCycle(one) ||
+      listUnmetLimits(one, one.existing).some(({ code }) => code !== 'crossing'),
+  );
+  return new Map(
+    movable.map((one) => [
+      one.signal,
+      { ...one, partners: one.partners.filter(({ isChosen }) => isChosen || !mayLeave) },
+    ]),
+  );
+};
+
+/** `timings` are those of all signals before this decision. */
+const decideSystem = (
+  system: SignalSystem,
+  members: readonly SignalStudy[],
+  { found, timings: all }: { found: Timings; timings: Timings },
+): Decisions => {
+  const shifted = keepFirstOffset(found, members, system);
+  const decisions = members
+    .filter(({ kept }) => !kept)
+    .map((study) => [study, decideSignal(study, shifted)] as const);
+  const timings = applyDecisions(system.existing, decisions);
+  const keepAll = (kept: KeptReason): Decisions =>
+    decisions.map(([study, decision]) => [study, decision.retimed ? { kept } : decision]);
+  const violations = compareViolations(
+    countViolations(system.requirements, timings),
+    countViolations(system.requirements, system.existing),
+  );
+  if (violations < 0) return decisions;
+  if (violations > 0) return keepAll({ code: 'no-allowed-timing', message: ENDS_COORDINATION });
+  if (addsLosses(system, all, decisions))
+    return keepAll({ code: 'no-allowed-timing', message: LOSES_PROGRESSION });
+  const objection = checkDelayGain(system, members, timings);
+  if (!favoursStreet(system))
+    return objection ? keepAll({ code: 'no-clear-gain', message: objection }) : decisions;
+  const traffic = computeTraffic(timings, system.surroundings);
+  return measureFavouredGainPercent(system.goals, traffic) >= (objection ? GAIN_MIN_PERCENT : 0)
+    ? decisions
+    : keepAll({ code: 'no-clear-gain', message: NO_BETTER_PROGRESSION });
+};
+
+const favoursStreet = ({ goals }: SignalSystem): boolean => listFavoured(goals).length > 0;
+
+/** Returns why the saving in delay is not worth a change, if it is not. */
+const checkDelayGain = (
+  system: SignalSystem,
+  members: readonly SignalStudy[],
+  timings: Timings,
+): string | undefined => {
+  const counted = members.filter((one) => one.hasUsableCounts).map(({ signal }) => signal);
+  const existingS = computeDelayS(counted, system.existing);
+  const gainPercent = existingS > 0 ? 100 * (1 - computeDelayS(counted, timings) / existingS) : 0;
+  const computeCost = (some: Timings) =>
+    new HillClimb({ ...system, goals: [] }, some).settle().cost;
+  const hasGain = gainPercent >= GAIN_MIN_PERCENT;
+  if (hasGain && computeCost(timings) < computeCost(system.existing)) return undefined;
+  const effect =
+    gainPercent < 0
+      ? `adds ${(-gainPercent).toFixed(1)} % to the delay`
+      : `saves ${gainPercent.toFixed(1)} % of the delay`;
+  const objection = hasGain
+    ? 'but has more stops or longer queues'
+    : `and a change must save ${GAIN_MIN_PERCENT} %`;
+  const subject = system.goals.length > 0 ? 'that keeps the progression' : 'found';
+  const condition = system.guarded ? 'with more time for lane groups that would fall to F, ' : '';
+  return `${condition}the best timing ${subject} ${effect}, ${objection}`;
+};
+
+const computeDelayS = (signals: readonly Signal[], timings: Timings): number => {
+  const traffic = computeTraffic(timings);
+  return averageDelayS(signals.flatMap((signal) => assessSignal(signal, traffic)));
+};
+
+const toController = (
+  { signal, reference }: SignalStudy,
+  { cycleS, offsetS, phases }: Timing,
+): Controller => reference.align({ ...signal.controller, cycleS, offsetS, phases });
+
+/**
+ * If all signals change, they are shifted together so that the master, or the first, keeps its
+ * offset. A band that leads out of the system would not survive that.
+ */
+const keepFirstOffset = (
+  timings: Timings,
+  members: readonly SignalStudy[],
+  { tree, goals }: SignalSystem,
+): Timings => {
+  const [first] = members;
+  const timing = first && timings.get(first.signal);
+  const isHeld =
+    members.some(({ signal, existing }) => timings.get(signal) === existing) ||
+    goals.some(
+      ({ stops, before }) =>
+        before.bandwidthS !== undefined && stops.some(({ signal }) => !tree.has(signal)),
+    );
+  if (!timing || isHeld) return timings;
+  const byS = first.signal.controller.offsetS - toController(first, timing).offsetS;
+  return new Map([...timings].map(([signal, one]) => [signal, shiftTiming(one, byS)]));
+};
+
+const decideSignal = (study: SignalStudy, found: Timings): Decision => {
+  const { signal, existing, rules } = study;
+  const timing = found.get(signal) ?? existing;
+  const retimed = toController(study, timing);
+  const violation = rules.checkLamps(retimed);
+  if (violation)
+    return {
+      kept: {
+        code: 'no-allowed-timing',
+        message: `no timing was found that keeps its rules: ${violation}`,
+      },
+    };
+  if (timing === existing) {
+    const neededS = measureCycleS(study.rings, study.floorsS);
+    const isHeld = neededS > existing.cycleS && study.partners.length > 0;
+    const message = isHeld
+      ? `its minimum splits need a cycle of ${neededS} s, which would end the coordination with a neighbour; choose the neighbours too, or add --break-coordination`
+      : 'no splits at the chosen cycle keep its rules and minimums without overloading a lane group';
+    return { kept: { code: 'no-allowed-timing', message } };
+  }
+  const describe = (one: Timing) =>
+    `${one.offsetS} ${splitsOf(one)} ${one.phases.map(({ position }) => position)}`;
+  return describe(retimed) === describe(signal.controller)
+    ? { kept: { code: 'no-clear-gain', message: 'no better timing was found' } }
+    : { retimed };
+};

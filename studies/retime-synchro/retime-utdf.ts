@@ -1,0 +1,201 @@
+/**
+ * Retimes the chosen signals of a Synchro file without a simulation. The new timing is written into
+ * the text of the file and parsed again, and every check and figure comes from that copy.
+ */
+
+import {
+  type ImportWarning,
+  toImportWarning,
+  validateImport,
+} from '../../formats/import/import-result.ts';
+import { importTables, isUsable } from '../../formats/synchro/import/import-utdf.ts';
+import { rereadTables, type SynchroInput } from '../../formats/synchro/synchro-input.ts';
+import { writeTimings } from '../../formats/synchro/timing-writer.ts';
+import type { Warn } from '../../formats/synchro/utdf/cells.ts';
+import { type Controller, readControllers } from '../../formats/synchro/utdf/controllers.ts';
+import { checkStreets } from '../../formats/synchro/utdf/street-checks.ts';
+import { readStreets } from '../../formats/synchro/utdf/streets.ts';
+import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
+import type { DistrictFile } from '../../protocol/district/district.ts';
+import { RETIMED_ID } from '../retime-sumo/retimed-programs.ts';
+import type { RunningTiming } from './analysis/actuated-greens.ts';
+import { type Arterial, findArterials, type Route } from './analysis/arterials.ts';
+import { buildNetwork, findSignalLinks } from './analysis/network.ts';
+import { assessSignal, type GroupPerformance } from './analysis/performance.ts';
+import { computeTraffic, type Traffic } from './analysis/platoons.ts';
+import { assessQueues, type Queues } from './analysis/queues.ts';
+import { checkVolumes } from './analysis/volume-checks.ts';
+import { balanceVolumes, type VolumeLedger } from './analysis/volume-ledger.ts';
+import { findLostCoordination, type LostCoordination } from './lost-coordination.ts';
+import { findNamedRoutes, type NamedStreet } from './named-street.ts';
+import { joinsSearch, proposeTimings } from './proposal.ts';
+import { listGoals } from './search/progression.ts';
+import { prepareSignal, type SearchLimits, type SignalStudy, serveTiming } from './signal-study.ts';
+import { assertSafeTiming } from './written-check.ts';
+
+export type BeforeAndAfter<T> = Readonly<Record<'before' | 'after', T>>;
+
+export interface SignalResult extends SignalStudy {
+  readonly timing: BeforeAndAfter<Controller>;
+  /** The average cycle that the controller runs with each timing. */
+  readonly running: BeforeAndAfter<RunningTiming>;
+  /** Both lists have the same lane groups in the same order. They are empty without counts. */
+  readonly performance: BeforeAndAfter<readonly (GroupPerformance & Queues)[]>;
+}
+
+export interface UtdfRetiming {
+  readonly input: SynchroInput;
+  readonly signals: readonly SignalResult[];
+  readonly isAnalysisOnly: boolean;
+  readonly volumes: VolumeLedger;
+  readonly traffic: BeforeAndAfter<Traffic>;
+  readonly arterials: readonly Arterial[];
+  readonly progression: {
+    readonly goal: 'keep' | 'favour' | 'least-delay';
+    readonly favoured: ReadonlySet<Route>;
+    /** The traffic under the timing that the study would propose if only delay counted. */
+    readonly leastDelay: Traffic;
+  };
+  /** The file with the new timing, and its tables with the counts of the study. */
+  readonly text: string;
+  readonly tables: Tables;
+  /** The chosen signals, with the new timing as their programs and as a plan. */
+  readonly district: DistrictFile;
+  readonly lostCoordination: readonly LostCoordination[];
+  readonly warnings: readonly ImportWarning[];
+  /** What the import says about `district`. It concerns only someone who runs that file. */
+  readonly districtWarnings: readonly ImportWarning[];
+}
+
+export interface RetimingOptions extends SearchLimits {
+  /** By default, the progression of the streets that are coordinated today is kept. */
+  readonly progression?: NamedStreet | 'least-delay' | undefined;
+}
+
+/**
+ * `name` is that of the district. Throws `SynchroError` for a damaged cell, and `OperatorError` for
+ * an unknown street or an unsafe result.
+ */
+export const retimeUtdf = (
+  input: SynchroInput,
+  { name, progression, ...limits }: RetimingOptions & { readonly name: string },
+): UtdfRetiming => {
+  const { warn, warnings } = collectWarnings(input);
+  const chosen = input.controllers.filter(
+    (one) => input.ids.includes(one.id) && isUsable(one, warn),
+  );
+  if (chosen.length === 0) {
+    throw new SynchroError(
+      `none of the chosen signals can be analysed (${warnings.at(-1)?.location}: ${warnings.at(-1)?.message})`,
+    );
+  }
+  const streets = readStreets(input.tables, warn);
+  checkStreets(
+    streets,
+    chosen.flatMap(({ nodes }) => nodes),
+    warn,
+  );
+  const links = findSignalLinks(streets, input.controllers);
+  const studies = buildNetwork(chosen, { streets, links, warn }).map((signal) =>
+    prepareSignal(signal, { ...limits, tables: input.tables, ids: input.ids, links, warn }),
+  );
+  const importSignals = (from: Tables) =>
+    importTables(
+      { ...from, plans: [], plan: RETIMED_ID },
+      { name, plan: RETIMED_ID, only: input.ids },
+    );
+  const before = computeTraffic(new Map(studies.map(({ signal, existing }) => [signal, existing])));
+  const arterials = findArterials(importSignals(input.tables).district, [...before.timings.keys()]);
+  const isNamed = typeof progression === 'object';
+  const favoured = isNamed ? findNamedRoutes(arterials, progression) : new Set<Route>();
+  const goal = isNamed ? 'favour' : (progression ?? 'keep');
+  const { decisions, leastDelay } = proposeTimings(studies, {
+    cycles: limits.cycles,
+    arterials,
+    goals: goal === 'least-delay' ? [] : listGoals(arterials, { favoured, existing: before }),
+  });
+  const { text, tables, retimed } = writeAndParse(
+    input,
+    [...decisions.values()].flatMap((one) => one.retimed ?? []),
+  );
+  const timings = new Map(before.timings);
+  for (const study of studies) {
+    const written = retimed.get(study.signal.controller.id);
+    if (!written) continue;
+    assertSafeTiming(study, written);
+    timings.set(study.signal, serveTiming(study.signal, written));
+  }
+  const after = computeTraffic(timings);
+  const signals = studies.map((study): SignalResult => {
+    const { signal } = study;
+    const { controller, missingCounts } = signal;
+    const assess = (traffic: Traffic) =>
+      (missingCounts ? [] : assessSignal(signal, traffic)).map((one) => ({
+        ...one,
+        ...assessQueues(one, traffic),
+      }));
+    const performance = { before: assess(before), after: assess(after) };
+    for (const message of missingCounts ? [] : checkVolumes(signal, performance.before))
+      warn({ place: controller.id, message });
+    const timing = { before: controller, after: retimed.get(controller.id) ?? controller };
+    const running = {
+      before: study.existing.running,
+      after: (timings.get(signal) ?? study.existing).running,
+    };
+    const kept = study.kept ?? decisions.get(study)?.kept;
+    return { ...study, kept, timing, running, performance };
+  });
+  const imported = importSignals(tables);
+  const studyWarnings = [...warnings];
+  imported.warnings.forEach(warn);
+  return {
+    input,
+    signals,
+    isAnalysisOnly: limits.analyseOnly === true,
+    volumes: balanceVolumes(
+      input,
+      new Map(signals.map((one) => [one.signal, one.performance.after.map(({ group }) => group)])),
+    ),
+    traffic: { before, after },
+    arterials,
+    progression: { goal, favoured, leastDelay: computeTraffic(leastDelay) },
+    text,
+    tables,
+    district: validateImport('the new timing', imported).district,
+    lostCoordination: findLostCoordination(retimed, {
+      links,
+      streets,
+      searchedIds: studies.filter(joinsSearch).map(({ signal }) => signal.controller.id),
+    }),
+    warnings: studyWarnings,
+    districtWarnings: warnings.slice(studyWarnings.length),
+  };
+};
+
+/** Collects each warning once, and none about a signal that was not chosen. */
+const collectWarnings = ({ controllers, ids, warnings: initial }: SynchroInput) => {
+  const otherNodes = new Set(
+    controllers.flatMap(({ id, nodes }) => (ids.includes(id) ? [] : nodes)),
+  );
+  const seen = new Set<string>();
+  const warnings: ImportWarning[] = [];
+  const warn: Warn = (warning) => {
+    const key = `${warning.place} ${warning.message}`;
+    if (!seen.has(key) && !otherNodes.has(warning.place)) warnings.push(toImportWarning(warning));
+    seen.add(key);
+  };
+  initial.forEach(warn);
+  return { warn, warnings };
+};
+
+const writeAndParse = (input: SynchroInput, proposed: readonly Controller[]) => {
+  const text = writeTimings(input.text, input.tables, proposed);
+  const tables = rereadTables(input, text);
+  const ids = new Set(proposed.map(({ id }) => id));
+  const retimed = new Map(
+    readControllers(tables)
+      .filter(({ id }) => ids.has(id))
+      .map((one) => [one.id, one]),
+  );
+  return { text, tables, retimed };
+};

@@ -1,0 +1,48 @@
+/**
+ * Checks a new timing against the rules that the import derives from the existing one. Other splits
+ * can make other phases overlap, and so create a yellow trap or start a turn before a walk.
+ */
+
+import { buildTimetable } from '../../../formats/synchro/import/cycle-greens.ts';
+import { convertController } from '../../../formats/synchro/import/intersection.ts';
+import { buildSignalGroups } from '../../../formats/synchro/import/signal-groups.ts';
+import { buildTimeline, findTimelineProblem } from '../../../formats/synchro/import/timeline.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import { checkTimetable } from '../../../protocol/district/cycle-greens.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { findBrokenRule } from '../../retime-sumo/timing-check.ts';
+import type { Timing } from '../analysis/capacity-profiles.ts';
+
+/** Both methods return the first violation, if there is one. */
+export interface TimingRules {
+  /** Validates the timetable, which is quick enough for the search. */
+  check(timing: Timing): string | undefined;
+  /** Also shows the lamps of several cycles to the independent safety checker. */
+  checkLamps(timing: Timing): string | undefined;
+}
+
+export const deriveTimingRules = (existing: Controller): TimingRules => {
+  const lamps = buildSignalGroups(existing);
+  const rules: Intersection = {
+    ...convertController([existing], lamps).description,
+    position: [0, 0],
+  };
+  const toTimetable = (timing: Timing) =>
+    buildTimetable(buildTimeline({ ...existing, ...timing }), lamps);
+  const before = toTimetable(existing).greens;
+  const check = (timing: Timing) => {
+    const timetable = toTimetable(timing);
+    // A timetable omits a green that is shorter than its minimum.
+    const lost = rules.groups.find(
+      ({ id, kind }) => (kind === 'vehicle' || before[id]) && !timetable.greens[id],
+    );
+    return lost
+      ? `${lost.id} does not get its minimum green`
+      : checkTimetable(rules, timetable)[0]?.message;
+  };
+  const checkLamps = (timing: Timing) =>
+    findTimelineProblem({ ...existing, ...timing }) ??
+    check(timing) ??
+    findBrokenRule(rules, toTimetable(timing));
+  return { check, checkLamps };
+};

@@ -1,0 +1,106 @@
+/**
+ * Converts the timing of a Synchro file into programs for its SUMO network. It takes the same way as
+ * `greenwave import` and `greenwave export`, and adds right turns on red and the numbers for event
+ * logs.
+ */
+import { exportPrograms } from '../../formats/sumo/export/export-programs.ts';
+import { type FittedLight, fitDistrict } from '../../formats/sumo/match/fit-district.ts';
+import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
+import type { LogNumbers } from '../../formats/sumo/programs/log-numbers.ts';
+import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
+import { importTables } from '../../formats/synchro/import/import-utdf.ts';
+import { readActuation } from '../../formats/synchro/utdf/actuation.ts';
+import type { Warn } from '../../formats/synchro/utdf/cells.ts';
+import { readControllers } from '../../formats/synchro/utdf/controllers.ts';
+import type { LaneColumn } from '../../formats/synchro/utdf/lanes.ts';
+import { defaultExitOf, type Movement } from '../../formats/synchro/utdf/movements.ts';
+import type { Tables } from '../../formats/synchro/utdf/tables.ts';
+import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
+import { numbersOf } from '../../protocol/district/numbers.ts';
+import type { Layout } from './layout.ts';
+
+interface ProgramOptions {
+  readonly layout: Layout;
+  readonly network: SumoNetwork;
+  /** The controllers that get an actuated program if SUMO can run it. Others are fixed-time. */
+  readonly actuated: readonly string[];
+}
+
+export const buildPrograms = (
+  tables: Tables,
+  { layout, network, actuated }: ProgramOptions,
+  warn: Warn,
+): readonly SumoProgram[] => {
+  const only = [...layout.signals.values()];
+  const controllers = new Map(
+    readControllers(tables)
+      .filter(({ id }) => only.includes(id))
+      .map((controller) => [controller.id, readActuation(tables, controller)]),
+  );
+  const imported = importTables(tables, { name: 'corridor', plan: tables.plan, only });
+  const intersections = imported.district.intersections.map((intersection) =>
+    fitMovements(intersection, controllers.get(intersection.id)?.movements ?? [], layout),
+  );
+  const nema = new Map([...controllers].filter(([id]) => actuated.includes(id)));
+  const exported = exportPrograms(
+    intersections,
+    network,
+    nema.size > 0 ? nema : undefined,
+    controllers,
+  );
+  for (const warning of [...imported.warnings, ...exported.warnings]) {
+    if (controllers.has(warning.place)) warn(warning);
+  }
+  const { lights } = fitDistrict(intersections, network);
+  return exported.programs.map((program) => {
+    const fitted = lights.find(({ light }) => light.id === program.light);
+    return fitted ? { ...program, numbers: listNumbers(imported.district, fitted) } : program;
+  });
+};
+
+/** Returns the numbers that the imported district has in its own event log. */
+const listNumbers = (
+  district: DistrictFile,
+  { intersection: { id }, heads }: FittedLight,
+): LogNumbers => {
+  const groups = numbersOf(district).intersections.get(id)?.groups;
+  const device = district.intersections.find((one) => one.id === id)?.number;
+  const phases = Array.from(
+    { length: Math.max(...heads.keys()) + 1 },
+    (_, link) => groups?.get(heads.get(link)?.group ?? '') ?? 0,
+  );
+  return { ...(device !== undefined && { device }), phases };
+};
+
+/**
+ * Gives each signal group the turns of the layout that it controls. A turn without phases follows
+ * the movement whose lane it shares.
+ */
+const fitMovements = (
+  intersection: Intersection,
+  movements: readonly Movement[],
+  { turns }: Layout,
+): Intersection => {
+  const findLink = ({ node, heading, to }: LaneColumn) =>
+    movements.findIndex((one) => one.node === node && one.heading === heading && one.to === to);
+  const controlled = turns
+    .filter(({ column }) => !column.isFree && movements.some(({ node }) => node === column.node))
+    .map(({ column, from, lanes }) => {
+      const sharing = lanes.flatMap((lane) => from.lanes[lane]?.movements ?? []);
+      return { column, link: [column, ...sharing].map(findLink).find((link) => link >= 0) };
+    });
+  const groups = intersection.groups.map((group) => ({
+    ...group,
+    movements: (group.movements ?? []).flatMap((movement) =>
+      controlled
+        .filter(({ link }) => link === movement.link)
+        .map(({ column }) => ({
+          ...movement,
+          to: `${column.node}.${defaultExitOf(column)}-${column.to}`,
+          direction: column.turn,
+          ...(column.turn === 'r' && column.allowsTurnOnRed && { stopThenTurn: true }),
+        })),
+    ),
+  }));
+  return { ...intersection, groups };
+};

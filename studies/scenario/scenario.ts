@@ -1,0 +1,106 @@
+/** Builds a SUMO scenario from a Synchro file: the network, one hour of demand and the programs. */
+import { join } from 'node:path';
+import type { Warning } from '../../formats/import/imported-district.ts';
+import { formatHourInstruction } from '../../formats/sumo/io/counted-hour.ts';
+import { readSumoNetwork, type SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
+import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
+import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
+import type { PeakHour } from '../../formats/synchro/counts/peak-hour.ts';
+import { isUsable } from '../../formats/synchro/import/import-utdf.ts';
+import type { Warn } from '../../formats/synchro/utdf/cells.ts';
+import { readControllers } from '../../formats/synchro/utdf/controllers.ts';
+import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
+import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import { buildRoutes, type Route } from './demand.ts';
+import { type DetectorLink, listDetectorLinks } from './detector-links.ts';
+import { buildLayout, type Layout } from './layout.ts';
+import { buildNetwork } from './network.ts';
+import { buildPrograms } from './programs.ts';
+import { divideRoads, type EdgesOf } from './road-edges.ts';
+import { formatRouteFile, HOUR_S } from './route-file.ts';
+import { formatDocument, formatElement } from './xml-elements.ts';
+
+export interface CorridorScenario {
+  readonly layout: Layout;
+  readonly edgesOf: EdgesOf;
+  readonly networkText: string;
+  readonly network: SumoNetwork;
+  readonly routes: readonly Route[];
+  readonly programs: readonly SumoProgram[];
+  readonly warnings: readonly Warning[];
+}
+
+interface ScenarioOptions {
+  /** The controllers to include. */
+  readonly ids: readonly string[];
+  /** Runs actuated controllers as SUMO's NEMA programs instead of on fixed times. */
+  readonly nema?: boolean | undefined;
+}
+
+/** Rejects with `SynchroError` if the file lacks data, and with `SumoError` if netconvert fails. */
+export const buildScenario = async (
+  tables: Tables,
+  { ids, nema }: ScenarioOptions,
+): Promise<CorridorScenario> => {
+  const warnings: Warning[] = [];
+  const warn: Warn = (warning) => warnings.push(warning);
+  const all = readControllers(tables);
+  const selected = all.filter((one) => ids.includes(one.id) && isUsable(one, warn));
+  if (selected.length === 0) {
+    const [first] = warnings;
+    throw new SynchroError(`no signal can be simulated (${first?.place}: ${first?.message})`);
+  }
+  const layout = buildLayout(tables, { selected, all }, warn);
+  const routes = buildRoutes(layout, warn);
+  const edgesOf = divideRoads(layout);
+  const build = async (links: readonly DetectorLink[]): Promise<CorridorScenario> => {
+    const networkText = await buildNetwork(layout, edgesOf, links);
+    const network = await readSumoNetwork([networkText]);
+    const reported = [...warnings];
+    const options = { layout, network, actuated: nema ? ids : [] };
+    const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
+    return { layout, edgesOf, networkText, network, routes, programs, warnings: reported };
+  };
+  // Only the network's right of way tells which lanes need a detector link.
+  const plain = await build([]);
+  const links = listDetectorLinks(plain);
+  return links.length > 0 ? build(links) : plain;
+};
+
+const FILES = {
+  scenario: 'corridor.sumocfg',
+  network: 'corridor.net.xml',
+  routes: 'corridor.rou.xml',
+  programs: 'corridor.add.xml',
+};
+
+/** Counts of several days take the schedule of the first. */
+const formatPeakHour = ({ from, days: [day] }: PeakHour): string =>
+  formatHourInstruction({ weekday: day?.weekday?.slice(0, 3).toLowerCase(), from });
+
+/** Writes a scenario into an existing folder, and returns the paths of its files. */
+export const writeScenario = (
+  folder: string,
+  scenario: CorridorScenario & { readonly peakHour?: PeakHour | undefined },
+  durationS = HOUR_S,
+): typeof FILES => {
+  const write = (name: string, text: string) => {
+    const path = join(folder, name);
+    writeOutputFile(path, text);
+    return path;
+  };
+  const options = Object.entries({
+    'net-file': FILES.network,
+    'route-files': FILES.routes,
+    'additional-files': FILES.programs,
+    begin: 0,
+    end: durationS,
+  }).map(([name, value]) => formatElement(name, { value }));
+  const hour = scenario.peakHour ? [formatPeakHour(scenario.peakHour)] : [];
+  return {
+    network: write(FILES.network, scenario.networkText),
+    routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
+    programs: write(FILES.programs, formatProgramFile(scenario.programs)),
+    scenario: write(FILES.scenario, formatDocument('configuration', [...hour, ...options])),
+  };
+};

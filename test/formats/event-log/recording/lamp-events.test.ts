@@ -1,0 +1,79 @@
+/** Tests how lamp state changes are converted to controller event log entries. */
+import { expect, test } from 'vitest';
+import { createLampEvents } from '../../../../formats/event-log/recording/lamp-events.ts';
+import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
+import type { Group } from '../../../../protocol/district/district.ts';
+
+const group = (id: string, kind: Group['kind']): Group => ({
+  id,
+  kind,
+  minGreenS: 5,
+  maxGreenS: 30,
+  amberS: 3,
+  redClearanceS: 2,
+});
+const groups = [group('NS', 'vehicle'), group('walk', 'pedestrian')];
+const numbers = {
+  groups: new Map([
+    ['NS', 2],
+    ['walk', 4],
+  ]),
+};
+
+/**
+ * Returns the log events for a sequence of lamp states, as `time code:parameter` with times in
+ * seconds.
+ */
+const eventsOf = (changes: readonly (readonly [number, Lamps])[], endS: number): string[] => {
+  const log = createLampEvents({ groups }, numbers);
+  const events = changes.flatMap(([atS, lamps]) => log.update(atS * 1000, lamps));
+  return [...events, ...log.collectDue(endS * 1000)].map(
+    ({ at, code, parameter }) => `${at / 1000} ${code}:${parameter}`,
+  );
+};
+
+test('a vehicle phase logs green, yellow and a red clearance of the configured length', () => {
+  const shown: [number, Lamps][] = [
+    [0, { NS: 'red', walk: 'red' }],
+    [10, { NS: 'green', walk: 'red' }],
+    [15, { NS: 'greenPermissive', walk: 'red' }],
+    [20, { NS: 'amber', walk: 'red' }],
+    [23, { NS: 'red', walk: 'red' }],
+  ];
+  const all = ['0 173:2', '10 0:2', '10 1:2', '20 7:2', '20 8:2', '23 9:2', '23 10:2'];
+  expect(eventsOf(shown, 24.9)).toEqual(all);
+  expect(eventsOf(shown, 30)).toEqual([...all, '25 11:2', '25 12:2']);
+});
+
+test('a pedestrian phase logs walk, pedestrian clearance and steady don’t walk', () => {
+  const shown: [number, Lamps][] = [
+    [0, { NS: 'red', walk: 'red' }],
+    [10, { NS: 'red', walk: 'green' }],
+    [17, { NS: 'red', walk: 'amber' }],
+    [22, { NS: 'red', walk: 'red' }],
+  ];
+  expect(eventsOf(shown, 60)).toEqual(['0 173:2', '10 21:4', '17 22:4', '22 23:4']);
+});
+
+test('flashing is logged once, and terminates a green only once', () => {
+  const shown: [number, Lamps][] = [
+    [0, { NS: 'red', walk: 'red' }],
+    [1, { NS: 'green', walk: 'red' }],
+    [2, { NS: 'flashingRed', walk: 'flashingRed' }],
+    [3, { NS: 'flashingRed', walk: 'dark' }],
+    [4, { NS: 'red', walk: 'red' }],
+  ];
+  expect(eventsOf(shown, 60)).toEqual(['0 173:2', '1 0:2', '1 1:2', '2 173:1', '2 7:2', '4 173:2']);
+});
+
+test('a log that starts during a green has no start event for that green', () => {
+  expect(eventsOf([[5, { NS: 'green', walk: 'green' }]], 60)).toEqual(['5 173:2']);
+});
+
+test('dark signals are logged as flash, and their amber as a yellow without a green', () => {
+  const shown: [number, Lamps][] = [
+    [0, { NS: 'dark', walk: 'dark' }],
+    [10, { NS: 'amber', walk: 'red' }],
+  ];
+  expect(eventsOf(shown, 11)).toEqual(['0 173:1', '10 173:2', `10 8:${numbers.groups.get('NS')}`]);
+});

@@ -1,0 +1,111 @@
+/** How a node learns the age of a call. `test/simulation/orders` has the runs of whole districts. */
+import { describe, expect, test } from 'vitest';
+import type { Log } from '../../../../machines/cluster/consensus/log.ts';
+import {
+  findRenewal,
+  recordReceiptTimes,
+  type TimedLog,
+} from '../../../../machines/district/orders/call-entries.ts';
+import {
+  advanceAsFollower,
+  type CallsView,
+} from '../../../../machines/district/orders/call-steps.ts';
+import {
+  applyReport,
+  type CountedCall,
+} from '../../../../machines/district/orders/counted-calls.ts';
+import type { Command } from '../../../../protocol/cluster/log-commands.ts';
+
+const command = {
+  kind: 'preempt.call',
+  id: 'fire',
+  intersection: 'x',
+  group: 'p',
+  forS: 30,
+} as const;
+const header = { from: 'n1', group: 'g', incarnation: 1, bytes: 100, at: 1_000 };
+const logOf = (...commands: Command[]): Log => ({
+  offset: 4,
+  offsetTerm: 2,
+  entries: commands.map((one) => ({ term: 2, command: one })),
+});
+const unknown: CountedCall = {
+  command,
+  index: 5,
+  waitsSince: 0,
+  countdown: null,
+  status: 'unconfirmed',
+};
+
+test.each([
+  ['is new', { term: 2, commit: 4, had: logOf() }, true],
+  ['is already committed', { term: 2, commit: 5, had: logOf() }, false],
+  ['stems from an earlier term', { term: 3, commit: 4, had: logOf() }, false],
+  ['was in its stored log', { term: 2, commit: 4, had: logOf(command) }, false],
+])(
+  'a follower that receives a call which %s (%j) knows its age: %s',
+  (_, { had, ...rest }, isKnown) => {
+    const log = logOf(command);
+    const prepare = {
+      type: 'replica.prepare',
+      prevIndex: 4,
+      prevTerm: 2,
+      ...rest,
+      ...header,
+    } as const;
+    const next = recordReceiptTimes<TimedLog>(
+      { log: had },
+      { log },
+      { ...prepare, entries: [...log.entries] },
+    );
+    expect(next.appendTimes).toEqual(isKnown ? [{ index: 5, term: 2, at: 1_000 }] : undefined);
+  },
+);
+
+test.each([
+  ['the call itself', 5, [command], 0],
+  ['another call', 5, [command, { ...command, id: 'other' }], 0],
+  ['a renewal', 5, [command, command], 1],
+  ['entries that were compacted', 3, [], 1],
+])('an expiry that follows %s (index %i)', (_, unlessRenewedAfter, commands, problems) => {
+  const clear = { kind: 'preempt.clear', id: 'fire', unlessRenewedAfter } as const;
+  expect(findRenewal(logOf(...commands), clear)).toHaveLength(problems);
+});
+
+test.each([
+  ['the same entry', { index: 5, commit: 5 }, 9_000],
+  ['a snapshot that the node has reached', { index: 7, commit: 9 }, 9_000],
+  ['a renewal that the node lacks', { index: 8, commit: 9 }, undefined],
+  ['the call that was renewed', { index: 2, commit: 4 }, undefined],
+])('a report about %s %j sets the end to %s', (_, { index, commit }, endsAt) => {
+  const calls = [{ kind: 'preemption' as const, id: 'fire', index, leftMs: 8_000 }];
+  const tell = { type: 'calls.tell' as const, sentMs: 990, commit, calls, ...header };
+  const [call] = applyReport([unknown], tell, { commit: 7, isFromLeader: true });
+  expect(call?.countdown?.endsAt).toBe(endsAt);
+});
+
+describe('under a leader of an earlier release, a node', () => {
+  const view: CallsView = {
+    id: 'n2',
+    intersection: 'x',
+    calls: [unknown],
+    commit: 5,
+    leader: 'n1',
+    isVoter: true,
+    counters: ['n2', 'n3'],
+    askedAt: null,
+  };
+
+  test('asks nobody, and serves a call from its receipt', () => {
+    expect(advanceAsFollower(view, 0).emits).toEqual([
+      { type: 'calls.started', command, ageMs: 0, fromMs: 0 },
+      { type: 'clock.wake', id: 'calls:look', atMs: 30_000 },
+    ]);
+  });
+
+  test('clears the call itself', () => {
+    const { next } = advanceAsFollower(view, 0);
+    const [request] = advanceAsFollower({ ...view, ...next }, 30_000).emits;
+    expect(request).toMatchObject({ command: { kind: 'preempt.clear', id: 'fire' } });
+  });
+});

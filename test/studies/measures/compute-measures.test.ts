@@ -1,0 +1,27 @@
+/** `computeMeasures` validates its options, and reports skipped measures through its callback. */
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { computeMeasures, type MeasureOptions, OperatorError } from '../../../library/event-log.ts';
+import { ROOT } from '../../source-text.ts';
+
+const log = join(ROOT, 'examples/event-log/main-street.csv');
+
+test.each<[MeasureOptions, string]>([
+  [{ binMinutes: 7 }, 'binMinutes must be one of 5, 10, 15, 20, 30, 60, but is 7'],
+  [JSON.parse('{"measures":["speed"]}'), 'each measure must be one of has_data, actuations,'],
+  [{ detectorFile: 'missing.csv' }, 'missing.csv does not exist'],
+])('the options %o are rejected: %s', async (options, message) => {
+  const result = computeMeasures([log], options);
+  await expect(result).rejects.toThrow(OperatorError);
+  await expect(result).rejects.toThrow(message);
+});
+
+test('a measure that needs a detector file is skipped with a warning if there is none', async () => {
+  const warnings: string[] = [];
+  const { measures } = await computeMeasures([log], {
+    measures: ['terminations', 'arrival_on_green', 'terminations'],
+    onWarning: (message) => warnings.push(message),
+  });
+  expect(measures.map(({ name }) => name)).toEqual(['terminations']);
+  expect(warnings).toEqual([expect.stringContaining('arrival_on_green')]);
+});

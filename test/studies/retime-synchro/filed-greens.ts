@@ -1,0 +1,28 @@
+/** Compares the estimated greens of a file with its `ActGreen`, which is removed from the input. */
+import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readStreets } from '../../../formats/synchro/utdf/streets.ts';
+import { readTables } from '../../../formats/synchro/utdf/tables.ts';
+import { buildNetwork } from '../../../studies/retime-synchro/analysis/network.ts';
+import { serveTiming } from '../../../studies/retime-synchro/signal-study.ts';
+
+/** Lists the phases of the signals with counts. */
+export const compareGreens = (text: string) => {
+  const [filed, tables] = [readTables(text), readTables(text.replace(/^ActGreen,.*$/gm, ''))];
+  const warn = () => {};
+  return buildNetwork(readControllers(tables), {
+    streets: readStreets(tables, warn),
+    links: [],
+    warn,
+  })
+    .filter(({ missingCounts }) => !missingCounts)
+    .flatMap((signal) => {
+      const { id, control } = signal.controller;
+      const row = filed.phases.get(id)?.get('actgreen');
+      return serveTiming(signal, signal.controller).running.phases.flatMap(
+        ({ number, meanGreenS }) => {
+          const filedS = filed.number(row?.get(`d${number}`));
+          return filedS === undefined ? [] : { id, control, number, meanGreenS, filedS };
+        },
+      );
+    });
+};
