@@ -7,8 +7,8 @@ import { ROOT } from '../source-text.ts';
 
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 const page = read('docs/design/architecture.md');
-const guides = ['integrations', 'runtime', 'studies', 'visualizer'].map((folder) =>
-  read(`${folder}/README.md`),
+const guides = ['formats', 'gateways', 'runtime', 'simulation', 'studies', 'visualizer'].map(
+  (folder) => read(`${folder}/README.md`),
 );
 const codeIn = (text: string): string[] =>
   [...text.matchAll(/`([^`\n]+)`/g)].map(([, code = '']) => code);

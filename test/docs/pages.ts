@@ -1,6 +1,7 @@
 /** Lists the pages of the manual, and reads their links and anchors. Paths start at the repository. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
+import { LAYERS } from '../layers.ts';
 import { ROOT } from '../source-text.ts';
 
 /** Returns the files in a folder and its subfolders. */
@@ -13,19 +14,12 @@ export const manualPages = listFiles('docs').filter((file) => file.endsWith('.md
 
 /** The guides beside the source. The npm package does not contain them. */
 export const sourceGuides = [
-  'actors/README.md',
-  'cabinet/README.md',
-  'integrations/README.md',
-  'integrations/ntcip/virtual-controller/README.md',
-  'integrations/rsmp/README.md',
-  'machines/alarms/README.md',
-  'protocol/README.md',
-  'runtime/README.md',
-  'studies/README.md',
+  ...Object.keys(LAYERS).map((folder) => `${folder}/README.md`),
+  'gateways/ntcip/virtual-controller/README.md',
+  'gateways/rsmp/README.md',
+  'machines/district/alarms/README.md',
   'test/README.md',
   'test/mutcd-index.md',
-  'tools/README.md',
-  'visualizer/README.md',
 ];
 
 const readProse = (page: string): string =>
