@@ -1,7 +1,6 @@
 /** Retimes a street of a Synchro file, and lets SUMO judge the result in each direction. */
 
 import type { SynchroInput } from '../../formats/synchro/synchro-input.ts';
-import { estimateChangePercent } from '../../studies/comparison/statistics.ts';
 import type { EndToEnd } from '../../studies/drive/summary/output-figures.ts';
 import {
   summariseUtdfRetiming,
@@ -52,11 +51,5 @@ const selectTrips = (bySeed: readonly EndToEnd[] = [], start: Start) =>
 
 export const listValues = (side: Verification['before'], start: Start, figure: Figure) =>
   selectTrips(side.endToEndBySeed, start).map((trips) => trips[figure]);
-
-export const estimateChange = (
-  { verification: { before, after } }: Judgement,
-  start: Start,
-  figure: Figure,
-) => estimateChangePercent(listValues(before, start, figure), listValues(after, start, figure));
 
 export const isKept = ({ summary }: Judgement) => summary.outcome === 'nothing-better';

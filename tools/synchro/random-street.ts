@@ -5,9 +5,7 @@
 import { mod, sumOf } from '../../protocol/arithmetic.ts';
 import { createRandom, type Random } from '../../simulation/district/random.ts';
 
-/** The streets that judge the retiming. They were fixed before any run: develop on other seeds. */
-export const JUDGED_SEEDS = Array.from({ length: 20 }, (_, k) => 1000 + k);
-/** Those with two or three signals on which the search is compared with single cycles. */
+/** Streets with two or three signals on which the search is compared with single cycles. */
 export const SEARCH_SEEDS = [1000, 1001, 1004, 1005, 1008, 1013];
 
 const FEET_PER_S_PER_MPH = 5280 / 3600;
