@@ -3,8 +3,8 @@
  * are added after the signal times have been derived, so that those stay the times of the file.
  */
 import { roundToMs } from '../../protocol/arithmetic.ts';
-import { checkTimetable } from '../../protocol/district/cycle-greens.ts';
-import type { Intersection, Stage, Timetable } from '../../protocol/district/district.ts';
+import { checkCycleGreens } from '../../protocol/district/cycle-greens.ts';
+import type { CycleGreens, Intersection, Stage } from '../../protocol/district/district.ts';
 import {
   findNearSidePairs,
   findUnstatedNearSidePairs,
@@ -33,12 +33,12 @@ type Rules = Relations & Required<Pick<Intersection, 'intergreensS' | 'opposing'
  */
 export const addNearSidePairs = (
   layout: TurnLayout & Rules,
-  timetables: readonly Timetable[],
+  timetables: readonly CycleGreens[],
 ): Rules => {
   const { groups } = layout;
   const countProblems = (rules: Rules, id: string) =>
     timetables
-      .flatMap((timetable) => checkTimetable({ ...rules, groups, opposing: [] }, timetable))
+      .flatMap((timetable) => checkCycleGreens({ ...rules, groups, opposing: [] }, timetable))
       .filter(({ path }) => path.at(-1) === id).length;
   const addPair = (rules: Rules, [turn, other]: GroupPair): Rules => {
     const opposing: Pair[] = [...rules.opposing, [turn, other]];

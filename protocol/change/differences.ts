@@ -131,7 +131,7 @@ export const listDifferences = (before: Intersection, after: Intersection): Diff
     ...compareConflicts(before, after),
     ...compareIntergreens(before, after),
     ...compareYellowTraps(before, after),
-    ...compareTimetableAmbers(before, after),
+    ...compareCycleAmbers(before, after),
     ...compareFields(INTERSECTION_FIELDS, { before, after, prefix: '' }),
   ];
   return differences.length > 0
@@ -263,16 +263,16 @@ const compareYellowTraps = (before: Intersection, after: Intersection): Differen
 };
 
 /** Returns the ambers that the timetables state for a signal group, longest first. */
-const listTimetableAmbersS = ({ programs = [] }: Intersection, group: string): number[] =>
+const listCycleAmbersS = ({ programs = [] }: Intersection, group: string): number[] =>
   programs
     .flatMap(({ timetable }) => Object.entries(timetable?.greens ?? {}))
     .flatMap(([id, greens]) => (id === group ? greens.flatMap(({ amberS }) => amberS ?? []) : []))
     .sort((a, b) => b - a);
 
-const compareTimetableAmbers = (before: Intersection, after: Intersection): Difference[] =>
+const compareCycleAmbers = (before: Intersection, after: Intersection): Difference[] =>
   after.groups.flatMap(({ id, amberS }): Difference[] => {
-    const next = listTimetableAmbersS(after, id);
-    const isShortened = listTimetableAmbersS(before, id).some(
+    const next = listCycleAmbersS(after, id);
+    const isShortened = listCycleAmbersS(before, id).some(
       (fromS, k) => Math.max(amberS, next[k] ?? 0) < fromS,
     );
     const text = `an amber of ${id} in a timetable is shortened`;

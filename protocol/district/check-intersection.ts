@@ -6,7 +6,7 @@
 import type { Problem } from '../assert.ts';
 import { checkFlash } from './check-flash.ts';
 import { checkSignalRules } from './check-signal-rules.ts';
-import { checkTimetable } from './cycle-greens.ts';
+import { checkCycleGreens } from './cycle-greens.ts';
 import type { Group, Intersection, NumberedIntersection, Stage } from './district.ts';
 import type { IntersectionPlan, Plan } from './plan.ts';
 import { computeLeadS, describeShortWindow, findShortWindows } from './plan-windows.ts';
@@ -229,7 +229,7 @@ export const checkIntersection = (intersection: NumberedIntersection): Problem[]
   intersection.programs?.forEach(({ steps, timetable }, p) => {
     // Only the first fixed-time program of an intersection is ever run.
     if (timetable && p === 0) {
-      for (const { path, message } of checkTimetable(intersection, timetable)) {
+      for (const { path, message } of checkCycleGreens(intersection, timetable)) {
         report(['programs', p, 'timetable', ...path], message);
       }
     }

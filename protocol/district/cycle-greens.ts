@@ -1,18 +1,19 @@
 /**
- * The timetable of a fixed-time program: the green times of each signal group within a cycle.
+ * The *cycle greens* of a fixed-time program: the green times of each signal group within a cycle.
+ * The district file calls them `timetable`, which elsewhere means the plans of a week.
  * Traffic engineers design signals in this form, and it can express timings that stages cannot: an
  * approach whose green ends early, an all-red interval, or a vehicle green that outlasts the
  * parallel pedestrian green.
  *
- * A timetable that would shorten a minimum time or an intergreen, show conflicting greens, or break
- * a stated yellow trap rule or leading interval is rejected when the file is read. Otherwise the
+ * Cycle greens that would shorten a minimum time or an intergreen, show conflicting greens, or break
+ * a stated yellow trap rule or leading interval are rejected when the file is read. Otherwise the
  * error would surface only at run time, when the lamp driver rejects the sequence.
  */
 
 import { mod } from '../arithmetic.ts';
 import type { Problem } from '../assert.ts';
-import type { Group, Intersection, Timetable } from './district.ts';
-import { findTimetableTraps, type GroupPair, hasPair, statedIntergreenS } from './signal-rules.ts';
+import type { CycleGreens, Group, Intersection } from './district.ts';
+import { findCycleGreenTraps, type GroupPair, hasPair, statedIntergreenS } from './signal-rules.ts';
 
 /** Minimum red between an amber and the next green of the same signal group, in seconds. */
 export const RED_S_MIN = 0.25;
@@ -46,7 +47,7 @@ export interface GreenRun {
 
 /** Returns the uninterrupted greens of a signal group, sorted by start time. */
 export const computeGreenRuns = (
-  { cycleS, greens }: Timetable,
+  { cycleS, greens }: CycleGreens,
   { id, amberS, permissiveAmberS = 0, redAmberS = 0, minRedS = RED_S_MIN }: Group,
 ): GreenRun[] => {
   const rows = [...(greens[id] ?? [])].sort((a, b) => a.fromS - b.fromS);
@@ -93,9 +94,9 @@ type ConflictDescription = Pick<
  * Validates a fixed-time timetable against the minimum signal times and the conflict table. Returns
  * all violations, or an empty list if the timetable is valid.
  */
-export const checkTimetable = (
+export const checkCycleGreens = (
   intersection: ConflictDescription,
-  timetable: Timetable,
+  timetable: CycleGreens,
 ): Problem[] => {
   const { groups, conflicts, yields } = intersection;
   const problems: Problem[] = [];
@@ -133,7 +134,7 @@ export const checkTimetable = (
   }
   const { opposing = [], yellowTraps = [] } = intersection;
   const enforced = opposing.filter(([turn, oncoming]) => !hasPair(yellowTraps, turn, oncoming));
-  for (const [turn, oncoming] of findTimetableTraps(enforced, timetable)) {
+  for (const [turn, oncoming] of findCycleGreenTraps(enforced, timetable)) {
     report(
       turn,
       `ends its permissive green while ${oncoming} stays green (yellow trap); end both together, or list the pair in yellowTraps`,
@@ -156,7 +157,7 @@ export const checkTimetable = (
  */
 export const findLateWalks = (
   { groups, yields }: Pick<Intersection, 'groups' | 'yields'>,
-  timetable: Timetable,
+  timetable: CycleGreens,
 ): GroupPair[] =>
   yields.filter((pair) => {
     const [turn, crossing] = pair.map((id) => groups.find((group) => group.id === id));

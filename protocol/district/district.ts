@@ -341,7 +341,7 @@ export const greenSchema = Type.Object(
   { additionalProperties: false, title: 'Green' },
 );
 
-export const timetableSchema = Type.Object(
+export const cycleGreensSchema = Type.Object(
   {
     cycleS: Type.Number({
       exclusiveMinimum: 0,
@@ -361,7 +361,7 @@ export const timetableSchema = Type.Object(
   },
 );
 /** The green times of each signal group within a cycle, in seconds. */
-export type Timetable = Static<typeof timetableSchema>;
+export type CycleGreens = Static<typeof cycleGreensSchema>;
 
 export const programSchema = Type.Object(
   {
@@ -386,7 +386,7 @@ export const programSchema = Type.Object(
         description: 'The stages in the order in which they run.',
       },
     ),
-    timetable: Type.Optional(timetableSchema),
+    timetable: Type.Optional(cycleGreensSchema),
     actuated: Type.Optional(
       Type.Boolean({
         description:

@@ -15,7 +15,7 @@ import type { Group, Intersection } from './district.ts';
 import { greenGroupsOf, isShared, streetOf } from './queries.ts';
 import {
   acceptedTrapsOf,
-  findTimetableTraps,
+  findCycleGreenTraps,
   type GroupPair,
   hasPair,
   opposingPairsOf,
@@ -143,7 +143,7 @@ const findSequenceObstacle = (intersection: Intersection, turn: string, through:
     const canTrap =
       beside.some(({ lit }) => lit.includes(through) && !lit.includes(turn)) &&
       beside.some(({ lit }) => !lit.includes(through));
-    return canTrap || (asTurn && findTimetableTraps([[through, oncoming]], asTurn).length > 0);
+    return canTrap || (asTurn && findCycleGreenTraps([[through, oncoming]], asTurn).length > 0);
   });
   return trapped && `${through} can end while ${trapped[1]} stays green (yellow trap)`;
 };

@@ -5,7 +5,7 @@
  * File validation and the controllers use these functions. The lamp driver and the checks of stated
  * rules do not, because they must not share code with what they check.
  */
-import type { Group, Intersection, Stage, Timetable } from './district.ts';
+import type { CycleGreens, Group, Intersection, Stage } from './district.ts';
 import { greenGroupsOf, streetOf } from './queries.ts';
 
 export const DEFAULT_MIN_RED_S = 1;
@@ -126,7 +126,10 @@ export const findStageTraps = (pairs: readonly GroupPair[], stages: readonly Sta
 const ROUNDING_S = 0.002;
 
 /** Returns the pairs for which a timetable contains a yellow trap. */
-export const findTimetableTraps = (pairs: readonly GroupPair[], { cycleS, greens }: Timetable) => {
+export const findCycleGreenTraps = (
+  pairs: readonly GroupPair[],
+  { cycleS, greens }: CycleGreens,
+) => {
   const isGreenAt = (group: string, atS: number) =>
     greens[group]?.some(
       ({ fromS, untilS }) => (((atS - fromS) % cycleS) + cycleS) % cycleS < untilS - fromS,
@@ -149,7 +152,7 @@ export const acceptedTrapsOf = (intersection: Intersection): readonly GroupPair[
   const timetable = intersection.programs?.[0]?.timetable;
   const filed = [
     ...findStageTraps(pairs, intersection.stages),
-    ...(timetable ? findTimetableTraps(pairs, timetable) : []),
+    ...(timetable ? findCycleGreenTraps(pairs, timetable) : []),
   ];
   return pairs.filter((pair) => filed.includes(pair));
 };

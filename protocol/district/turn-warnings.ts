@@ -8,8 +8,8 @@ import { classifyFiveSectionHeads, sharedFacesOf } from './shared-faces.ts';
 import {
   acceptedTrapsOf,
   adjacentPairsOf,
+  findCycleGreenTraps,
   findStageTraps,
-  findTimetableTraps,
   type GroupPair,
   hasPair,
   opposingPairsOf,
@@ -58,7 +58,7 @@ const findTrapWarnings = (
   return opposingPairsOf(intersection).flatMap((pair): TimingWarning[] => {
     const [turn, oncoming] = pair;
     const source =
-      timetable && findTimetableTraps([pair], timetable).length > 0
+      timetable && findCycleGreenTraps([pair], timetable).length > 0
         ? { name: 'the timetable', path: [...TIMETABLE_PATH, 'greens', turn] }
         : orders.find(({ stages }) => findStageTraps([pair], stages).length > 0);
     if (hasPair(accepted, turn, oncoming)) {

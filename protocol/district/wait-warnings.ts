@@ -3,7 +3,7 @@ import type { Problem } from '../assert.ts';
 import { formatSeconds } from '../time-span.ts';
 import { conflictsOf } from './check-intersection.ts';
 import { computeGreenRuns } from './cycle-greens.ts';
-import type { Group, Intersection, Timetable } from './district.ts';
+import type { CycleGreens, Group, Intersection } from './district.ts';
 import type { IntersectionPlan } from './plan.ts';
 import { greenGroupsOf } from './queries.ts';
 import { DEFAULT_MAX_WAIT_S, intergreenS } from './signal-rules.ts';
@@ -45,7 +45,7 @@ const findProgramWarnings = (intersection: Intersection): TimingWarning[] => {
   const splits = steps.map(({ stage, greenS, splitS = greenS }) => ({ stage, splitS }));
   return reportLongestWait(intersection, ['programs', 0], (group) =>
     timetable
-      ? computeTimetableWaitS(timetable, group)
+      ? computeCycleWaitS(timetable, group)
       : computeSplitWaitS(intersection, splits, group),
   );
 };
@@ -83,7 +83,7 @@ const computeSplitWaitS = ({ stages }: Intersection, splits: Splits, { id }: Gro
   return longestS;
 };
 
-const computeTimetableWaitS = (timetable: Timetable, group: Group): number => {
+const computeCycleWaitS = (timetable: CycleGreens, group: Group): number => {
   const runs = computeGreenRuns(timetable, group);
   const [first] = runs;
   if (!first) return Number.POSITIVE_INFINITY;

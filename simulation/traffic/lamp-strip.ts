@@ -59,7 +59,7 @@ export const buildShownStrip = (
 export const findLampAt = (strip: readonly LampInterval[], atMs: number): Lamp | undefined =>
   strip.findLast(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs)?.lamp;
 
-export interface Timetable {
+export interface TimedPlan {
   readonly plan: Plan;
   /** The offset in milliseconds by which cluster time is ahead of the journal's timestamps. */
   readonly aheadMs: number;
@@ -72,7 +72,7 @@ export interface Timetable {
 export const buildPlannedStrip = (
   intersection: Intersection,
   groups: readonly string[],
-  { plan, aheadMs }: Timetable,
+  { plan, aheadMs }: TimedPlan,
   { fromMs, toMs }: TimeRange,
 ): LampInterval[] => {
   const timing = plan.intersections.find(({ id }) => id === intersection.id);

@@ -74,13 +74,13 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
     const reason = findReasonToKeep(light, source, imported);
     const rules = rings || reason ? imported.description : relaxIntergreens(imported, search);
     const convert: FiledLight['convert'] = (timing) => {
-      const { description, timetableProblem } = describe({
+      const { description, cycleGreensProblem } = describe({
         ...light,
         programs: [toFixedTime(timing)],
       });
       const [converted] = description.programs ?? [];
       if (!converted?.timetable)
-        return { problem: timetableProblem ?? 'its greens are too short for its safety times' };
+        return { problem: cycleGreensProblem ?? 'its greens are too short for its safety times' };
       // The splits of a dual-ring controller decide which phases overlap, so its rules are by phase.
       const groups = rings && description.groups.map((group) => withPhaseTimes(group, rings));
       const original = groups

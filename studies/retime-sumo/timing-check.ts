@@ -1,8 +1,8 @@
 /** Checks a timetable twice: as a district file is validated, and with the lamp safety checker. */
 import { computeLampSpans } from '../../formats/sumo/export/lamp-spans.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import { checkTimetable } from '../../protocol/district/cycle-greens.ts';
-import type { Group, Intersection, Timetable } from '../../protocol/district/district.ts';
+import { checkCycleGreens } from '../../protocol/district/cycle-greens.ts';
+import type { CycleGreens, Group, Intersection } from '../../protocol/district/district.ts';
 
 export type TimingRules = Omit<Intersection, 'id' | 'node' | 'nodes'>;
 
@@ -10,8 +10,8 @@ export type TimingRules = Omit<Intersection, 'id' | 'node' | 'nodes'>;
 const SETTLING_CYCLES = 2;
 
 /** Returns the first broken rule, if any. */
-export const findBrokenRule = (rules: TimingRules, timetable: Timetable): string | undefined => {
-  const [problem] = checkTimetable(rules, timetable);
+export const findBrokenRule = (rules: TimingRules, timetable: CycleGreens): string | undefined => {
+  const [problem] = checkCycleGreens(rules, timetable);
   if (problem) return problem.message;
   const id = 'retimed';
   const checker = createSafetyChecker([{ ...rules, id }]);
@@ -22,7 +22,11 @@ export const findBrokenRule = (rules: TimingRules, timetable: Timetable): string
 };
 
 /** Lists the lamps of all signal groups at each change. Time 0 starts the first cycle. */
-export const listLampChanges = (groups: readonly Group[], timetable: Timetable, cycles: number) => {
+export const listLampChanges = (
+  groups: readonly Group[],
+  timetable: CycleGreens,
+  cycles: number,
+) => {
   const red = Object.fromEntries(groups.map(({ id }) => [id, 'red' as const]));
   const spans = computeLampSpans(groups, timetable);
   let endMs = 0;

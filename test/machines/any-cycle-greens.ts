@@ -7,23 +7,23 @@ import {
   findContinuingGroups,
   minGreenMs,
 } from '../../machines/signals/intersection-model/stage-sequence.ts';
-import { checkTimetable } from '../../protocol/district/cycle-greens.ts';
-import type { Intersection, Stage, Timetable } from '../../protocol/district/district.ts';
+import { checkCycleGreens } from '../../protocol/district/cycle-greens.ts';
+import type { CycleGreens, Intersection, Stage } from '../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { anyIntersection, type Random } from './any-intersection.ts';
 
-type Row = Timetable['greens'][string][number];
+type Row = CycleGreens['greens'][string][number];
 
 const seconds = (value: number): number => Math.round(value * 1000) / 1000;
 
 /** Generates an intersection under fixed-time control with a valid timetable. */
-export const withTimetable = (random: Random): Intersection => {
+export const withCycleGreens = (random: Random): Intersection => {
   for (;;) {
     const intersection = anyIntersection(random);
     const { stages } = intersection;
     const hasEmptyStage = stages.some((stage) => greenGroupsOf(stage).length === 0);
-    const timetable = hasEmptyStage ? undefined : anyTimetable(random, intersection);
-    if (!timetable || checkTimetable(intersection, timetable).length > 0) continue;
+    const timetable = hasEmptyStage ? undefined : anyCycleGreens(random, intersection);
+    if (!timetable || checkCycleGreens(intersection, timetable).length > 0) continue;
     const steps = stages.map(({ id }) => ({ stage: id, greenS: 10 }));
     const offsetS = Math.floor(random() * 100);
     const programs = [{ id: 'p', offsetS, steps, timetable }];
@@ -31,7 +31,7 @@ export const withTimetable = (random: Random): Intersection => {
   }
 };
 
-const anyTimetable = (random: Random, intersection: Intersection): Timetable => {
+const anyCycleGreens = (random: Random, intersection: Intersection): CycleGreens => {
   const { stages, groups } = intersection;
   const greens: Record<string, Row[]> = {};
   const at = (k: number) => stages[(k + stages.length) % stages.length] as Stage;

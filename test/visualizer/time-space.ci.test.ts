@@ -25,8 +25,8 @@ import {
   findGreenPeriods,
   findLampAt,
   type LampInterval,
+  type TimedPlan,
   type TimeRange,
-  type Timetable,
 } from '../../simulation/traffic/lamp-strip.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { createDemoDistrict } from '../../visualizer/sources/districts.ts';
@@ -405,7 +405,7 @@ describe('the bundled arterial district', () => {
   test('shows the planned lamp sequence for every signal group', () => {
     const span = { fromMs: 220_000, toMs: FILE_PLAN_ACTIVE_MS };
     const changes = new LampRecording().read(history, span);
-    const schedule = scene.schedule as Timetable;
+    const schedule = scene.schedule as TimedPlan;
     const lampAt = (strip: readonly LampInterval[], ms: number) =>
       strip.find(({ fromMs, toMs }) => fromMs <= ms && ms < toMs)?.lamp;
     for (const { intersection } of corridor.stops) {

@@ -13,6 +13,7 @@ import { GREEN_RULES } from '../../machines/signals/signal-control/adaptive/gree
 import { messageTable } from '../../protocol/cluster/message-table.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import {
+  cycleGreensSchema,
   districtSchema,
   greenSchema,
   linkSchema,
@@ -20,7 +21,6 @@ import {
   numberedIntersectionSchema,
   programSchema,
   stageSchema,
-  timetableSchema,
 } from '../../protocol/district/district.ts';
 import { numberedLaneSchema } from '../../protocol/district/lane.ts';
 import { numberedPlanSchema } from '../../protocol/district/plan.ts';
@@ -210,7 +210,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   signalGroup: () => fieldTable(numberedGroupSchema),
   stage: () => fieldTable(stageSchema),
   program: () => fieldTable(programSchema),
-  timetable: () => fieldTable(timetableSchema),
+  timetable: () => fieldTable(cycleGreensSchema),
   green: () => fieldTable(greenSchema),
   lane: () => fieldTable(numberedLaneSchema),
   link: () => fieldTable(linkSchema),

@@ -2,7 +2,7 @@
  * Converts the signal programs of a district to SUMO programs for a network of the same streets.
  * The timing is preserved exactly, and every green that must yield is exported as permissive (`g`).
  */
-import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
+import type { CycleGreens, Intersection } from '../../../protocol/district/district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import type { ActuatedController } from '../../synchro/utdf/actuation.ts';
@@ -14,7 +14,7 @@ import { toStateString } from '../signal-heads.ts';
 import { computeLampSpans } from './lamp-spans.ts';
 import { withMinimumSplits } from './minimum-splits.ts';
 import { buildNemaProgram } from './nema-program.ts';
-import { buildTimetableFromSteps } from './recorded-greens.ts';
+import { recordCycleGreens } from './recorded-greens.ts';
 import { listSafetyTimes, type PhaseSpan } from './safety-times.ts';
 
 export interface ExportedPrograms {
@@ -65,7 +65,7 @@ export const exportPrograms = (
       });
       return [];
     }
-    const recorded = program.timetable ? undefined : buildTimetableFromSteps(intersection, program);
+    const recorded = program.timetable ? undefined : recordCycleGreens(intersection, program);
     const timetable = program.timetable ?? recorded?.timetable;
     if (!timetable || recorded?.isLengthened) {
       const remedy = timetable
@@ -111,7 +111,7 @@ export const withPlanPrograms = ({
     return { ...intersection, programs };
   });
 
-const buildPhases = (fitted: FittedLight, timetable: Timetable) => {
+const buildPhases = (fitted: FittedLight, timetable: CycleGreens) => {
   const { intersection, light, heads } = fitted;
   const links = Math.max(...light.signals.map(({ link }) => link)) + 1;
   // A program's state string may contain unused link indices.

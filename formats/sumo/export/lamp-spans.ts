@@ -2,7 +2,7 @@
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { computeGreenRuns } from '../../../protocol/district/cycle-greens.ts';
-import type { Group, Timetable } from '../../../protocol/district/district.ts';
+import type { CycleGreens, Group } from '../../../protocol/district/district.ts';
 
 /** An interval of the cycle in which no lamp changes. */
 export interface LampSpan {
@@ -23,7 +23,7 @@ interface LampInterval {
  * Returns the intervals in order from the start of the program. Their durations add up to the
  * cycle.
  */
-export const computeLampSpans = (groups: readonly Group[], timetable: Timetable): LampSpan[] => {
+export const computeLampSpans = (groups: readonly Group[], timetable: CycleGreens): LampSpan[] => {
   const cycleMs = toMs(timetable.cycleS);
   const intervals = groups.flatMap((group) => listLampIntervals(group, timetable));
   const changes = new Set([
@@ -41,7 +41,7 @@ export const computeLampSpans = (groups: readonly Group[], timetable: Timetable)
   }));
 };
 
-const listLampIntervals = (group: Group, timetable: Timetable): LampInterval[] =>
+const listLampIntervals = (group: Group, timetable: CycleGreens): LampInterval[] =>
   computeGreenRuns(timetable, group).flatMap(
     ({ parts, fromS, untilS, amberS, redAmberS, isEndless }) => {
       const createInterval = (lamp: Lamp, from: number, until: number): LampInterval => ({

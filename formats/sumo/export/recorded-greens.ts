@@ -17,10 +17,10 @@ import {
   TIMER_MARGIN_MS,
 } from '../../../machines/signals/signal-control/stages/splits.ts';
 import type {
+  CycleGreens,
   Intersection,
   Program,
   Stage,
-  Timetable,
 } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 
@@ -29,7 +29,7 @@ const SETTLING_CYCLES = 3;
 const DECISIONS_MAX = 10_000;
 
 export interface RecordedProgram {
-  readonly timetable: Timetable;
+  readonly timetable: CycleGreens;
   /** True if splits had to be lengthened to hold the minimum greens and intergreens. */
   readonly isLengthened: boolean;
 }
@@ -40,7 +40,7 @@ interface Split {
 }
 
 /** Returns undefined if the controller finds no cycle that repeats and serves every stage. */
-export const buildTimetableFromSteps = (
+export const recordCycleGreens = (
   intersection: Intersection,
   { steps }: Program,
 ): RecordedProgram | undefined => {
@@ -88,7 +88,7 @@ const recordCycle = (intersection: Intersection, splits: readonly Split[]) => {
 const toTimetableRows = (
   greens: readonly GreenTime[],
   { originMs, cycleMs }: { readonly originMs: number; readonly cycleMs: number },
-): Timetable['greens'][string] =>
+): CycleGreens['greens'][string] =>
   greens.flatMap(({ lamp, fromMs, untilMs }) => {
     const type = lamp === 'greenPermissive' && { permissive: true };
     if (untilMs === null) {

@@ -1,7 +1,7 @@
 /** Converts one SUMO traffic light to the description of an intersection. */
 
 import { roundToHundredths } from '../../../protocol/arithmetic.ts';
-import { checkTimetable } from '../../../protocol/district/cycle-greens.ts';
+import { checkCycleGreens } from '../../../protocol/district/cycle-greens.ts';
 import type { Group, Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { Lane } from '../../../protocol/district/lane.ts';
 import { findOverlaps } from '../../../protocol/district/overlaps.ts';
@@ -17,7 +17,7 @@ import {
   withCrossingLinks,
   withCrossingTimes,
 } from './crossing-groups.ts';
-import { buildSchedule, describeInvalidTimetable } from './cycle-greens.ts';
+import { buildSchedule, describeInvalidCycleGreens } from './cycle-greens.ts';
 import { sanitiseId } from './ids.ts';
 import { computeIntergreens } from './intergreens.ts';
 import { measureUpstreamM, type Predecessors } from './internal-links.ts';
@@ -52,7 +52,7 @@ export interface ConvertedLight extends GroupedLight {
   /** Present if the program runs actuated coordination. */
   readonly coordination: Coordination | undefined;
   /** Why the program has no timetable, if it breaks a rule. */
-  readonly timetableProblem: string | undefined;
+  readonly cycleGreensProblem: string | undefined;
   /** The faults of the program, and what the import changed. */
   readonly warnings: readonly Warning[];
   /** Names the stated crossings that no vehicle green covers. */
@@ -137,7 +137,7 @@ export const convertLight = (
     intergreensS,
   };
   const [problem] =
-    schedule.isValid && windows.length > 0 ? checkTimetable(allRules, timetable) : [];
+    schedule.isValid && windows.length > 0 ? checkCycleGreens(allRules, timetable) : [];
   const isValid = schedule.isValid && !problem;
   const program = stepped && {
     ...stepped,
@@ -180,7 +180,7 @@ export const convertLight = (
   const messages = [
     ...describeYellowTraps(yellowTraps),
     ...(overrides.asFiled || isUnexpected ? schedule.messages : []),
-    ...(problem ? [describeInvalidTimetable(problem)] : []),
+    ...(problem ? [describeInvalidCycleGreens(problem)] : []),
   ];
   const crossings = uncovered.map((one) => describeCrossing(one, windows, groups)).join('; ');
   const place = `${light.id} program ${stepped?.id}`;
@@ -191,7 +191,7 @@ export const convertLight = (
     course,
     isMeter,
     coordination: rings && findCoordination(groups, rings),
-    timetableProblem: (schedule.problem ?? problem)?.message,
+    cycleGreensProblem: (schedule.problem ?? problem)?.message,
     crossingWarnings: crossings
       ? [
           {

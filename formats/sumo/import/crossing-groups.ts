@@ -5,7 +5,7 @@
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
-import type { Group, Intersection, Timetable } from '../../../protocol/district/district.ts';
+import type { CycleGreens, Group, Intersection } from '../../../protocol/district/district.ts';
 import { listRuns, measureRunS } from '../programs/phase-runs.ts';
 import type { StatedCrossing } from '../programs/stated-times.ts';
 import { toUniqueIds } from './ids.ts';
@@ -104,7 +104,7 @@ export const withCrossingLinks = (
 };
 
 interface Timing extends Pick<Intersection, 'groups' | 'intergreensS'> {
-  readonly timetable: Timetable;
+  readonly timetable: CycleGreens;
 }
 
 /** Adds the crossings. The timetable starts `leadS` after the SUMO program. */

@@ -8,16 +8,16 @@
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Problem } from '../../../protocol/assert.ts';
 import {
-  checkTimetable,
+  checkCycleGreens,
   computeGreenRuns,
   type GreenPart,
   RED_S_MIN,
 } from '../../../protocol/district/cycle-greens.ts';
 import type {
+  CycleGreens,
   Group,
   Intersection,
   Program,
-  Timetable,
 } from '../../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S, intergreenS } from '../../../protocol/district/signal-rules.ts';
 import type { SumoProgram } from '../programs/signal-programs.ts';
@@ -41,7 +41,7 @@ interface SourceProgram {
 
 export interface Schedule {
   readonly groups: Group[];
-  readonly timetable: Timetable;
+  readonly timetable: CycleGreens;
   /** False if the greens of the timetable are too short for the times of the signal groups. */
   readonly isValid: boolean;
   /** True if the timetable is invalid because the program's pedestrian clearance is too short. */
@@ -63,7 +63,7 @@ export const buildSchedule = (
 ): Schedule => {
   const { groups } = rules;
   const leadS = program ? program.offsetS - (programs[0]?.offsetS ?? 0) : 0;
-  const timetable = buildTimetable(course, { rules, leadS, overrides });
+  const timetable = buildCycleGreens(course, { rules, leadS, overrides });
   if (!program) return { groups, timetable, isValid: false, messages: [] };
   const timedGroups = groups.map((group) => {
     // Derive the minimum green from the program's original green intervals. Otherwise, shortening a
@@ -76,9 +76,9 @@ export const buildSchedule = (
     );
     return lowerMinGreen(group, { programs, shortestS: Math.min(...lengths) }, overrides);
   });
-  const [problem] = checkTimetable({ ...rules, groups: timedGroups }, timetable);
+  const [problem] = checkCycleGreens({ ...rules, groups: timedGroups }, timetable);
   if (problem) {
-    const message = describeInvalidTimetable(problem);
+    const message = describeInvalidCycleGreens(problem);
     const crossing = groups.find(({ id, kind }) => kind === 'pedestrian' && id === problem.path[1]);
     const lacksPedestrianClearance =
       crossing !== undefined && !overrides.asFiled && hasShortfall(course, crossing, rules);
@@ -93,7 +93,7 @@ export const buildSchedule = (
   };
 };
 
-export const describeInvalidTimetable = ({ message }: Problem): string =>
+export const describeInvalidCycleGreens = ({ message }: Problem): string =>
   `cannot be run with its exact timing because ${message}; its stages are run instead`;
 
 const hasShortfall = ({ shown }: ProgramGreens, group: Group, rules: Rules): boolean =>
@@ -150,7 +150,7 @@ const computeShortfallS = (gaps: readonly Gap[], ending: Group, rules: Rules): n
   return roundToMs(Math.max(0, ...shortfallsS));
 };
 
-interface TimetableOptions {
+interface CycleGreensOptions {
   readonly rules: Rules;
   /**
    * Time from the start of the SUMO program to the start of its first stage. Green intervals are
@@ -163,9 +163,9 @@ interface TimetableOptions {
 /** Lower limit for a green that is shortened to make room for missing clearance time. */
 const GREEN_S_MIN = 1;
 
-const buildTimetable = (course: ProgramGreens, options: TimetableOptions): Timetable => {
+const buildCycleGreens = (course: ProgramGreens, options: CycleGreensOptions): CycleGreens => {
   const { cycleS } = course;
-  const greens: Timetable['greens'] = {};
+  const greens: CycleGreens['greens'] = {};
   for (const group of options.rules.groups) {
     const rows = fitGreens(course, group, options).flatMap(({ parts, amberS }) =>
       parts.map(({ permissive, fromS, untilS }, k) => {
@@ -190,7 +190,7 @@ const buildTimetable = (course: ProgramGreens, options: TimetableOptions): Timet
 const fitGreens = (
   { cycleS, shown }: ProgramGreens,
   group: Group,
-  { rules, overrides }: TimetableOptions,
+  { rules, overrides }: CycleGreensOptions,
 ): { readonly parts: GreenPart[]; readonly amberS: number }[] => {
   const { amberS } = group;
   const minRedS = overrides.asFiled ? RED_S_MIN : DEFAULT_MIN_RED_S;

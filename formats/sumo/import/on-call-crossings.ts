@@ -6,7 +6,7 @@
  * protected green during its phases, and the groups that are permissive then must yield to it.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
-import { checkTimetable, RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
+import { checkCycleGreens, RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
 import type { Group, Program, Stage } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { findParallelLinks } from '../programs/crossing-minimums.ts';
@@ -100,7 +100,7 @@ const addCrossing = (
     ...(adaptiveStages && { adaptiveStages: adaptiveStages.map(addWalk) }),
   };
   const programs = (description.programs ?? []).map((program) =>
-    addToTimetable(program, added, { group, parallel }),
+    addToCycleGreens(program, added, { group, parallel }),
   );
   return { ...added, programs };
 };
@@ -137,7 +137,7 @@ const createGroup = (id: string, crossing: StatedCrossing, parallel: readonly Gr
 };
 
 /** A timetable ignores calls, so it shows the walk in every cycle if a parallel green has room. */
-const addToTimetable = (
+const addToCycleGreens = (
   program: Program,
   rules: Description,
   { group, parallel }: { readonly group: Group; readonly parallel: readonly Group[] },
@@ -155,6 +155,6 @@ const addToTimetable = (
       cycleS,
       greens: { ...greens, [group.id]: [{ fromS, untilS: roundToMs(fromS + group.minGreenS) }] },
     }))
-    .find((candidate) => checkTimetable(rules, candidate).length === 0);
+    .find((candidate) => checkCycleGreens(rules, candidate).length === 0);
   return timetable ? { ...program, timetable } : program;
 };

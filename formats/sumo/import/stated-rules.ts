@@ -6,17 +6,17 @@
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
 import type {
+  CycleGreens,
   Group,
   Intersection,
   Program,
   Stage,
-  Timetable,
 } from '../../../protocol/district/district.ts';
 import {
   DEFAULT_MAX_WAIT_S,
   DEFAULT_MIN_RED_S,
+  findCycleGreenTraps,
   findStageTraps,
-  findTimetableTraps,
 } from '../../../protocol/district/signal-rules.ts';
 import { turnOf } from './lights.ts';
 import { modToMs } from './program-greens.ts';
@@ -47,7 +47,7 @@ export const findFiledTraps = (
 ): Pair[] => {
   const order = steps.flatMap(({ stage }) => stages.filter(({ id }) => id === stage));
   const traps = timetable
-    ? findTimetableTraps(opposing, timetable)
+    ? findCycleGreenTraps(opposing, timetable)
     : findStageTraps(opposing, order);
   return opposing.filter((pair) => traps.includes(pair));
 };
@@ -55,7 +55,7 @@ export const findFiledTraps = (
 /** Adds the minimum red and the leading interval that the timetable keeps to each signal group. */
 export const withStatedRules = (
   { groups, yields }: Pick<Intersection, 'groups' | 'yields'>,
-  timetable: Timetable,
+  timetable: CycleGreens,
 ): Group[] =>
   groups.map(({ movements, ...group }) => {
     const turns = groups.filter(({ id }) => yields.some(([a, b]) => a === id && b === group.id));
@@ -73,7 +73,7 @@ export const withStatedRules = (
 /** Returns a waiting limit if a signal group waits longer than the default limit in the program. */
 export const findMaxWait = (
   groups: readonly Group[],
-  timetable: Timetable,
+  timetable: CycleGreens,
 ): Pick<Intersection, 'maxWaitS'> => {
   const waitsS = groups.flatMap((group) => listWaitsS(group, timetable).map(({ waitS }) => waitS));
   const maxWaitS = Math.min(Math.ceil(Math.max(0, ...waitsS)), MAX_WAIT_S_MAX);
@@ -81,7 +81,7 @@ export const findMaxWait = (
 };
 
 /** Returns the time before each green since the previous green, and the red within that time. */
-const listWaitsS = (group: Group, timetable: Timetable) =>
+const listWaitsS = (group: Group, timetable: CycleGreens) =>
   computeGreenRuns(timetable, group).flatMap((run, k, runs) => {
     const before = runs.at(k - 1) ?? run;
     const waitS = modToMs(run.fromS - before.untilS, timetable.cycleS);
@@ -95,7 +95,7 @@ const listWaitsS = (group: Group, timetable: Timetable) =>
 const findLeadingIntervalS = (
   crossing: Group,
   turns: readonly Group[],
-  timetable: Timetable,
+  timetable: CycleGreens,
 ): number | undefined => {
   const { cycleS } = timetable;
   const greens = turns.flatMap((turn) => computeGreenRuns(timetable, turn));

@@ -1,16 +1,19 @@
 /** Converts a controller's timeline into the timetable of a fixed-time program. */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
-import type { Group, Timetable } from '../../../protocol/district/district.ts';
+import type { CycleGreens, Group } from '../../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../../protocol/district/signal-rules.ts';
 import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
 import { changeOf } from '../utdf/phases.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import { findRuns, type Run, type Timeline } from './timeline.ts';
 
-type Green = Timetable['greens'][string][number];
+type Green = CycleGreens['greens'][string][number];
 
 /** Builds the timetable. Omits any green that is shorter than its signal group's minimum. */
-export const buildTimetable = (timeline: Timeline, lamps: readonly PhasedGroup[]): Timetable => {
+export const buildCycleGreens = (
+  timeline: Timeline,
+  lamps: readonly PhasedGroup[],
+): CycleGreens => {
   const cycleS = sumSplits(timeline);
   const rows = lamps.map((one) => [one.group.id, computeGreens(timeline, one, cycleS)] as const);
   return { cycleS, greens: Object.fromEntries(rows.filter(([, greens]) => greens.length > 0)) };

@@ -3,15 +3,15 @@
  * part of a district plan. The safety rules are stated, so that the lamp driver enforces them.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
-import { checkTimetable, findLateWalks } from '../../../protocol/district/cycle-greens.ts';
+import { checkCycleGreens, findLateWalks } from '../../../protocol/district/cycle-greens.ts';
 import {
   type Control,
+  type CycleGreens,
   type Intersection,
   type NumberedIntersection,
   type Program,
   STAGES_MAX,
   type Stage,
-  type Timetable,
 } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import { findShortWindows } from '../../../protocol/district/plan-windows.ts';
@@ -19,8 +19,8 @@ import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { findThroughGroups } from '../../../protocol/district/shared-faces.ts';
 import {
   DEFAULT_MAX_WAIT_S,
+  findCycleGreenTraps,
   findStageTraps,
-  findTimetableTraps,
 } from '../../../protocol/district/signal-rules.ts';
 import { addNearSidePairs, withoutOpposedArrows } from '../../import/near-side-rules.ts';
 import { addFlashFields, UNITED_STATES_FLASH } from '../../intersection-design/national-flash.ts';
@@ -28,7 +28,7 @@ import { type Controller, isActuated } from '../utdf/controllers.ts';
 import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
 import { changeOf, groupByBarrier, type Phase, selectPhases } from '../utdf/phases.ts';
 import { computeConflicts, computeIntergreens } from './conflicts.ts';
-import { buildTimetable } from './cycle-greens.ts';
+import { buildCycleGreens } from './cycle-greens.ts';
 import { enforceMinimumSplits } from './minimum-splits.ts';
 import type { PhasedGroup } from './signal-groups.ts';
 import { buildRingStages, buildSteps, type Step } from './stages.ts';
@@ -48,14 +48,14 @@ export interface ConvertedController {
 interface Timing {
   readonly controller: Controller;
   readonly steps: readonly Step[];
-  readonly timetable: Timetable;
+  readonly timetable: CycleGreens;
   readonly lengthened: readonly string[];
 }
 
 const buildTiming = (controller: Controller, lamps: readonly PhasedGroup[]): Timing => {
   const { timeline, lengthened } = enforceMinimumSplits(buildTimeline(controller), lamps);
   const steps = buildSteps(timeline, lamps);
-  return { controller, steps, timetable: buildTimetable(timeline, lamps), lengthened };
+  return { controller, steps, timetable: buildCycleGreens(timeline, lamps), lengthened };
 };
 
 /**
@@ -78,7 +78,7 @@ export const convertController = (
     { ...rules, stages, drivingSide: 'right' },
     buildRingStages(phases, lamps).filter((stage) => !stages.some(({ id }) => id === stage.id)),
   ).slice(0, STAGES_MAX);
-  const problem = checkTimetable(rules, main.timetable)[0]?.message;
+  const problem = checkCycleGreens(rules, main.timetable)[0]?.message;
   const maxWaitS = Math.max(...timings.map((timing) => estimateLongestWaitS(timing, lamps)));
   const description: Description = {
     id,
@@ -91,7 +91,7 @@ export const convertController = (
     ...(maxWaitS > DEFAULT_MAX_WAIT_S && { maxWaitS }),
     stages,
     ...(adaptiveStages.length > 0 && { adaptiveStages }),
-    programs: [buildProgram(main, { hasTimetable: problem === undefined })],
+    programs: [buildProgram(main, { hasCycleGreens: problem === undefined })],
   };
   const intersection: Intersection = { ...description, position: [0, 0] };
   const isFree = ({ controller }: Timing) => plannedControl && controller.control === 'actuated';
@@ -137,7 +137,7 @@ const deriveRules = (
     timings.map(({ timetable }) => timetable),
   );
   const traps = timings.flatMap(({ steps, timetable }) => [
-    ...findTimetableTraps(opposing, timetable),
+    ...findCycleGreenTraps(opposing, timetable),
     ...findStageTraps(
       opposing,
       steps.map(({ stage }) => stage),
@@ -212,14 +212,14 @@ const computeStageOffsetS = ({ controller, steps }: Timing): number =>
   wrapToCycle(controller.offsetS + (steps[0]?.startS ?? 0), sumSplits(steps));
 
 /** A timetable counts from the start of the local cycle, and steps from their first stage. */
-const buildProgram = (timing: Timing, { hasTimetable }: { hasTimetable: boolean }): Program => {
+const buildProgram = (timing: Timing, { hasCycleGreens }: { hasCycleGreens: boolean }): Program => {
   const steps = timing.steps.map(({ stage, phases, splitS }) => ({
     stage: stage.id,
     greenS: Math.max(1, roundToMs(splitS - Math.max(...phases.map(changeOf)))),
     splitS,
   }));
   const { controller, timetable } = timing;
-  return hasTimetable
+  return hasCycleGreens
     ? { id: 'synchro', offsetS: controller.offsetS, steps, timetable }
     : { id: 'synchro', offsetS: computeStageOffsetS(timing), steps };
 };

@@ -66,7 +66,7 @@ export const MEASURED_NAME = 'measured';
 export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;
 
 /** True for a plan of that name, and for a plan that an operator derived from it. */
-export const stretchesTimetables = ({ id }: Plan): boolean => id.startsWith(STRETCHING_NAME);
+export const allowsStretching = ({ id }: Plan): boolean => id.startsWith(STRETCHING_NAME);
 
 /** The plan that an operator selected. A control centre renews a corridor plan by itself. */
 export const operatorPlanOf = (state: State): Plan | undefined =>

@@ -9,7 +9,7 @@ import {
 } from '../../../protocol/district/inner-stop-lines.ts';
 import { followsPlan } from '../../../protocol/district/queries.ts';
 import type { ExclusionReason } from '../../../protocol/retiming-exclusion.ts';
-import { findTimetable, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { findCycleGreens, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
 import { computeGreenWindows, computeStageWindows } from './green-windows.ts';
 
 /** The green per cycle that vehicles may lose when stages replace a timetable. */
@@ -23,11 +23,11 @@ export const findObstacle = (
   if (!followsPlan(intersection)) return 'controlMode';
   if (hasInnerStopLines(intersection)) return 'innerStopLines';
   // Releases that stretch no timetable also take any two-way arm for an inner street.
-  if (!timing.stretchesTimetable && continuesOnSameStreet(intersection)) return 'earlierRelease';
-  if (isStretchable(intersection, timing) || doStagesMatchTimetable(intersection, timing)) {
+  if (!timing.stretchesCycleGreens && continuesOnSameStreet(intersection)) return 'earlierRelease';
+  if (isStretchable(intersection, timing) || doStagesMatchCycleGreens(intersection, timing)) {
     return undefined;
   }
-  return timing.stretchesTimetable ? 'unstretchableTimetable' : 'earlierRelease';
+  return timing.stretchesCycleGreens ? 'unstretchableTimetable' : 'earlierRelease';
 };
 
 /** Returns the timing with an offset that no existing program has, as after any retiming. */
@@ -35,10 +35,10 @@ export const asRetimed = (timing: SignalTiming): SignalTiming => ({ ...timing, o
 
 /** True if the intersection still runs its timetable once it has been retimed. */
 export const isStretchable = (intersection: Intersection, timing: SignalTiming): boolean =>
-  findTimetable(intersection, asRetimed(timing)) !== undefined;
+  findCycleGreens(intersection, asRetimed(timing)) !== undefined;
 
-const doStagesMatchTimetable = (intersection: Intersection, timing: SignalTiming): boolean => {
-  const { greens = {} } = findTimetable(intersection, timing) ?? {};
+const doStagesMatchCycleGreens = (intersection: Intersection, timing: SignalTiming): boolean => {
+  const { greens = {} } = findCycleGreens(intersection, timing) ?? {};
   const stages = computeStageWindows(intersection, timing.splits);
   return intersection.groups.every(({ id, kind }) => {
     const filedS = (greens[id] ?? []).reduce((sum, { fromS, untilS }) => sum + untilS - fromS, 0);

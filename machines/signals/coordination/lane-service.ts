@@ -15,7 +15,7 @@ import {
   SATURATION_VPH,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
-import { findTimetable, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { findCycleGreens, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
 import type { DesignFlow } from './flow-history.ts';
 import { computeStageWindows } from './green-windows.ts';
 
@@ -153,7 +153,7 @@ const listGreens = (
   timing: SignalTiming,
   { groups: [group = ''], greenWeights }: LaneGroup,
 ): { fromS: number; untilS: number; weight: number }[] => {
-  const timetable = findTimetable(intersection, timing);
+  const timetable = findCycleGreens(intersection, timing);
   if (timetable) {
     const rows = timetable.greens[group] ?? [];
     return rows.map(({ fromS, untilS, permissive }) => {

@@ -32,6 +32,7 @@ import {
 } from '../../compatibility/short-absence.ts';
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import {
+  allowsStretching,
   appendSuffix,
   isAutomaticPlan,
   isPlanReleased,
@@ -39,7 +40,6 @@ import {
   MEASURED_NAME,
   planNameOf,
   STRETCHING_NAME,
-  stretchesTimetables,
   suffixOf,
 } from '../../district/replicated-state/plan-ids.ts';
 import {
@@ -272,7 +272,7 @@ export const findBetterPlan = (
   const reports = listRecentReports(planning);
   if (!plan || findPlanObstacle(planning, plan)) return null;
   // A member of an earlier release has joined, and runs this plan stage by stage.
-  if (stretchesTimetables(plan) && !canStretch(state)) return selectInitialPlan(planning);
+  if (allowsStretching(plan) && !canStretch(state)) return selectInitialPlan(planning);
   if (reports.length === 0) return null;
   const id = appendSuffix(nameMeasuredPlan(state), `t${term}.${count}`);
   if (hasExistingTimings(state)) return findRefinedPlan(planning, plan, id);

@@ -122,6 +122,7 @@ export const searchSplits = (
     start.map(({ stage }, k) => ({ stage, splitS: Math.round(splitAt(k) * 1e6) / 1e6 })),
   );
   // An intergreen that spans a whole stage can forbid a cut that the minimum greens allow.
-  const losesTimetable = isStretchable(intersection, timing) && !isStretchable(intersection, found);
-  return losesTimetable ? undefined : found.splits;
+  const losesCycleGreens =
+    isStretchable(intersection, timing) && !isStretchable(intersection, found);
+  return losesCycleGreens ? undefined : found.splits;
 };

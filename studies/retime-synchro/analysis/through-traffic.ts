@@ -3,7 +3,7 @@
  * and the report use the same figures. The search asks for them at every step, so greens are cached.
  */
 
-import { buildTimetable } from '../../../formats/synchro/import/cycle-greens.ts';
+import { buildCycleGreens } from '../../../formats/synchro/import/cycle-greens.ts';
 import { buildTimeline } from '../../../formats/synchro/import/timeline.ts';
 import type { GreenWindow } from '../../../machines/signals/coordination/bandwidth.ts';
 import { findCommonCycleS } from '../../../machines/signals/coordination/own-cycle.ts';
@@ -79,7 +79,7 @@ export const listThroughGreens = (stop: ThroughStop, timing: Timing): readonly G
 
 /** Each green is extended through the greens that it runs into. */
 const computeGreens = ({ signal, lamps }: ThroughStop, timing: Timing): GreenWindow[] => {
-  const timetable = buildTimetable(buildTimeline({ ...signal.controller, ...timing }), lamps);
+  const timetable = buildCycleGreens(buildTimeline({ ...signal.controller, ...timing }), lamps);
   const parts = Object.values(timetable.greens).flat();
   const extend = (fromS: number, lengthS: number): GreenWindow => {
     if (lengthS >= timing.cycleS - ROUNDING_S) return { fromS, lengthS: Number.POSITIVE_INFINITY };

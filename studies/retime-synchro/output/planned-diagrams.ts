@@ -1,6 +1,6 @@
 /** Builds the time-space diagrams of each street from the timings, without any simulated vehicle. */
 
-import { buildTimetable } from '../../../formats/synchro/import/cycle-greens.ts';
+import { buildCycleGreens } from '../../../formats/synchro/import/cycle-greens.ts';
 import { buildTimeline } from '../../../formats/synchro/import/timeline.ts';
 import { readUnits } from '../../../formats/synchro/utdf/streets.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
@@ -68,7 +68,7 @@ const buildStrip = (stop: ThroughStop, traffic: Traffic, span: TimeRange) => {
   const { controller } = stop.signal;
   const timing = timingOf(stop, traffic);
   if (runsFree(controller)) return [];
-  const timetable = buildTimetable(buildTimeline({ ...controller, ...timing }), lamps);
+  const timetable = buildCycleGreens(buildTimeline({ ...controller, ...timing }), lamps);
   const cycleMs = 1000 * timing.cycleS;
   const originMs = span.fromMs - cycleMs - mod(span.fromMs - 1000 * timing.offsetS, cycleMs);
   const changes = listLampChanges(

@@ -3,12 +3,12 @@
  * can make other phases overlap, and so create a yellow trap or start a turn before a walk.
  */
 
-import { buildTimetable } from '../../../formats/synchro/import/cycle-greens.ts';
+import { buildCycleGreens } from '../../../formats/synchro/import/cycle-greens.ts';
 import { convertController } from '../../../formats/synchro/import/intersection.ts';
 import { buildSignalGroups } from '../../../formats/synchro/import/signal-groups.ts';
 import { buildTimeline, findTimelineProblem } from '../../../formats/synchro/import/timeline.ts';
 import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
-import { checkTimetable } from '../../../protocol/district/cycle-greens.ts';
+import { checkCycleGreens } from '../../../protocol/district/cycle-greens.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { findBrokenRule } from '../../retime-sumo/timing-check.ts';
 import type { Timing } from '../analysis/capacity-profiles.ts';
@@ -27,22 +27,22 @@ export const deriveTimingRules = (existing: Controller): TimingRules => {
     ...convertController([existing], lamps).description,
     position: [0, 0],
   };
-  const toTimetable = (timing: Timing) =>
-    buildTimetable(buildTimeline({ ...existing, ...timing }), lamps);
-  const before = toTimetable(existing).greens;
+  const toCycleGreens = (timing: Timing) =>
+    buildCycleGreens(buildTimeline({ ...existing, ...timing }), lamps);
+  const before = toCycleGreens(existing).greens;
   const check = (timing: Timing) => {
-    const timetable = toTimetable(timing);
+    const timetable = toCycleGreens(timing);
     // A timetable omits a green that is shorter than its minimum.
     const lost = rules.groups.find(
       ({ id, kind }) => (kind === 'vehicle' || before[id]) && !timetable.greens[id],
     );
     return lost
       ? `${lost.id} does not get its minimum green`
-      : checkTimetable(rules, timetable)[0]?.message;
+      : checkCycleGreens(rules, timetable)[0]?.message;
   };
   const checkLamps = (timing: Timing) =>
     findTimelineProblem({ ...existing, ...timing }) ??
     check(timing) ??
-    findBrokenRule(rules, toTimetable(timing));
+    findBrokenRule(rules, toCycleGreens(timing));
   return { check, checkLamps };
 };

@@ -3,8 +3,8 @@
  * clearance, or that show conflicting greens.
  */
 import { describe, expect, test } from 'vitest';
-import { checkTimetable, computeGreenRuns } from '../../../protocol/district/cycle-greens.ts';
-import type { Group, Timetable } from '../../../protocol/district/district.ts';
+import { checkCycleGreens, computeGreenRuns } from '../../../protocol/district/cycle-greens.ts';
+import type { CycleGreens, Group } from '../../../protocol/district/district.ts';
 
 const group = (id: string, rest: Partial<Group> = {}): Group => ({
   id,
@@ -25,8 +25,8 @@ const crossing = (rest: Partial<Group> = {}) => ({
   ] as [string, string][],
   yields: [['left', 'through']] as [string, string][],
 });
-const problems = (greens: Timetable['greens'], rest: Partial<Group> = {}) =>
-  checkTimetable(crossing(rest), { cycleS: 60, greens }).map(({ message }) => message);
+const problems = (greens: CycleGreens['greens'], rest: Partial<Group> = {}) =>
+  checkCycleGreens(crossing(rest), { cycleS: 60, greens }).map(({ message }) => message);
 
 const through = [{ fromS: 0, untilS: 20 }];
 const side = [{ fromS: 35, untilS: 55 }];
@@ -42,7 +42,7 @@ describe('timetable validation', () => {
     expect(problems({ through: [{ fromS: 0, untilS: 15 }], left, side })).toEqual([]);
   });
 
-  test.each<[string, Timetable['greens'], Partial<Group>]>([
+  test.each<[string, CycleGreens['greens'], Partial<Group>]>([
     [
       'through is green for 4 s, less than its minimum of 5 s',
       { through: [{ fromS: 0, untilS: 4 }] },
@@ -90,7 +90,7 @@ describe('timetable validation', () => {
   });
 
   test('allows a green that wraps around the end of the cycle or never ends', () => {
-    const runs = (greens: Timetable['greens'][string]) =>
+    const runs = (greens: CycleGreens['greens'][string]) =>
       computeGreenRuns({ cycleS: 60, greens: { a: greens } }, group('a'));
     expect(
       runs([

@@ -6,8 +6,8 @@ import {
   checkPlan,
   stageSecondsMin,
 } from '../../../protocol/district/check-intersection.ts';
-import { checkTimetable } from '../../../protocol/district/cycle-greens.ts';
-import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
+import { checkCycleGreens } from '../../../protocol/district/cycle-greens.ts';
+import type { CycleGreens, Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import { type GroupChanges, junction } from './junction.ts';
 
@@ -57,8 +57,8 @@ describe('an intersection', () => {
 describe('a timetable', () => {
   const green = (fromS: number, untilS: number) => [{ fromS, untilS }];
   const permissive = (fromS: number, untilS: number) => [{ fromS, untilS, permissive: true }];
-  const problems = (greens: Timetable['greens'], intersection: Intersection) =>
-    format(checkTimetable(intersection, { cycleS: 60, greens }));
+  const problems = (greens: CycleGreens['greens'], intersection: Intersection) =>
+    format(checkCycleGreens(intersection, { cycleS: 60, greens }));
 
   test.each([3, 9])('keeps a matrix entry of %d s instead of the default of 7 s', (entryS) => {
     const intersection = junction(

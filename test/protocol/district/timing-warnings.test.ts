@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { formatProblemPath } from '../../../protocol/assert.ts';
 import { checkIntersection } from '../../../protocol/district/check-intersection.ts';
-import type { Intersection, Timetable } from '../../../protocol/district/district.ts';
+import type { CycleGreens, Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { type GroupChanges, junction } from './junction.ts';
@@ -33,7 +33,7 @@ const mainOnly = { id: 'M', green: ['main'] };
 const leftOnly = { id: 'L', green: [], permissive: ['left'] };
 const noWalk = { id: 'N', green: ['main'], permissive: ['left'] };
 
-const program = (greens: Timetable['greens'], cycleS = 60) => ({
+const program = (greens: CycleGreens['greens'], cycleS = 60) => ({
   programs: [
     {
       id: '0',

@@ -22,8 +22,8 @@ import {
   findGreenPeriods,
   type LampChange,
   type LampInterval,
+  type TimedPlan,
   type TimeRange,
-  type Timetable,
 } from '../../../simulation/traffic/lamp-strip.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 
@@ -42,7 +42,7 @@ const MARGIN_RATIO = 0.05;
 const MAX_JOURNAL_GAP_MS = 2000;
 
 /** The active signal plan, with its cycle timing converted to journal timestamps. */
-export interface Schedule extends Timetable {
+export interface Schedule extends TimedPlan {
   readonly sinceMs: number;
 }
 

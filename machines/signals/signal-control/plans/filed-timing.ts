@@ -9,12 +9,12 @@
 
 import { mod, roundToMs } from '../../../../protocol/arithmetic.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
-import type { Intersection, Program, Timetable } from '../../../../protocol/district/district.ts';
+import type { CycleGreens, Intersection, Program } from '../../../../protocol/district/district.ts';
 import { hasInnerStopLines } from '../../../../protocol/district/inner-stop-lines.ts';
 import type { IntersectionPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { findShortWindows } from '../../../../protocol/district/plan-windows.ts';
 import { isShared } from '../../../../protocol/district/queries.ts';
-import { stretchesTimetables } from '../../../district/replicated-state/plan-ids.ts';
+import { allowsStretching } from '../../../district/replicated-state/plan-ids.ts';
 import type { OwnProgram } from '../stages/splits.ts';
 import { compileProgram, ownProgramOf } from './own-program.ts';
 import { stretchProgram } from './stretched-program.ts';
@@ -25,13 +25,13 @@ export const PLAN_CYCLE_S = { min: 5, max: 600 };
 /** An intersection's entry in a plan, with the settings of the plan that apply to it. */
 export type SignalTiming = IntersectionPlan & {
   readonly cycleS: number;
-  readonly stretchesTimetable?: true;
+  readonly stretchesCycleGreens?: true;
 };
 
 const toTiming = (plan: Plan, planned: IntersectionPlan): SignalTiming => ({
   cycleS: plan.cycleS,
   ...planned,
-  ...(stretchesTimetables(plan) && { stretchesTimetable: true }),
+  ...(allowsStretching(plan) && { stretchesCycleGreens: true }),
 });
 
 export const listTimings = (plan: Plan): SignalTiming[] =>
@@ -43,7 +43,7 @@ export const assemblePlan = (id: string, timings: readonly SignalTiming[]): Plan
   for (const { cycleS } of timings) counts.set(cycleS, (counts.get(cycleS) ?? 0) + 1);
   const [mostFrequent] = [...counts].sort((a, b) => b[1] - a[1] || b[0] - a[0]);
   const commonS = mostFrequent?.[0] ?? PLAN_CYCLE_S.min;
-  const intersections = timings.map(({ cycleS, stretchesTimetable: _, ...planned }) =>
+  const intersections = timings.map(({ cycleS, stretchesCycleGreens: _, ...planned }) =>
     cycleS === commonS ? planned : { ...planned, cycleS },
   );
   return { id, cycleS: commonS, intersections };
@@ -131,7 +131,7 @@ const findProgram = (intersection: Intersection, timing: SignalTiming): Program 
     return undefined;
   }
   if (isSameTiming(timing, filed)) return intersection.programs?.[0];
-  if (!timing.stretchesTimetable || timing.coordinated) return undefined;
+  if (!timing.stretchesCycleGreens || timing.coordinated) return undefined;
   const { splits, offsetS } = timing;
   if (stretchedCache.get(splits)?.intersection !== intersection) {
     const program = hasInnerStopLines(intersection)
@@ -144,10 +144,10 @@ const findProgram = (intersection: Intersection, timing: SignalTiming): Program 
 };
 
 /** Returns the timetable that an intersection runs under a timing, or undefined if it runs stages. */
-export const findTimetable = (
+export const findCycleGreens = (
   intersection: Intersection,
   timing: SignalTiming,
-): Timetable | undefined => findProgram(intersection, timing)?.timetable;
+): CycleGreens | undefined => findProgram(intersection, timing)?.timetable;
 
 /** Returns an intersection's timing in a plan, or its existing timing if the plan has none for it. */
 const findTiming = (intersection: Intersection, plan: Plan | null): SignalTiming | null => {

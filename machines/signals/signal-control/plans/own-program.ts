@@ -10,10 +10,10 @@ import { mod } from '../../../../protocol/arithmetic.ts';
 import type { Lamp } from '../../../../protocol/cabinet/lamp.ts';
 import { computeGreenRuns, type GreenRun } from '../../../../protocol/district/cycle-greens.ts';
 import type {
+  CycleGreens,
   Intersection,
   Program,
   Stage,
-  Timetable,
 } from '../../../../protocol/district/district.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import type { Edge, OwnProgram, Step } from '../stages/splits.ts';
@@ -70,7 +70,7 @@ const isLit = (shown: SignalState): boolean => shown === 'green' || shown === 'g
 const lacksMutualClearance = (
   intersection: Intersection,
   runs: readonly GreenRun[],
-  { cycleS }: Timetable,
+  { cycleS }: CycleGreens,
 ): boolean => {
   const { groups, conflicts } = timingTableOf(intersection);
   return runs.some(({ group, parts }) => {

@@ -101,7 +101,7 @@ const startInSequence = (state: ControllerState, stage: Stage, fromMs: number): 
   const { intersection, program, offsetMs } = state;
   if (program) {
     const green = startProgramAt({ intersection, program, offsetMs, current: null, fromMs }, stage);
-    return green && withTimetablePlan(state, green);
+    return green && withCycleGreensPlan(state, green);
   }
   const called = withoutUncalled(state, stage) ?? stage;
   const cycle = findCycle(state);
@@ -198,7 +198,7 @@ const nextGreenInSequence = (controller: ControllerState, fromMs: number): Green
   const { intersection, current, program, offsetMs } = state;
   if (program) {
     const green = nextProgramGreen({ intersection, program, offsetMs, current, fromMs });
-    return withTimetablePlan(state, green);
+    return withCycleGreensPlan(state, green);
   }
   const cycle = findCycle(state);
   if (cycle) return nextWindowGreen(state, cycle, fromMs);
@@ -218,7 +218,7 @@ const nextGreenInSequence = (controller: ControllerState, fromMs: number): Green
   return withPlannedEnd(state, { splits, index }, green);
 };
 
-const withTimetablePlan = (state: ControllerState, green: Green): Green => ({
+const withCycleGreensPlan = (state: ControllerState, green: Green): Green => ({
   ...green,
   ...(state.program === plannedProgramOf(state.intersection, state.plan) && planFieldOf(state)),
 });

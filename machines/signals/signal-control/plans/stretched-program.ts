@@ -8,12 +8,12 @@
  * and no yellow trap can arise. The result is checked like a timetable of the district file.
  */
 import { mod, roundToMs, sumOf } from '../../../../protocol/arithmetic.ts';
-import { checkTimetable, computeGreenRuns } from '../../../../protocol/district/cycle-greens.ts';
+import { checkCycleGreens, computeGreenRuns } from '../../../../protocol/district/cycle-greens.ts';
 import type {
+  CycleGreens,
   Intersection,
   Program,
   Stage,
-  Timetable,
 } from '../../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../../protocol/district/plan.ts';
 import { lampIn } from '../../intersection-model/green-times.ts';
@@ -53,7 +53,7 @@ const listStretchIntervals = (intersection: Intersection): StretchInterval[] => 
  */
 const isLeadingInterval = (
   intersection: Intersection,
-  timetable: Timetable,
+  timetable: CycleGreens,
   { stage, shown, fromS }: StretchInterval,
 ): boolean => {
   const { groups, stages } = intersection;
@@ -129,10 +129,10 @@ export const stretchProgram = (
     );
     return roundToMs(atS + sumOf(shiftsS));
   };
-  const timetable = moveTimetable(program.timetable, moveS);
+  const timetable = moveCycleGreens(program.timetable, moveS);
   // Every rule is a lower bound, so only a cut can break one.
   const hasCut = stretches.some(({ changeS }) => changeS < 0);
-  if (hasCut && checkTimetable(intersection, timetable).length > 0) return undefined;
+  if (hasCut && checkCycleGreens(intersection, timetable).length > 0) return undefined;
   return { ...program, steps: moveSteps(program.steps, moveS), timetable };
 };
 
@@ -165,7 +165,7 @@ const countPasses = ({ fromS, lengthS }: StretchInterval, atS: number, cycleS: n
 
 type Move = (atS: number) => number;
 
-const moveTimetable = ({ cycleS, greens }: Timetable, moveS: Move): Timetable => ({
+const moveCycleGreens = ({ cycleS, greens }: CycleGreens, moveS: Move): CycleGreens => ({
   cycleS: moveS(cycleS),
   greens: Object.fromEntries(
     Object.entries(greens).map(([group, rows]) => [

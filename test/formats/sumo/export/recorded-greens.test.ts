@@ -1,8 +1,8 @@
 /** A program without a timetable is exported with the timing that the controller gives it. */
 import { expect, test } from 'vitest';
 import { withPlanPrograms } from '../../../../formats/sumo/export/export-programs.ts';
-import { buildTimetableFromSteps } from '../../../../formats/sumo/export/recorded-greens.ts';
-import { checkTimetable } from '../../../../protocol/district/cycle-greens.ts';
+import { recordCycleGreens } from '../../../../formats/sumo/export/recorded-greens.ts';
+import { checkCycleGreens } from '../../../../protocol/district/cycle-greens.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
 
 const vehicles = (id: string): Group => ({
@@ -50,10 +50,10 @@ const record = (...texts: string[]) => {
     const [stage = '', splitS] = text.split(' ');
     return { stage, greenS: 1, splitS: Number(splitS) };
   });
-  const recorded = buildTimetableFromSteps(junction, { id: 'p', offsetS: 0, steps });
+  const recorded = recordCycleGreens(junction, { id: 'p', offsetS: 0, steps });
   if (!recorded) throw new Error('expected a timetable');
   const { timetable, isLengthened } = recorded;
-  expect(checkTimetable(junction, timetable)).toEqual([]);
+  expect(checkCycleGreens(junction, timetable)).toEqual([]);
   const greens = Object.entries(timetable.greens).map(([id, rows]) => [
     id,
     rows.map(({ fromS, untilS }) => `${fromS}–${untilS}`).join(' '),
@@ -104,5 +104,5 @@ test('an intersection without a program gets the splits and the own cycle of its
   ];
   const [program] = withPlanPrograms({ intersections: [junction], plans })[0]?.programs ?? [];
   expect(program).toMatchObject({ offsetS: 8, steps: splits });
-  expect(program && buildTimetableFromSteps(junction, program)?.timetable.cycleS).toBe(50);
+  expect(program && recordCycleGreens(junction, program)?.timetable.cycleS).toBe(50);
 });

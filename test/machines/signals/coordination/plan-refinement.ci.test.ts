@@ -14,7 +14,7 @@ import {
 } from '../../../../machines/signals/coordination/plan-selection.ts';
 import {
   filedTimingOf,
-  findTimetable,
+  findCycleGreens,
   listTimings,
 } from '../../../../machines/signals/signal-control/plans/filed-timing.ts';
 import { findUnsupported, NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
@@ -135,7 +135,7 @@ describe('measured traffic', () => {
     );
     const [quiet, other] = timingsOf(plans.at(-1));
     expect(quiet?.cycleS).toBeLessThanOrEqual(60);
-    expect(other).toEqual({ ...filedTimingOf(busy), stretchesTimetable: true });
+    expect(other).toEqual({ ...filedTimingOf(busy), stretchesCycleGreens: true });
   });
 
   test('moves the cycle by only one step in the first twenty minutes', () => {
@@ -251,7 +251,7 @@ test('a program whose greens all equal their minimum keeps its timetable', () =>
   };
   const plan = selectNextPlan(planningOf([tight]));
   expect(checkPlan(plan, [tight])).toEqual([]);
-  expect(listTimings(plan).map((timing) => findTimetable(tight, timing))).toEqual([timetable]);
+  expect(listTimings(plan).map((timing) => findCycleGreens(tight, timing))).toEqual([timetable]);
 });
 
 const EARLIER_FEATURES = NODE_FEATURES.filter((feature) => feature !== 'stretchedTimetables');
@@ -262,7 +262,7 @@ describe('a timetable that stages cannot express', () => {
 
   test('is retimed, and keeps its lead', () => {
     const [timing] = timingsOf(runLeader(planningOf(both), 60, volumes).at(-1));
-    const { cycleS = 0, greens = {} } = (timing && findTimetable(withLead('x'), timing)) ?? {};
+    const { cycleS = 0, greens = {} } = (timing && findCycleGreens(withLead('x'), timing)) ?? {};
     const [a, b, c] = ['a', 'b', 'c'].map((id) => greens[id]?.[0] ?? { fromS: 0, untilS: 0 });
     expect(timing?.splits[0]?.splitS).toBeGreaterThan(0.6 * cycleS);
     expect(a?.untilS).toBeCloseTo((timing?.splits[0]?.splitS ?? 0) - 5);

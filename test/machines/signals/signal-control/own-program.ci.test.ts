@@ -10,7 +10,7 @@ import type { Lamp } from '../../../../protocol/cabinet/lamp.ts';
 import { computeGreenRuns } from '../../../../protocol/district/cycle-greens.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
-import { withTimetable } from '../../any-cycle-greens.ts';
+import { withCycleGreens } from '../../any-cycle-greens.ts';
 import { pick } from '../../any-intersection.ts';
 import { startLateBench } from '../../late-bench.ts';
 
@@ -59,7 +59,7 @@ const lampAt = (intersection: Intersection, id: string, atMs: number): Lamp | un
 
 const startRun = (seed: number) => {
   const random = seeded(seed);
-  const intersection = withTimetable(random);
+  const intersection = withCycleGreens(random);
   const offsetMs = Math.round(1_000_000 * random());
   const bench = startLateBench(intersection, random);
   const expectInStep = (ms: number): number => {

@@ -7,8 +7,8 @@ import {
   minGreenMs,
 } from '../../../../machines/signals/intersection-model/stage-sequence.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
-import { checkTimetable } from '../../../../protocol/district/cycle-greens.ts';
-import type { Intersection, Stage, Timetable } from '../../../../protocol/district/district.ts';
+import { checkCycleGreens } from '../../../../protocol/district/cycle-greens.ts';
+import type { CycleGreens, Intersection, Stage } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
 import {
   findGroupsLosingProtection,
@@ -70,10 +70,11 @@ export const randomPlan = (
 };
 
 /** Returns a timetable of the stages in which some greens start late or end early. */
-export const randomTimetable = (random: Random, intersection: Intersection) => {
+export const randomCycleGreens = (random: Random, intersection: Intersection) => {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const timetable = drawTimetable(random, intersection);
-    if (checkTimetable(withAllRulesStated(intersection), timetable).length === 0) return timetable;
+    const timetable = drawCycleGreens(random, intersection);
+    if (checkCycleGreens(withAllRulesStated(intersection), timetable).length === 0)
+      return timetable;
   }
   return undefined;
 };
@@ -89,7 +90,7 @@ const withAllRulesStated = (intersection: Intersection): Intersection => ({
   })),
 });
 
-const drawTimetable = (random: Random, intersection: Intersection): Timetable => {
+const drawCycleGreens = (random: Random, intersection: Intersection): CycleGreens => {
   const { stages, groups, yields } = intersection;
   const stageAt = (k: number) => stages.at(k % stages.length) as Stage;
   const adjacent = adjacentPairsOf(intersection);
@@ -97,7 +98,7 @@ const drawTimetable = (random: Random, intersection: Intersection): Timetable =>
     adjacent.every(([turn, through]) => turn !== id || continues(through, k)) &&
     [stageAt(k), stageAt(k + 1)].every((stage) => greenGroupsOf(stage).includes(id)) &&
     !findGroupsLosingProtection(intersection, stageAt(k), stageAt(k + 1)).includes(id);
-  const greens: Timetable['greens'] = {};
+  const greens: CycleGreens['greens'] = {};
   let startS = 0;
   stages.forEach((stage, k) => {
     const lit = groups.filter(({ id }) => greenGroupsOf(stage).includes(id));

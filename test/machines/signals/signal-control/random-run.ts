@@ -11,7 +11,7 @@ import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import { pick, type Random } from '../../any-intersection.ts';
 import { between, randomIntersection } from './random-intersection.ts';
-import { randomPlan, randomTimetable, safeCycleS } from './random-plans.ts';
+import { randomCycleGreens, randomPlan, safeCycleS } from './random-plans.ts';
 import { RandomTraffic } from './random-traffic.ts';
 
 const EVENTFUL_S = 300;
@@ -59,7 +59,7 @@ export const runRandomly = (seed: number, control: Control, layout?: Intersectio
 /** Adds a control mode, plans, a program, and a waiting limit that all of them can keep. */
 export const configure = (random: Random, control: Control, base = randomIntersection(random)) => {
   const plans = ['p1', 'p2'].flatMap((id) => randomPlan(random, base, id) ?? []);
-  const timetable = random() < 0.5 ? randomTimetable(random, base) : undefined;
+  const timetable = random() < 0.5 ? randomCycleGreens(random, base) : undefined;
   const steps = base.stages.map(({ id }) => ({ stage: id, greenS: between(random, 1, 15) }));
   const program = {
     id: '0',

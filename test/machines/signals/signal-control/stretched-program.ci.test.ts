@@ -26,7 +26,7 @@ import { seeded } from '../../../transport/seeded-random.ts';
 import type { Random } from '../../any-intersection.ts';
 import { startLateBench } from '../../late-bench.ts';
 import { between, randomIntersection } from './random-intersection.ts';
-import { randomTimetable } from './random-plans.ts';
+import { randomCycleGreens } from './random-plans.ts';
 
 const SEEDS = Number(process.env['SEEDS'] ?? 12);
 const ATTEMPTS_MAX = 200;
@@ -37,7 +37,7 @@ const TRANSITION_CYCLES = 12;
 const drawSite = (random: Random): { intersection: Intersection; filed: SignalTiming } => {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const base = randomIntersection(random);
-    const timetable = randomTimetable(random, base);
+    const timetable = randomCycleGreens(random, base);
     if (!timetable || base.groups.some(({ onCall }) => onCall)) continue;
     const program = { id: '0', offsetS: 0, steps: [], timetable };
     const shown = (ownProgramOf({ ...base, programs: [program] })?.steps ?? []).filter(
