@@ -35,7 +35,14 @@ export const LAYERS: Record<string, Layer> = {
   },
   formats: { imports: nodes },
   gateways: { imports: [...nodes, 'formats'] },
-  studies: { imports: [...nodes, 'formats'], ports: ['gateways/city/split/split-city.ts'] },
+  studies: {
+    imports: [...nodes, 'formats'],
+    ports: [
+      'gateways/city/split/split-city.ts',
+      'gateways/inputs/simulated-cabinet.ts',
+      'gateways/inputs/wiring/resolve-sensor.ts',
+    ],
+  },
   visualizer: { imports: [...nodes, 'xstate-tools', 'formats', 'gateways', 'districts'] },
   library: { imports: [...nodes, 'xstate-tools', 'formats', 'studies'] },
   cli: { imports: features },

@@ -228,7 +228,7 @@ greenwave drive town.sumocfg --district edited.json`,
         does: 'Run the district of a Synchro file on the scenario of the same file',
         run: `greenwave import examples/corridor/UTDF.csv -o corridor.json
 greenwave scenario examples/corridor/UTDF.csv -o corridor
-greenwave drive corridor/corridor.sumocfg --district corridor.json --detection loops --until 1m`,
+greenwave drive corridor/corridor.sumocfg --district corridor.json --detection existing --until 1m`,
         needs: 'SUMO',
       },
       {

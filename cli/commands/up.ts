@@ -5,7 +5,6 @@
  */
 
 import { Option } from 'commander';
-import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
@@ -13,6 +12,10 @@ import { printError } from '../../runtime/io/live-output.ts';
 import { warnIfInsecure } from '../../runtime/keys/insecure-warning.ts';
 import { loadKeyring } from '../../runtime/keys/keyring.ts';
 import { checkStoreLocation } from '../../runtime/store/store-location.ts';
+import {
+  DETECTION_LEVELS,
+  type DetectionLevel,
+} from '../../studies/drive/simulator/detection-levels.ts';
 import { validateLocalAddress } from '../../transport/host-addresses.ts';
 import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
@@ -47,7 +50,7 @@ interface Options extends UpOptions, TimingWarningOptions, Selection {
   readonly traffic: boolean;
   readonly seed: number;
   readonly sumo?: string;
-  readonly sense?: Sensing;
+  readonly sense?: DetectionLevel;
   readonly gui?: true;
   readonly reach?: string;
   readonly withInspector?: true;
@@ -116,7 +119,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     new RenamedOption(
       '--detection <level>',
       'with --sumo: level of vehicle detection available to the nodes',
-    ).choices(SENSING),
+    ).choices(DETECTION_LEVELS),
   )
   .option('--gui', 'with --sumo: show the simulation in sumo-gui')
   .addOption(

@@ -1,6 +1,5 @@
 /** The `--detection` option of the commands that run SUMO. */
 import { InvalidArgumentError, type Option } from 'commander';
-import { SENSING } from '../../protocol/cabinet/sensor-readings.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
   DETECTION_MODIFIERS,
@@ -8,6 +7,7 @@ import {
   formatDetection,
   parseDetection,
 } from '../../studies/drive/detection/detection-spec.ts';
+import { DETECTION_LEVELS } from '../../studies/drive/simulator/detection-levels.ts';
 import { RenamedOption } from './renamed-option.ts';
 
 /** Validates a value of `--detection` and returns its canonical form. */
@@ -22,7 +22,7 @@ export const parseSense = (text: string): DetectionSpec => {
 export const senseOption = (): Option =>
   new RenamedOption(
     '--detection <level[,modifier…]>',
-    `vehicle detection available to the nodes: ${SENSING.join(', ')}; with the modifiers ` +
+    `vehicle detection available to the nodes: ${DETECTION_LEVELS.join(', ')} (existing is what the scenario’s Synchro file states); with the modifiers ` +
       `${DETECTION_MODIFIERS}; SENSORS is a number, or group, approach or lane with an optional ` +
       ':NAME',
   ).argParser(parseSense);

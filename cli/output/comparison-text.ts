@@ -11,7 +11,14 @@ const LIGHTS_SHOWN_MAX = 5;
 const formatLights = (lights: readonly string[]): string => formatList(lights, LIGHTS_SHOWN_MAX);
 
 export const formatComparison = (
-  { meanDelayS, controlledLights, lightCount, keptPrograms, teleports }: DriveOutcome,
+  {
+    meanDelayS,
+    controlledLights,
+    lightCount,
+    keptPrograms,
+    teleports,
+    detectionNotes = [],
+  }: DriveOutcome,
   {
     existingDelayS,
     existingTeleports = 0,
@@ -44,6 +51,7 @@ export const formatComparison = (
           `jams distort these delays: ${pluralise(teleports, 'teleport')} with Greenwave, ${existingTeleports} with the existing program`,
         ]
       : []),
+    ...detectionNotes.map(({ message }) => message),
     'this is one seed; --seeds 1..5 shows whether a difference is chance',
   ].join('\n');
 };

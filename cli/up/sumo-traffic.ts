@@ -26,7 +26,7 @@ import { placeIntersections } from '../../formats/sumo/match/place-intersections
 import { compareStreets } from '../../formats/sumo/match/street-differences.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
-import type { Reading, Readings, Sensing } from '../../protocol/cabinet/sensor-readings.ts';
+import type { Reading, Readings } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { type Invocation, suggestCommand } from '../../protocol/suggested-command.ts';
@@ -38,8 +38,10 @@ import {
   stampTrafficLine,
   VEHICLES_PER_INTERVAL_STEP,
 } from '../../simulation/traffic/district-traffic.ts';
+import { reviewDetection } from '../../studies/drive/detection/detection-notes.ts';
 import { findPlanOfHour } from '../../studies/drive/plan-choice.ts';
 import { Results } from '../../studies/drive/results/results.ts';
+import type { DetectionLevel } from '../../studies/drive/simulator/detection-levels.ts';
 import {
   type RunningScenario,
   type ScenarioStep,
@@ -53,7 +55,7 @@ import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 
 interface Options {
   readonly seed: number;
-  readonly sense?: Sensing;
+  readonly sense?: DetectionLevel;
   readonly gui?: true;
   readonly reach?: string;
 }
@@ -78,7 +80,17 @@ export const setUpSumo = async (
     districtFile ?? (await asOperatorError(async () => writeTemporaryDistrict(scenario)));
   const { district, list } = readDistrictFile(file);
   const { absent, warnings } = compareStreets({ ...district, file, list }, scenario);
-  for (const line of formatImportWarnings(warnings.map(toImportWarning))) printError(line);
+  const simulated = district.intersections.filter(({ id }) => !absent.has(id));
+  const review = reviewDetection({
+    scenario,
+    intersections: placeIntersections(simulated, scenario.roads),
+    detection: { level: sense },
+  });
+  for (const line of formatImportWarnings([...warnings, ...review.warnings].map(toImportWarning)))
+    printError(line);
+  // No baseline runs here.
+  for (const { code, message } of review.notes)
+    if (code !== 'baselineDiffers') printError(`note: ${message}`);
   printPlanOfCounts(readInvocation(file, given), district, scenario);
   const options = { scenario, district, absent, sensing: sense, seed, gui: gui === true };
   return { file, district, traffic: (listener) => new SumoTraffic({ ...options, ...listener }) };
@@ -119,7 +131,7 @@ export interface SumoTrafficOptions extends TrafficListener {
   readonly district: District;
   /** The ids of the intersections that lie outside the scenario, and get no traffic. */
   readonly absent?: ReadonlySet<string>;
-  readonly sensing: Sensing;
+  readonly sensing: DetectionLevel;
   readonly seed: number;
   readonly gui: boolean;
 }

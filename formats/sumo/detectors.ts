@@ -1,8 +1,8 @@
 /**
  * Places the vehicle detectors of a scenario and generates the additional file that defines them.
- * Every scenario gets the same kinds of detectors, regardless of the detectors that it defines
- * itself, because results are only comparable if all control modes have the same input. Detectors
- * in SUMO do not influence traffic.
+ * Every scenario gets the same kinds of detectors, regardless of the SUMO detectors that it defines
+ * itself. `existing-detectors.ts` lays those of a Synchro file instead. Detectors in SUMO do not
+ * influence traffic.
  * Rejected alternative: a context subscription to all vehicles around a junction. It uses
  * straight-line distance and so includes unrelated edges.
  */
@@ -81,7 +81,7 @@ const INSERTION_ZONE_M = 14;
  */
 const LANE_END_MARGIN_M = 0.5;
 /** Minimum distance of a detector from the start of its lane. */
-const LANE_START_MARGIN_M = 0.1;
+export const LANE_START_MARGIN_M = 0.1;
 
 /** The range before the stop line that the first queued car covers in SUMO. */
 const FIRST_VEHICLE_M = { front: 1, rear: 5 };

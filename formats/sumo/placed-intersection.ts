@@ -25,6 +25,14 @@ export const renameLanes = (
   readings.map((reading) => {
     if (reading.kind === 'vehicle')
       return { ...reading, lane: laneNames.get(reading.lane) ?? reading.lane };
-    const names = [...laneNames].flatMap(([id, name]) => (reading.lanes.includes(id) ? name : []));
-    return names.length > 0 ? { ...reading, lanes: [...new Set(names)] } : reading;
+    return { ...reading, lanes: renameLaneList(reading.lanes, laneNames) };
   });
+
+/** Returns the lanes as they are if the district has no other name for any of them. */
+export const renameLaneList = (
+  lanes: readonly string[],
+  laneNames: PlacedIntersection['laneNames'],
+): string[] => {
+  const names = [...(laneNames ?? [])].flatMap(([id, name]) => (lanes.includes(id) ? name : []));
+  return [...new Set(names.length > 0 ? names : lanes)];
+};

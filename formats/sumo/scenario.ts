@@ -11,6 +11,7 @@ import { SumoError, UnreadableFileError } from './io/error.ts';
 import type { Environment } from './io/executables.ts';
 import { FileScope } from './io/file-scope.ts';
 import { mayContainAny, streamNetworkText as plainText, readConfigText } from './io/files.ts';
+import { parseStreetRecord, type StreetRecord } from './io/street-record.ts';
 import { createXmlReader, type XmlHandler } from './io/xml.ts';
 import { rejectStreetMap } from './map-commands.ts';
 import { createNetworkReader, NetworkError, type SumoNetwork } from './network/sumo-network.ts';
@@ -22,6 +23,8 @@ export interface SumoScenario extends SumoConfig {
   readonly file: string;
   readonly roads: SumoNetwork;
   readonly fleet?: Fleet;
+  /** Set if `greenwave scenario` has built the scenario from a Synchro file. */
+  readonly street?: StreetRecord;
   /** The files whose vehicle parameters decide which vehicles SUMO's outputs cover. */
   readonly filesWithDeviceParameters?: ReadonlySet<string>;
   /** The state from which the scenario starts. `beginS` and the offsets in `roads` reflect it. */
@@ -80,12 +83,15 @@ export const readScenario = async (
   const beginS = state && !optionOf(config.values, 'begin') ? state.timeS : config.beginS;
   const merged = mergePrograms([...roads.programs, ...additionalPrograms], { ...config, beginS });
   const programs = state ? resumePrograms(merged, state, beginS) : merged;
+  const streetFile = isForPrograms ? undefined : config.streetFile;
+  const street = streetFile === undefined ? undefined : await readStreet(path(streetFile));
   const paths = { file: scope.file, network, additional, routes };
   return {
     ...config,
     ...paths,
     ...demand,
     ...(state && { state }),
+    ...(street && { street }),
     beginS,
     roads: { ...roads, programs },
   };
@@ -129,6 +135,9 @@ export const readNetworkFile = async (
   }
   return reader.end();
 };
+
+const readStreet = (file: string): Promise<StreetRecord> =>
+  withFileContext(file, async () => parseStreetRecord(await readConfigText(file)));
 
 const readState = (file: string, { scope, fleet }: FileContext): Promise<SavedState> =>
   withFileContext(file, async () => {

@@ -41,7 +41,7 @@ export interface DriveOptions extends RequestOptions {
   readonly lights?: readonly string[] | undefined;
   /**
    * The level of detail of the vehicle detectors and their imperfections, in the syntax of
-   * `--detection`, such as `'loops,missed=10%'`. Default: `'vehicles'`.
+   * `--detection`, such as `'existing'` or `'loops,missed=10%'`. Default: `'vehicles'`.
    */
   readonly sensing?: DetectionSpec | undefined;
   /** The random seed of SUMO and of the nodes, from 0 to 2³¹ − 1. Default: 1. */

@@ -14,7 +14,6 @@ import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { SumoWarning } from '../../formats/sumo/warnings.ts';
 import { isLit, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
-import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
@@ -23,6 +22,7 @@ import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { RedWaitTracker } from '../../simulation/traffic/longest-red.ts';
 import { PedestrianWaits } from '../../simulation/traffic/pedestrian-waits.ts';
 import { type LightSummary, selectControlled, summariseLights } from './controlled-lights.ts';
+import type { DetectionNote } from './detection/detection-notes.ts';
 import type { Detection } from './detection/detection-spec.ts';
 import type { SimulatedFailure } from './detection/failed-sensors.ts';
 import { prepareDetection, type SimulatedDetection } from './detection/simulated-detection.ts';
@@ -42,6 +42,7 @@ import { computePercentOnGreen, Recording } from './recording.ts';
 import type { RequestOutcome, RequestSetup } from './request-types.ts';
 import { Results } from './results/results.ts';
 import { findApproaching } from './road-users.ts';
+import type { DetectionLevel } from './simulator/detection-levels.ts';
 import {
   type RunningScenario,
   type ScenarioStep,
@@ -63,9 +64,10 @@ export interface DriveSetup extends RequestSetup {
   readonly keptPrograms?: KeptPrograms | undefined;
   /** Set if the plans of a district file have an effect. */
   readonly planChoice?: PlanChoice | undefined;
-  readonly sensing: Sensing;
+  readonly sensing: DetectionLevel;
   /** The imperfections of the sensors. Default: none. */
   readonly detection?: Detection | undefined;
+  readonly detectionNotes?: readonly DetectionNote[] | undefined;
   readonly seed: number;
   /**
    * The SUMO time at which the run ends. If undefined, the run ends when the last vehicle arrives.
@@ -129,6 +131,8 @@ export interface DriveOutcome extends FaultOutcome, LightSummary, RequestOutcome
   readonly recording: Recording;
   /** The sensors that were dead or stuck during the run. */
   readonly failedSensors: readonly SimulatedFailure[];
+  /** How the detection relates to the detectors of the Synchro file. Absent if there is no note. */
+  readonly detectionNotes?: readonly DetectionNote[];
   readonly unsafe: number;
   /** Descriptions of the first few safety violations of the run. */
   readonly findings: readonly string[];
@@ -263,6 +267,7 @@ const driveInDirectory = async (
     longestInLineS: redWaits.longestInLineS,
     longestInLineAt: redWaits.longestInLineAt,
     failedSensors: detection.failures,
+    ...(options.detectionNotes?.length ? { detectionNotes: options.detectionNotes } : {}),
     unsafe: unsafe.length + unlisted + (unsafe.length === 0 ? violations.length : 0),
     findings: [
       ...unsafe.map(({ t, intersection, message }) => `${intersection} at ${t} ms: ${message}`),

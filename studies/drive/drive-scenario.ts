@@ -7,6 +7,7 @@ import type { KeptProgram } from '../../formats/sumo/import/kept-programs.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatSystemError } from '../../runtime/files/system-errors.ts';
+import type { DetectionNote } from './detection/detection-notes.ts';
 import type { SimulatedFailure } from './detection/failed-sensors.ts';
 import type { DriveOptions } from './drive-options.ts';
 import { type DriveOutcome, drive } from './drive-run.ts';
@@ -96,6 +97,8 @@ export interface DriveResult extends RequestOutcome {
   }[];
   /** The sensors that were dead or stuck, as the modifiers of `sensing` selected them. */
   readonly failedSensors: readonly SimulatedFailure[];
+  /** How the detection relates to the detectors of the scenario's Synchro file, if it has one. */
+  readonly detectionNotes?: readonly DetectionNote[];
   /** The warnings from importing the scenario's network. */
   readonly importWarnings: readonly ImportWarning[];
   /** The first SUMO warning of each kind, with the number of warnings of that kind. */
@@ -191,6 +194,7 @@ const toDriveResult = (
     durationS: forS,
   })),
   failedSensors: outcome.failedSensors,
+  ...(outcome.detectionNotes && { detectionNotes: outcome.detectionNotes }),
   ...(outcome.controller && { controller: outcome.controller }),
   ...(outcome.calls && { calls: outcome.calls }),
   importWarnings,

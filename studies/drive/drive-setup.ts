@@ -4,10 +4,12 @@
  */
 
 import { type ImportWarning, toImportWarning } from '../../formats/import/import-result.ts';
+import { placeIntersections } from '../../formats/sumo/match/place-intersections.ts';
 import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import { splitCity } from '../../gateways/city/split/split-city.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { reviewDetection } from './detection/detection-notes.ts';
 import { parseDetection } from './detection/detection-spec.ts';
 import {
   DRIVE_DEFAULTS,
@@ -20,6 +22,7 @@ import { parseFaults } from './fault-script.ts';
 import { restrictDistrict } from './pilot.ts';
 import { toRequestSetup, withNodeControl, withRequestFields } from './request-options.ts';
 import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
+import { sensingOf } from './simulator/detection-levels.ts';
 
 /**
  * Reads the scenario, imports its network and parses the faults. `onImport` receives the import
@@ -39,7 +42,7 @@ export const prepareDrive = async (
   const detection = parseDetection(sensing);
   const settings = {
     control: options.control ?? DRIVE_DEFAULTS.control,
-    sensing: detection.level,
+    sensing: sensingOf(detection.level),
     tracksVehicles: control === 'adaptive' && sensing === 'vehicles',
     amber: options.amberS,
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
@@ -60,6 +63,9 @@ export const prepareDrive = async (
     options,
   );
   const district = validateScenarioDistrict(imported, scenario);
+  const intersections = placeIntersections(district.intersections, scenario.roads);
+  const { notes, warnings } = reviewDetection({ scenario, intersections, detection });
+  if (warnings.length > 0) onImport(warnings.map(toImportWarning));
   const faults = parseFaults({ kill: killNodes, cut: cutLinks }, district);
   if (maxDistrictSize !== undefined && faults.length > 0) {
     throw new OperatorError('--kill and --cut require a single district; omit --max-intersections');
@@ -76,8 +82,9 @@ export const prepareDrive = async (
     planChoice,
     ...toRequestSetup(given),
     faults,
-    sensing: settings.sensing,
+    sensing: detection.level,
     detection,
+    detectionNotes: notes,
     seed: options.seed ?? DRIVE_DEFAULTS.seed,
     ...period,
     teleportS: toSumoTeleportS(options.teleportAfterS ?? DRIVE_DEFAULTS.teleportAfterS),

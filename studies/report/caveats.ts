@@ -13,6 +13,7 @@ const APPROACHES_MAX = 10;
 
 export const listFindingCaveats = (pair: Pair): Content[] =>
   [
+    pair.after.runs[0]?.detectionNotes?.find(({ code }) => code === 'moreThanFile')?.message,
     describeControlledLights(pair),
     describeImport(pair),
     describeFallback(pair),

@@ -25,6 +25,8 @@ const DETECTION_NAMES: Readonly<Record<string, string>> = {
   vehicles: 'Individual vehicles, with position and speed',
   lanes: 'One camera per lane',
   loops: 'Induction loops',
+  existing: 'The detectors of the Synchro file',
+  'existing+advance': 'The detectors of the Synchro file, and added advance loops',
 };
 
 export const nameConfiguration = ({ control, sense }: ConfigurationName): string => {

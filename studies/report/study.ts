@@ -4,6 +4,7 @@ import type { ImportWarning } from '../../formats/import/import-result.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { CheckedRun } from '../comparison/invalid-run.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+import type { DetectionNote } from '../drive/detection/detection-notes.ts';
 import type { FallbackReason } from '../drive/fallback-time.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import type { Markup } from './html.ts';
@@ -15,6 +16,7 @@ export interface ReportRun extends RunFigures, CheckedRun {
   readonly longestRedS?: number;
   readonly fallbackPercent?: number;
   readonly fallbackReasons?: readonly FallbackReason[];
+  readonly detectionNotes?: readonly DetectionNote[];
   readonly notRetimed?: readonly RetimingExclusion[];
   readonly controller?: { readonly fallbackPercent: number } | undefined;
 }

@@ -138,7 +138,7 @@ const toStudy = (
   const variants = configurations.map((configuration, k): Variant => {
     const runs = rows.slice(k * seeds.length, (k + 1) * seeds.length);
     const { plan } = runs[0] ?? {};
-    const { keptPrograms = [], importWarnings = [] } = runs[0] ?? {};
+    const { keptPrograms = [], importWarnings = [], detectionNotes = [] } = runs[0] ?? {};
     const isKept = (location: string) => keptPrograms.some(({ light }) => light === location);
     return {
       name: nameConfiguration(configuration),
@@ -151,6 +151,7 @@ const toStudy = (
       // The notes say why a light keeps its program.
       importWarnings: importWarnings.filter(({ location }) => !isKept(location)),
       notes: [
+        ...detectionNotes.flatMap(({ code, message }) => (code === 'moreThanFile' ? [] : message)),
         ...describeKeptPrograms(keptPrograms),
         ...listCaveats(configuration, configuration.options, district),
         ...describeAssumptions(relaxable, configuration, configuration.options),

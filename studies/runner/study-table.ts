@@ -116,8 +116,11 @@ const formatScenario = (
   const hints = runs.some(({ keptPrograms = [] }) => keptPrograms.length > 0)
     ? ['drive --lights all also tries the lights that kept their program']
     : [];
+  const detection = runs.flatMap(({ detectionNotes = [] }) =>
+    detectionNotes.map(({ message }) => message),
+  );
   const table = formatTable(head, rows, { align: 'right' });
-  return [table, ...refusals, ...fallbacks, ...notes, ...hints].join('\n');
+  return [table, ...refusals, ...new Set(detection), ...fallbacks, ...notes, ...hints].join('\n');
 };
 
 const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {

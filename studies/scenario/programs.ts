@@ -3,7 +3,9 @@
  * `greenwave import` and `greenwave export`, and adds right turns on red and the numbers for event
  * logs.
  */
+
 import { exportPrograms } from '../../formats/sumo/export/export-programs.ts';
+import type { StreetRecord } from '../../formats/sumo/io/street-record.ts';
 import { type FittedLight, fitDistrict } from '../../formats/sumo/match/fit-district.ts';
 import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import type { LogNumbers } from '../../formats/sumo/programs/log-numbers.ts';
@@ -17,18 +19,20 @@ import { defaultExitOf, type Movement } from '../../formats/synchro/utdf/movemen
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
+import { assignZones } from './baseline-zones.ts';
 import type { Layout } from './layout.ts';
 
 interface ProgramOptions {
   readonly layout: Layout;
   readonly network: SumoNetwork;
+  readonly street: StreetRecord;
   /** The controllers that get an actuated program if SUMO can run it. Others are fixed-time. */
   readonly actuated: readonly string[];
 }
 
 export const buildPrograms = (
   tables: Tables,
-  { layout, network, actuated }: ProgramOptions,
+  { layout, network, street, actuated }: ProgramOptions,
   warn: Warn,
 ): readonly SumoProgram[] => {
   const only = [...layout.signals.values()];
@@ -52,7 +56,8 @@ export const buildPrograms = (
     if (controllers.has(warning.place)) warn(warning);
   }
   const { lights } = fitDistrict(intersections, network);
-  return exported.programs.map((program) => {
+  return exported.programs.map((exportedProgram) => {
+    const program = assignZones(exportedProgram, layout, street);
     const fitted = lights.find(({ light }) => light.id === program.light);
     return fitted ? { ...program, numbers: listNumbers(imported.district, fitted) } : program;
   });

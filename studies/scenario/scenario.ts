@@ -1,7 +1,9 @@
 /** Builds a SUMO scenario from a Synchro file: the network, one hour of demand and the programs. */
+
 import { join } from 'node:path';
 import type { Warning } from '../../formats/import/imported-district.ts';
 import { formatHourInstruction } from '../../formats/sumo/io/counted-hour.ts';
+import { formatStreetInstruction, type StreetRecord } from '../../formats/sumo/io/street-record.ts';
 import { readSumoNetwork, type SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
 import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
@@ -11,6 +13,7 @@ import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { readControllers } from '../../formats/synchro/utdf/controllers.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import { formatZones, keepActuatedZones } from './baseline-zones.ts';
 import { buildRoutes, type Route } from './demand.ts';
 import { type DetectorLink, listDetectorLinks } from './detector-links.ts';
 import { buildLayout, type Layout } from './layout.ts';
@@ -18,6 +21,7 @@ import { buildNetwork } from './network.ts';
 import { buildPrograms } from './programs.ts';
 import { divideRoads, type EdgesOf } from './road-edges.ts';
 import { formatRouteFile, HOUR_S } from './route-file.ts';
+import { recordStreet } from './street-record.ts';
 import { formatDocument, formatElement } from './xml-elements.ts';
 
 export interface CorridorScenario {
@@ -25,6 +29,7 @@ export interface CorridorScenario {
   readonly edgesOf: EdgesOf;
   readonly networkText: string;
   readonly network: SumoNetwork;
+  readonly street: StreetRecord;
   readonly routes: readonly Route[];
   readonly programs: readonly SumoProgram[];
   readonly warnings: readonly Warning[];
@@ -53,13 +58,15 @@ export const buildScenario = async (
   const layout = buildLayout(tables, { selected, all }, warn);
   const routes = buildRoutes(layout, warn);
   const edgesOf = divideRoads(layout);
+  const recorded = recordStreet(tables, { layout, edgesOf }, warn);
   const build = async (links: readonly DetectorLink[]): Promise<CorridorScenario> => {
     const networkText = await buildNetwork(layout, edgesOf, links);
     const network = await readSumoNetwork([networkText]);
     const reported = [...warnings];
-    const options = { layout, network, actuated: nema ? ids : [] };
+    const options = { layout, network, street: recorded, actuated: nema ? ids : [] };
     const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
-    return { layout, edgesOf, networkText, network, routes, programs, warnings: reported };
+    const street = keepActuatedZones(recorded, layout, programs);
+    return { layout, edgesOf, networkText, network, street, routes, programs, warnings: reported };
   };
   // Only the network's right of way tells which lanes need a detector link.
   const plain = await build([]);
@@ -72,6 +79,7 @@ const FILES = {
   network: 'corridor.net.xml',
   routes: 'corridor.rou.xml',
   programs: 'corridor.add.xml',
+  street: 'corridor.street.json',
 };
 
 /** Counts of several days take the schedule of the first. */
@@ -96,11 +104,18 @@ export const writeScenario = (
     begin: 0,
     end: durationS,
   }).map(([name, value]) => formatElement(name, { value }));
-  const hour = scenario.peakHour ? [formatPeakHour(scenario.peakHour)] : [];
+  const instructions = [
+    ...(scenario.peakHour ? [formatPeakHour(scenario.peakHour)] : []),
+    formatStreetInstruction(FILES.street),
+  ];
   return {
     network: write(FILES.network, scenario.networkText),
     routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
-    programs: write(FILES.programs, formatProgramFile(scenario.programs)),
-    scenario: write(FILES.scenario, formatDocument('configuration', [...hour, ...options])),
+    programs: write(
+      FILES.programs,
+      formatProgramFile(scenario.programs, formatZones(scenario.street)),
+    ),
+    street: write(FILES.street, `${JSON.stringify(scenario.street, undefined, 2)}\n`),
+    scenario: write(FILES.scenario, formatDocument('configuration', [...instructions, ...options])),
   };
 };

@@ -62,9 +62,10 @@ describe('the first study', { timeout: 2 * LIMIT_MS }, () => {
     await runNext('scenario');
     const study = await runNext('drive', ...SHORT_DRIVE);
     expect(study).toContain('plan: am');
-    expect(study).toContain('district (loops)');
-    expect(await runNext('drive', ...SHORT_DRIVE)).toContain('adaptive (loops)');
-    for (const report of ['plans.html', 'control.html'])
+    expect(study).toContain('district (existing)');
+    expect(await runNext('drive', ...SHORT_DRIVE)).toContain('adaptive (existing)');
+    expect(await runNext('drive', ...SHORT_DRIVE)).toContain('more detection than the Synchro');
+    for (const report of ['plans.html', 'control.html', 'advance.html'])
       expect(read(report)).toContain('Alder Avenue');
   });
 

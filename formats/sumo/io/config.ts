@@ -3,9 +3,11 @@
  * its `value` attribute, its `v` attribute or its text content. Values may contain environment
  * variables (`${NAME}`) and percent-encoding (`%20`).
  */
+
 import { type CountedHour, INSTRUCTION_TARGET, parseHourInstruction } from './counted-hour.ts';
 import { SumoError } from './error.ts';
 import type { Environment } from './executables.ts';
+import { parseStreetInstruction, STREET_INSTRUCTION_TARGET } from './street-record.ts';
 import { parseSumoTime } from './time.ts';
 import { createXmlReader } from './xml.ts';
 
@@ -20,6 +22,8 @@ export interface SumoConfig {
    */
   readonly endS?: number;
   readonly countedHour?: CountedHour;
+  /** Path of the street record as written in the configuration. */
+  readonly streetFile?: string;
   /** All options, keyed by the name used in the file, with environment variables expanded. */
   readonly values: ReadonlyMap<string, string>;
 }
@@ -53,11 +57,13 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
     if (value?.trim()) values.set(name, decodePercent(expandVariables(value.trim(), environment)));
   };
   let countedHour: CountedHour | undefined;
+  let streetFile: string | undefined;
   const reader = createXmlReader({
     open: (name, { value, v }) => set(name, value ?? v),
     content: set,
     instruction: (target, body, fail) => {
       if (target === INSTRUCTION_TARGET) countedHour = parseHourInstruction(body, fail);
+      if (target === STREET_INSTRUCTION_TARGET) streetFile = parseStreetInstruction(body, fail);
     },
     fail: (message) => {
       throw new SumoError(message);
@@ -77,6 +83,7 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
     beginS: parseTimeOption('begin', optionOf(values, 'begin') ?? '0'),
     ...(endS >= 0 && { endS }),
     ...(countedHour && { countedHour }),
+    ...(streetFile !== undefined && { streetFile }),
     values,
   };
 };

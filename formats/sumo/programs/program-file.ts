@@ -6,9 +6,15 @@ import { formatLogNumbers } from './log-numbers.ts';
 import type { SumoPhase, SumoProgram } from './signal-programs.ts';
 import { formatStatedTimes } from './stated-times.ts';
 
-/** Formats the additional file. Phase attributes that are undefined are omitted. */
-export const formatProgramFile = (programs: readonly SumoProgram[]): string =>
-  `<additional>\n${programs.map(formatProgram).join('')}</additional>\n`;
+/**
+ * Formats the additional file. Phase attributes that are undefined are omitted. `detectors` are the
+ * elements to which the programs refer.
+ */
+export const formatProgramFile = (
+  programs: readonly SumoProgram[],
+  detectors: readonly string[] = [],
+): string =>
+  `<additional>\n${detectors.map((one) => `  ${one}\n`).join('')}${programs.map(formatProgram).join('')}</additional>\n`;
 
 const formatProgram = ({
   light,

@@ -109,7 +109,11 @@ const selectIntersection = (
   return found;
 };
 
-const withDefaults = (entry: ChannelEntry, sensor: Sensor, address: Address): ChannelWiring => {
+export const withDefaults = (
+  entry: ChannelEntry,
+  sensor: Sensor,
+  address: Address,
+): ChannelWiring => {
   const isContact = sensor.kind === 'button' || sensor.kind === 'preempt';
   const isMqtt = address.kind === 'mqtt';
   const isUnmonitored = isMqtt && address.source.heartbeatTopic === undefined;

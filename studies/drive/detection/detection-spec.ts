@@ -2,17 +2,15 @@
  * Parses and formats the detection of a simulated run, `LEVEL[,MODIFIER…]`. It is a single string,
  * so that it can be passed from `bench-traffic` to `drive` and can label a row of a table.
  */
-import {
-  SENSING,
-  SENSOR_RANGE_M,
-  type Sensing,
-} from '../../../protocol/cabinet/sensor-readings.ts';
+
+import { SENSOR_RANGE_M } from '../../../protocol/cabinet/sensor-readings.ts';
 import { parseDuration } from '../../../protocol/time-span.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { assertOneOf } from '../../../runtime/option-checks.ts';
+import { DETECTION_LEVELS, type DetectionLevel } from '../simulator/detection-levels.ts';
 
-/** A sensing level with optional modifiers, such as `'loops'` or `'vehicles,connected=20%'`. */
-export type DetectionSpec = Sensing | `${Sensing},${string}`;
+/** A detection level with optional modifiers, such as `'loops'` or `'vehicles,connected=20%'`. */
+export type DetectionSpec = DetectionLevel | `${DetectionLevel},${string}`;
 
 const SCOPES = ['group', 'approach', 'lane'] as const;
 export type FailureScope = (typeof SCOPES)[number];
@@ -27,7 +25,7 @@ export type SensorFailure = { readonly mode: 'dead' | 'stuck' } & (
 );
 
 export interface Detection {
-  readonly level: Sensing;
+  readonly level: DetectionLevel;
   readonly isStopLineOnly?: true;
   readonly rangeM?: number;
   readonly latencyS?: number;
@@ -58,8 +56,8 @@ export const DETECTION_MODIFIERS =
 /** Parses `LEVEL[,MODIFIER…]`. Throws `OperatorError`. */
 export const parseDetection = (text: string): Detection => {
   const [first, ...modifiers] = `${text}`.split(',').map((part) => part.trim());
-  const level = SENSING.find((one) => one === first);
-  assertOneOf<string | undefined>('sensing', first, SENSING);
+  const level = DETECTION_LEVELS.find((one) => one === first);
+  assertOneOf<string | undefined>('sensing', first, DETECTION_LEVELS);
   const detection = modifiers.reduce(applyModifier, { level: level ?? 'vehicles', failures: [] });
   if (detection.isStopLineOnly && level !== 'loops')
     throw new OperatorError('stop-line-only requires loops; use loops,stop-line-only');

@@ -14,6 +14,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
+import { sensingOf } from '../simulator/detection-levels.ts';
 import { startScenario } from '../simulator/running-scenario.ts';
 import {
   type Detection,
@@ -112,7 +113,7 @@ const drawFailures = (
     lanes.some((name) => activeKeys.has(keyOf({ intersection, scope: 'lane', name, lanes })));
   const failures = [...named];
   for (const failure of unnamed) {
-    const single = detection.level === 'loops' ? 'loop' : 'approach';
+    const single = sensingOf(detection.level) === 'loops' ? 'loop' : 'approach';
     const [scope, count] =
       'count' in failure ? ([single, failure.count] as const) : ([failure.scope, 1] as const);
     const taken = new Set(failures.map(keyOf));

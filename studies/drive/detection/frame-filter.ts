@@ -16,6 +16,7 @@ import {
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { createRandom, type Random } from '../../../simulation/district/random.ts';
+import { sensingOf } from '../simulator/detection-levels.ts';
 import type { Detection } from './detection-spec.ts';
 import type { SimulatedFailure } from './failed-sensors.ts';
 import { createLoopErrors, type ErrorRates, type LoopOutput } from './loop-errors.ts';
@@ -40,7 +41,7 @@ export const createFrameFilter = (
     loops: createLoopFilter,
     lanes: createLaneFilter,
     vehicles: createVehicleFilter,
-  }[level](createContext(setup));
+  }[sensingOf(level)](createContext(setup));
   const delayed: SensorFrame[] = [];
   return (frame) => {
     delayed.push(degrade(frame));

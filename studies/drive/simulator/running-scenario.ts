@@ -8,6 +8,7 @@
  *
  * A traffic light runs its program from the network until its lamps are set for the first time.
  */
+
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -37,6 +38,9 @@ import type {
 import { formatLines } from '../../../protocol/list-text.ts';
 import type { WaitingPedestrian } from '../../../simulation/traffic/pedestrian-waits.ts';
 import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
+import { createCabinetSensors } from './cabinet-sensors.ts';
+import { type DetectionLevel, isExistingLevel, sensingOf } from './detection-levels.ts';
+import { selectExistingDetectors } from './existing-detection.ts';
 import { createPedestrianSensor, type PedestrianSensor } from './pedestrian-sensor.ts';
 import { createSensors, type Sensors } from './sensors.ts';
 import { createSightingSensor, type SightingSensor } from './sightings.ts';
@@ -47,7 +51,7 @@ export interface RunningScenarioOptions
   readonly scenario: SumoScenario;
   /** The intersections whose lamps are set and whose sensors are read. */
   readonly intersections: readonly PlacedIntersection[];
-  readonly sensing: Sensing;
+  readonly sensing: DetectionLevel;
   /** The range of the sensors. Default: `SENSOR_RANGE_M`. */
   readonly rangeM?: number | undefined;
   /**
@@ -121,10 +125,10 @@ const stateSubscription = createSubscription(trafficLight, ['state']);
 
 /** Starts a scenario. Rejects with `SumoError` after stopping SUMO and removing temporary files. */
 export const startScenario = async (options: RunningScenarioOptions): Promise<RunningScenario> => {
-  const { scenario, intersections, sensing, sights } = options;
+  const { scenario, intersections, sights } = options;
+  const sensing = sensingOf(options.sensing);
   let lights: readonly MatchedLight[] = [];
-  const sensedNetwork = { intersections, network: scenario.roads, rangeM: options.rangeM };
-  const sensors = createSensors(sensing, sensedNetwork, () => lights);
+  const sensors = selectSensors(options, () => lights);
   const people = createPedestrianSensor(intersections, scenario.roads);
   const spotter = sights ? createSightingSensor(sensing, () => lights) : undefined;
   const sumo = await launchSumo(options, sensors).catch(async (error) => {
@@ -139,6 +143,20 @@ export const startScenario = async (options: RunningScenarioOptions): Promise<Ru
     await sumo.close();
     throw error;
   }
+};
+
+const selectSensors = (
+  { scenario, intersections, sensing: level, rangeM }: RunningScenarioOptions,
+  lights: () => readonly MatchedLight[],
+): Sensors => {
+  if (!isExistingLevel(level))
+    return createSensors(level, { intersections, network: scenario.roads, rangeM }, lights);
+  const { sites } = selectExistingDetectors({
+    scenario,
+    intersections,
+    detection: { level, rangeM },
+  });
+  return createCabinetSensors(intersections, sites, scenario.beginS);
 };
 
 /**
@@ -261,7 +279,7 @@ const createRunningScenario = ({
     for (const id of [...status.stopEnded, ...arrived]) atPlannedStop.delete(id);
     const arrivedIds = new Set(arrived);
     const driving = departed.filter((id) => !arrivedIds.has(id));
-    const readings = new Map(sensors.read({ observations, departed: driving }));
+    const readings = new Map(sensors.read({ observations, timeS: nowS, departed: driving }));
     for (const { intersection: id, laneNames } of lights) {
       if (laneNames) readings.set(id, renameLanes(readings.get(id) ?? [], laneNames));
     }
@@ -270,6 +288,9 @@ const createRunningScenario = ({
     const edges = sensors.edges?.(nowS);
     const buildFrame = (id: string, list: readonly Reading[]): SensorFrame => {
       const [calls, detectorEdges] = [pedestrianReadings.get(id), edges?.get(id)];
+      const frame = sensors.frameOf?.(id);
+      // Simulated pedestrians call through the frame, and not through the lamp driver.
+      if (frame) return calls ? { ...frame, people: [...calls], placesCalls: false } : frame;
       return {
         sensing,
         stepS,

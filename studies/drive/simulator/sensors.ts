@@ -29,6 +29,7 @@ import {
   type Readings,
   SENSOR_RANGE_M,
   type Sensing,
+  type SensorFrame,
 } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 
@@ -43,6 +44,8 @@ export interface SensedNetwork {
 /** The traffic state after a simulation step. */
 export interface Traffic {
   readonly observations: Observations;
+  /** SUMO's time after the step. */
+  readonly timeS: number;
   /** Vehicles that departed during the step and are still in the network. */
   readonly departed: readonly string[];
 }
@@ -62,6 +65,8 @@ export interface Sensors {
    * Call it after `read`.
    */
   edges?(nowS: number): ReadonlyMap<string, readonly DetectorEdge[]>;
+  /** Returns the whole frame of the last step, if these sensors build it themselves. */
+  frameOf?(intersection: string): SensorFrame | undefined;
   /** Returns and clears the TraCI commands that are queued for the next simulation step. */
   next(): readonly Command<unknown>[];
 }

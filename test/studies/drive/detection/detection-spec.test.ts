@@ -7,6 +7,7 @@ import {
 
 test.each([
   ['loops', 'loops'],
+  ['existing+advance, dead=1', 'existing+advance,dead=1'],
   ['loops,missed=10%,stop-line-only', 'loops,stop-line-only,missed=10%'],
   ['vehicles, latency=2, range=80, connected=2.5%', 'vehicles,range=80,latency=2,connected=2.5%'],
   ['lanes,dead=approach,stuck=2,false=20/h', 'lanes,false=20/h,dead=approach,stuck=2'],

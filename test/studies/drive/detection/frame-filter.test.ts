@@ -4,6 +4,7 @@ import type { Reading, SensorFrame } from '../../../../protocol/cabinet/sensor-r
 import { parseDetection } from '../../../../studies/drive/detection/detection-spec.ts';
 import type { SimulatedFailure } from '../../../../studies/drive/detection/failed-sensors.ts';
 import { createFrameFilter } from '../../../../studies/drive/detection/frame-filter.ts';
+import { sensingOf } from '../../../../studies/drive/simulator/detection-levels.ts';
 import { junction } from '../../../machines/signals/signal-control/traffic-estimates.ts';
 
 const movements = [{ link: 0, from: 'W_0', to: 'E_0' }];
@@ -64,7 +65,9 @@ const run = (sense: string, { seconds = 2000, seed = 1, mode }: Run = {}) => {
   const lane = { intersection: 'x', scope: 'lane', name: 'W_0', lanes: ['W_0'] } as const;
   const failures = mode ? [{ mode, ...lane }] : [];
   const filter = createFrameFilter({ intersection, detection, failures, seed });
-  return Array.from({ length: seconds }, (_, second) => filter(FRAMES[detection.level](second)));
+  return Array.from({ length: seconds }, (_, second) =>
+    filter(FRAMES[sensingOf(detection.level)](second)),
+  );
 };
 
 const countOf = (reading: Reading): number => {

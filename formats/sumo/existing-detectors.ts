@@ -1,0 +1,128 @@
+/**
+ * Lays the detectors that a Synchro file states. A cabinet has two inputs for a lane: one at the stop
+ * line, and one advance loop, which it accepts only together with the first. Detectors that do not
+ * fit these inputs are replaced by the nearest layout that does.
+ */
+import { roundToHundredths } from '../../protocol/arithmetic.ts';
+import {
+  computeLoopSites,
+  LANE_START_MARGIN_M,
+  type LoopPart,
+  type LoopSite,
+} from './detectors.ts';
+import type { RecordedDetector, RecordedLane } from './io/street-record.ts';
+import type { ApproachLane } from './network/approach.ts';
+
+/** Detectors that begin within about two cars of the stop line form the stop-line zone. */
+const STOP_LINE_REACH_M = 15;
+/** A shorter zone would miss the first vehicle, which SUMO stops one metre before the line. */
+const ZONE_M_MIN = 1.8;
+const TOLERANCE_M = 0.5;
+
+export interface LaidLane {
+  readonly recorded: RecordedLane;
+  /** What was laid for the recorded detectors. An added advance loop is not listed. */
+  readonly laid: readonly RecordedDetector[];
+}
+
+export const farEndOf = ({ positionM, lengthM }: RecordedDetector): number => positionM + lengthM;
+
+export const isSameLayout = (
+  one: readonly RecordedDetector[],
+  other: readonly RecordedDetector[],
+): boolean =>
+  one.length === other.length &&
+  one.every((own, k) => {
+    const twin = other[k];
+    return (
+      twin !== undefined &&
+      Math.abs(own.positionM - twin.positionM) <= TOLERANCE_M &&
+      Math.abs(farEndOf(own) - farEndOf(twin)) <= TOLERANCE_M
+    );
+  });
+
+export const isAdvanceDetector = ({ positionM }: RecordedDetector): boolean =>
+  positionM > STOP_LINE_REACH_M;
+
+/** Returns no detector, the stop-line zone, or that zone and the farthest advance loop. */
+export const fitToCabinet = (
+  detectors: readonly RecordedDetector[],
+  laneM: number,
+): RecordedDetector[] => {
+  const near = detectors.filter((one) => !isAdvanceDetector(one));
+  if (near.length === 0) return [];
+  const zoneM = Math.min(laneM, Math.max(ZONE_M_MIN, ...near.map(farEndOf)));
+  const advance = detectors
+    .filter((one) => isAdvanceDetector(one) && farEndOf(one) <= laneM + TOLERANCE_M)
+    .sort((a, b) => b.positionM - a.positionM);
+  return [{ positionM: 0, lengthM: zoneM }, ...advance.slice(0, 1)];
+};
+
+/** Returns one SUMO loop for each lane of the approach that the detector covers. */
+const divideDetector = (
+  id: string,
+  { stretches }: ApproachLane,
+  detector: RecordedDetector,
+): LoopPart[] => {
+  const touched = stretches.filter(({ endM }) => endM <= farEndOf(detector));
+  const covered = touched.filter(({ endM, lane }) => detector.positionM < endM + lane.lengthM);
+  // A short loop inside the junction at the start of a bay moves to the lane that follows.
+  return (covered.length > 0 ? covered : touched.slice(-1)).map(({ lane, endM }, k) => {
+    const positionAt = (distanceM: number) =>
+      roundToHundredths(
+        Math.min(lane.lengthM, Math.max(LANE_START_MARGIN_M, endM + lane.lengthM - distanceM)),
+      );
+    const positionM = positionAt(farEndOf(detector));
+    const lengthM = roundToHundredths(positionAt(detector.positionM) - positionM);
+    return { id: `${id}~${k}`, lane: lane.id, positionM, ...(lengthM > 0 && { lengthM }) };
+  });
+};
+
+const placeDetector = (approach: ApproachLane, detector: RecordedDetector): LoopSite[] => {
+  const { intersection, id, groups } = approach;
+  const place = isAdvanceDetector(detector) ? 'advance' : 'stopLine';
+  const [first, ...parallel] = divideDetector(
+    `greenwave~${place}~${intersection}~${id}`,
+    approach,
+    detector,
+  );
+  const served = { lanes: [id], groups: [...groups] };
+  return first
+    ? [{ ...first, parallel, intersection, place, distanceM: detector.positionM, ...served }]
+    : [];
+};
+
+/**
+ * Lanes without a record get no detector. With `addsAdvanceLoops`, a lane with a stop-line zone gets
+ * the advance loop of `computeLoopSites`, unless its own lies at least as far upstream.
+ */
+export const layExistingDetectors = (
+  approaches: readonly ApproachLane[],
+  records: readonly RecordedLane[],
+  { addsAdvanceLoops }: { readonly addsAdvanceLoops: boolean },
+): { sites: LoopSite[]; lanes: LaidLane[] } => {
+  const offered = addsAdvanceLoops
+    ? computeLoopSites(approaches).filter(({ place }) => place === 'advance')
+    : [];
+  const lanes = approaches.flatMap((approach) => {
+    const recorded = records.find(({ id }) => id === approach.id);
+    if (!recorded) return [];
+    const { detectors = [], bayM = approach.reachM } = recorded;
+    const fitted = fitToCabinet(detectors, Math.min(bayM, approach.reachM));
+    const addedM = offered.find((site) => site.lanes.includes(approach.id))?.distanceM ?? 0;
+    const last = fitted.at(-1);
+    const getsLoop = last !== undefined && addedM > farEndOf(last);
+    return { approach, recorded, getsLoop, laid: getsLoop ? fitted.slice(0, 1) : fitted };
+  });
+  const added = offered.flatMap((site) => {
+    const served = lanes.flatMap(({ approach, getsLoop }) =>
+      getsLoop && site.lanes.includes(approach.id) ? approach : [],
+    );
+    const groups = [...new Set(served.flatMap((one) => one.groups))];
+    return served.length > 0 ? { ...site, lanes: served.map(({ id }) => id), groups } : [];
+  });
+  const own = lanes.flatMap(({ approach, laid }) =>
+    laid.flatMap((detector) => placeDetector(approach, detector)),
+  );
+  return { sites: [...own, ...added], lanes };
+};

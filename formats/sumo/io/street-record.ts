@@ -1,0 +1,81 @@
+/**
+ * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, its counts
+ * and its units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
+ * configuration names that file in a processing instruction, whose target earlier releases ignore.
+ */
+import { type Static, Type } from '../../../protocol/schema.ts';
+import { schemaCheck } from '../../../protocol/schema-check.ts';
+import { SumoError } from './error.ts';
+
+const detectorSchema = Type.Object({
+  /** The distance from the stop line to the detector's downstream end. */
+  positionM: Type.Number(),
+  lengthM: Type.Number({ minimum: 0 }),
+});
+
+const laneSchema = Type.Object({
+  /** SUMO's lane at the stop line. */
+  id: Type.String(),
+  node: Type.String(),
+  /** The lane's column in the Synchro file, such as `NBL`. */
+  column: Type.String(),
+  bayM: Type.Optional(Type.Number({ exclusiveMinimum: 0 })),
+  /** From the stop line upstream. Absent if unknown, and empty if the lane has none. */
+  detectors: Type.Optional(Type.Array(detectorSchema)),
+  /** The length of the one zone that SUMO's NEMA controller has at the stop line. */
+  baselineZoneM: Type.Optional(Type.Number({ minimum: 0 })),
+});
+
+const movementSchema = Type.Object({
+  node: Type.String(),
+  /** The column of the Synchro file, such as `NBL`. */
+  movement: Type.String(),
+  /** SUMO's edges before and after the junction. */
+  from: Type.String(),
+  to: Type.String(),
+  lanes: Type.Integer({ minimum: 1 }),
+  countedVph: Type.Number({ minimum: 0 }),
+});
+
+const recordSchema = Type.Object({
+  name: Type.Optional(Type.String()),
+  lengthUnit: Type.Enum(['ft', 'm']),
+  lanes: Type.Array(laneSchema),
+  movements: Type.Array(movementSchema),
+});
+
+export type StreetRecord = Static<typeof recordSchema>;
+export type RecordedLane = Static<typeof laneSchema>;
+export type RecordedDetector = Static<typeof detectorSchema>;
+export type LengthUnit = StreetRecord['lengthUnit'];
+
+const recordCheck = schemaCheck(recordSchema);
+const REMEDY = 'build the scenario again with greenwave scenario';
+
+export const STREET_INSTRUCTION_TARGET = 'greenwave-street';
+
+export const formatStreetInstruction = (file: string): string =>
+  `<?${STREET_INSTRUCTION_TARGET} file="${file}"?>`;
+
+/** Returns the file that the processing instruction names. Calls `fail` if it is malformed. */
+export const parseStreetInstruction = (body: string, fail: (message: string) => never): string =>
+  /^file=(["'])(.+)\1$/.exec(body.trim())?.[2] ??
+  fail(`the instruction is malformed; write it as in ${formatStreetInstruction('street.json')}`);
+
+/** Throws `SumoError`. */
+export const parseStreetRecord = (text: string): StreetRecord => {
+  let value: unknown;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    throw new SumoError(`the file is not valid JSON; ${REMEDY}`);
+  }
+  if (recordCheck.isValid(value)) return value;
+  const [error] = recordCheck.errors(value, 1);
+  throw new SumoError(`${error?.instancePath || 'the file'} ${error?.message}; ${REMEDY}`);
+};
+
+const FOOT_M = 0.3048;
+
+export const convertLength = (lengthM: number, unit: LengthUnit): number =>
+  unit === 'ft' ? lengthM / FOOT_M : lengthM;

@@ -1,0 +1,47 @@
+/** Reads the vehicle detectors of a column of [Lanes]. Every lane of the column has all of them. */
+import { roundToHundredths } from '../../../protocol/arithmetic.ts';
+import { integers, readCells, type Warn } from './cells.ts';
+import type { LaneColumn } from './lanes.ts';
+import { readUnits } from './streets.ts';
+import type { Tables } from './tables.ts';
+
+/** `positionM` is the distance from the stop line to the detector's downstream end. */
+export interface LaneDetector {
+  readonly positionM: number;
+  readonly lengthM: number;
+}
+
+const DETECTORS_MAX = 10;
+/** A detector may begin beyond the stop line. */
+const POSITIONS = { min: -200, max: 5000 };
+const SIZES = { min: 0, max: 1000 };
+
+/**
+ * Returns the detectors from the stop line upstream, or undefined if they are unknown. Only some
+ * studies need them, so a damaged or missing cell makes them unknown, with a warning.
+ */
+export const readLaneDetectors = (
+  tables: Tables,
+  { node, key }: Pick<LaneColumn, 'node' | 'key'>,
+  warn: Warn,
+): LaneDetector[] | undefined => {
+  const defects: string[] = [];
+  const cells = readCells(
+    { number: tables.number, onDefect: (defect) => defects.push(defect) },
+    { table: 'Lanes', node, records: tables.lanes.get(node), key, label: key.toUpperCase() },
+    warn,
+  );
+  const { lengthM: unitM } = readUnits(tables, () => {});
+  const numbers = Array.from({ length: DETECTORS_MAX }, (_, k) => k + 1);
+  const count =
+    cells.optional('numDetects', integers(0, DETECTORS_MAX)) ??
+    numbers.findLast((k) => cells.text(`DetectSize${k}`) !== undefined);
+  if (count === undefined) return undefined;
+  const detectors = numbers.slice(0, count).map((k) => ({
+    positionM: roundToHundredths(cells.required(`DetectPos${k}`, POSITIONS) * unitM),
+    lengthM: roundToHundredths(cells.required(`DetectSize${k}`, SIZES) * unitM),
+  }));
+  if (defects.length === 0) return detectors.sort((a, b) => a.positionM - b.positionM);
+  warn({ place: node, message: `${defects[0]}; its detectors are unknown` });
+  return undefined;
+};

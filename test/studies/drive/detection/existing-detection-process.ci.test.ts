@@ -1,0 +1,88 @@
+/** `--detection existing` on scenarios from Synchro files, with real netconvert and SUMO processes. */
+import { describe, expect, test } from 'vitest';
+import { readTables } from '../../../../formats/synchro/utdf/tables.ts';
+import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
+import type { DetectionSpec } from '../../../../studies/drive/detection/detection-spec.ts';
+import { drive } from '../../../../studies/drive/drive-run.ts';
+import { prepareDrive } from '../../../../studies/drive/drive-setup.ts';
+import { inTemporaryFolder } from '../../../../studies/retime-sumo/plain-run.ts';
+import { buildScenario, writeScenario } from '../../../../studies/scenario/scenario.ts';
+import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
+import { editCorridor } from '../../scenario/corridor-fixture.ts';
+
+warnIfSumoMissing('the detectors of Synchro files');
+
+/** Studies signal 1, which has ten lanes, for `endS` seconds. */
+const study = (text: string, sensing: DetectionSpec, endS = 2) =>
+  inTemporaryFolder(async (folder) => {
+    const built = await buildScenario(readTables(text), { ids: ['1'], nema: true });
+    const warnings: string[] = [];
+    const setup = await prepareDrive(
+      writeScenario(folder, built).scenario,
+      { sensing, endS, control: 'actuated' },
+      (all) => warnings.push(...all.map(({ message }) => message)),
+    );
+    const frames: SensorFrame[] = [];
+    const outcome = await drive({
+      ...setup,
+      onStep: async ({ step }) => void frames.push(...step.reads.values()),
+    });
+    const loops = (frames[0]?.readings ?? []).flatMap((one) => (one.kind === 'loop' ? one : []));
+    const codes = (outcome.detectionNotes ?? []).map(({ code }) => code);
+    return { built, frames, loops, warnings, codes, outcome };
+  });
+
+describe.skipIf(!isInstalled)('with SUMO', () => {
+  test('each lane gets its zone, which counts fewer vehicles than pass it', async () => {
+    const { loops, frames, codes, outcome } = await study(editCorridor(), 'existing', 300);
+    expect(loops.map(({ distanceM }) => distanceM)).toEqual(Array(10).fill(0));
+    expect(frames[0]?.undetected).toEqual([]);
+    const count = frames.flatMap(({ edges = [] }) => edges).filter(({ isOn }) => !isOn).length;
+    expect(count).toBeGreaterThan(0.2 * outcome.arrived);
+    expect(count).toBeLessThan(0.8 * outcome.arrived);
+    expect(codes).toEqual(['possibleDefaults']);
+  });
+
+  test('two loops become two inputs, and one zone for SUMO’s controller', async () => {
+    const text = editCorridor(
+      'Control Type,1,3',
+      'numDetects,1,1,1,,1,1,,1,2,,1,1',
+      'DetectSize1,1,50,50,,50,50,,20,6,,50,50\nDetectPos2,1,,,,,,,,94\nDetectSize2,1,,,,,,,,6',
+    );
+    const { built, loops, warnings, codes } = await study(text, 'existing');
+    const advance = loops.filter(({ place }) => place === 'advance');
+    expect(advance.map(({ distanceM }) => distanceM)).toEqual([28.65, 28.65]);
+    expect(warnings.join()).not.toContain('cabinet');
+    const eastbound = built.street.lanes.filter(({ column }) => column.startsWith('EB'));
+    expect(eastbound.map(({ baselineZoneM }) => baselineZoneM)).toEqual([30.48, 30.48, 6.1]);
+    for (const { id } of eastbound) expect(built.programs[0]?.params?.has(id)).toBe(true);
+    expect(codes).toContain('baselineDiffers');
+  });
+
+  test('a lane without a usable detector is on recall, and gets no advance loop', async () => {
+    const text = editCorridor(
+      'numDetects,1,1,1,,1,1,,0,1,,1,1',
+      'DetectPos1,1,40,0,,0,0,,0,0,,100,0',
+    );
+    const { frames, loops, warnings, codes } = await study(text, 'existing+advance');
+    expect(frames[0]?.undetected?.toSorted()).toEqual(['E-l', 'W-l']);
+    const lanesAt = (place: string) =>
+      loops.flatMap((one) => (one.place === place ? one.lanes : [])).sort();
+    expect(lanesAt('stopLine')).toHaveLength(8);
+    expect(lanesAt('advance')).toEqual(lanesAt('stopLine'));
+    expect(warnings.join('\n')).toMatch(/NBL has detectors from 40 to 90 ft.*lays 0 to 90 ft/);
+    expect(warnings.join('\n')).toMatch(/WBL has detectors from 100 to 150 ft.*on recall/);
+    expect(codes).toContain('moreThanFile');
+  });
+
+  test('a result with `loops` says that it assumes more than the file has', async () => {
+    const { outcome } = await study(editCorridor(), 'loops');
+    expect(outcome.detectionNotes?.[0]?.message).toMatch(/more detection.*none an advance loop/);
+  });
+
+  test('unknown detectors are refused with the remedy, and other levels say so', async () => {
+    const text = editCorridor('numDetects,1,,1,,1,1,,1,1,,1,1', 'DetectSize1,1,,9,,9,9,,9,9,,9,9');
+    await expect(study(text, 'existing')).rejects.toThrow(/NBL at 1; add numDetects/);
+    expect((await study(text, 'vehicles')).codes).toEqual(['unknownDetectors']);
+  });
+});
