@@ -6,7 +6,6 @@
 import type { ActorRefFrom } from 'xstate';
 import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
-import { pendingCarried } from '../../machines/cluster/merge/carried.ts';
 import type { descriptionMachine } from '../../machines/district/description/description.ts';
 import {
   type AgreedDescription,
@@ -24,6 +23,7 @@ import {
   buildStartupAnswer,
 } from '../../machines/district/description/startup-answer.ts';
 import { hasLog } from '../../machines/district/description/startup-status.ts';
+import { pendingCarried } from '../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../machines/district/orders/countdowns.ts';
 import type { Context as Orders } from '../../machines/district/orders/orders.ts';
 import { assert } from '../../protocol/assert.ts';

@@ -5,12 +5,12 @@
 import { type Actor, createActor } from 'xstate';
 import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
-import type { Context as Merge } from '../../machines/cluster/merge/merge.ts';
 import { assertDeliveryOrder } from '../../machines/delivery-order.ts';
 import {
   type StartupSnapshot,
   storeStatusOf,
 } from '../../machines/district/description/startup.ts';
+import type { Context as Merge } from '../../machines/district/merge/merge.ts';
 import {
   concerns,
   isApplicationMember,

@@ -8,7 +8,7 @@ import type { Replica } from '../../machines/cluster/consensus/replica-state.ts'
 import {
   type Subscriber,
   withSubscriber,
-} from '../../machines/signals/signal-control/status-subscribers.ts';
+} from '../../machines/district/operator/status-subscribers.ts';
 import type { Context as Arrivals } from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { REPORTED_ORDERS_MAX } from '../../protocol/cluster/messages.ts';

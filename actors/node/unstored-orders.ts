@@ -10,8 +10,8 @@
  */
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
-import { findOrdersAhead } from '../../machines/cluster/merge/carried.ts';
 import type { Context as Startup } from '../../machines/district/description/startup-state.ts';
+import { findOrdersAhead } from '../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../machines/district/orders/countdowns.ts';
 import type { Context as Orders } from '../../machines/district/orders/orders.ts';
 import { pendingAdded, recoverOrders } from '../../machines/district/orders/stored-orders.ts';

@@ -3,7 +3,7 @@
  * frames themselves are too large to journal. Nothing here affects the lamps.
  */
 
-import { isCallActive } from '../../machines/signals/intersection-model/active-calls.ts';
+import { isCallActive } from '../../machines/district/orders/active-calls.ts';
 import type { Context as Phases } from '../../machines/signals/signal-control/phases.ts';
 import { listHolds } from '../../machines/signals/signal-control/phases-reasons.ts';
 import { crossingSensor } from '../../machines/signals/vehicle-detection/sensor-diagnostics.ts';

@@ -8,7 +8,7 @@
 import {
   type Subscriber,
   withSubscriber,
-} from '../../machines/signals/signal-control/status-subscribers.ts';
+} from '../../machines/district/operator/status-subscribers.ts';
 import type { Clock } from '../bus/clock.ts';
 
 /** Event types that invalidate the previous forecast. */

@@ -8,14 +8,14 @@
 import { fromCallback } from 'xstate';
 import type { LampHandlers, OpenLamps } from '../../actors/io/lamps.ts';
 import type { OpenSensors, SensorListener } from '../../actors/io/sensors.ts';
-import type { Events, PhasesInput } from '../../machines/signals/signal-control/phases.ts';
 import {
   createSubscriber,
   type StatusMessage,
   type Subscriber,
   statusMessages,
   withSubscriber,
-} from '../../machines/signals/signal-control/status-subscribers.ts';
+} from '../../machines/district/operator/status-subscribers.ts';
+import type { Events, PhasesInput } from '../../machines/signals/signal-control/phases.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';

@@ -1,6 +1,6 @@
 /**
  * What the replicated state records about merges with other clusters of the district.
- * `machines/cluster/merge/merge.ts` contains the protocol and its safety argument.
+ * `machines/district/merge/merge.ts` contains the protocol and its safety argument.
  *
  * A record is a `merge.record` entry, or a `merge.step` (`../compatibility/preempt-clear.ts`).
  */

@@ -13,8 +13,8 @@
 
 import type { Snapshot } from '../../machines/cluster/consensus/replica-state.ts';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
-import { findOrdersAhead } from '../../machines/cluster/merge/carried.ts';
 import { toStartupPuts } from '../../machines/district/description/startup-status.ts';
+import { findOrdersAhead } from '../../machines/district/merge/carried.ts';
 import { apply } from '../../machines/district/replicated-state/apply-command.ts';
 import { identifyOrder } from '../../machines/district/replicated-state/order-values.ts';
 import { isTimed, withSuspended } from '../../machines/district/replicated-state/orders.ts';

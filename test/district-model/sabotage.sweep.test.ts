@@ -25,7 +25,7 @@ test.each([
   },
   {
     fault: 'a preemption ends early',
-    file: 'machines/signals/intersection-model/active-calls.ts',
+    file: 'machines/district/orders/active-calls.ts',
     replace: 'ownMs + forS * 1000',
     by: 'ownMs + forS * 500',
     failure: /a held green.*signals.preempted$/s,

@@ -5,7 +5,7 @@
  * event), the context changes, and the delays that start or end.
  */
 import { expect, test } from 'vitest';
-import { mergeMachine } from '../../machines/cluster/merge/merge.ts';
+import { mergeMachine } from '../../machines/district/merge/merge.ts';
 import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const timing = {

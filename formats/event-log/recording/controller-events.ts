@@ -6,7 +6,7 @@
  * `lamp-events.ts` produces the signal changes, because the lamp driver knows the lamp states even
  * when no node is running. The termination reason of a green is backdated to its end.
  */
-import type { CallTiming } from '../../../machines/signals/intersection-model/active-calls.ts';
+import type { CallTiming } from '../../../machines/district/orders/active-calls.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';

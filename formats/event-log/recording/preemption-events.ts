@@ -6,7 +6,7 @@ import {
   computeCallPeriod,
   type EffectiveCommand,
   findEffectiveCommand,
-} from '../../../machines/signals/intersection-model/active-calls.ts';
+} from '../../../machines/district/orders/active-calls.ts';
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import {

@@ -40,6 +40,7 @@
  * keep their original duration.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
+import { findUnreadyMembers } from '../../../protocol/cluster/contract-commands.ts';
 import type { Emitted, Fact, FactOf, Only } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { type ContractState, listTimingChanges } from '../../../protocol/cluster/timing-change.ts';
@@ -47,7 +48,6 @@ import { digestOf } from '../../../protocol/digest.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
-import { findUnreadyMembers } from '../../district/replicated-state/contract-commands.ts';
 
 export interface ContractInput {
   readonly id: string;

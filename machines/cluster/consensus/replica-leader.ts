@@ -7,6 +7,7 @@
  */
 
 import { checkCommandFormat } from '../../../protocol/cluster/command-format.ts';
+import { validateActiveContract } from '../../../protocol/cluster/contract-commands.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import {
@@ -30,7 +31,6 @@ import { lookUp, withKey } from '../../collections/immutable-map.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../../compatibility/register-upgrade.ts';
 import { findRenewal } from '../../district/orders/call-entries.ts';
 import { validateCommand } from '../../district/replicated-state/apply-command.ts';
-import { validateActiveContract } from '../../district/replicated-state/contract-commands.ts';
 import { findOutdatedBase } from '../../district/replicated-state/derived-commands.ts';
 import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {

@@ -5,6 +5,7 @@
 
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Snapshot, StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import {
   dropAppendTimes,
@@ -12,7 +13,6 @@ import {
   type TimedLog,
 } from '../../district/orders/call-entries.ts';
 import { apply } from '../../district/replicated-state/apply-command.ts';
-import type { Snapshot, StoredLog } from '../../district/replicated-state/snapshot.ts';
 import {
   dropThrough,
   entriesAfter,

@@ -1,6 +1,7 @@
 /** All watchers of a node. They receive each event in this order. */
 
 import type { AlarmOwner } from '../../../protocol/alarm-table.ts';
+import { scheduleWatcher } from '../../signals/coordination/schedule-watcher.ts';
 import { clocksWatcher } from './clocks.ts';
 import { descriptionWatcher } from './description.ts';
 import { keysWatcher } from './keys.ts';
@@ -13,7 +14,6 @@ import { ordersWatcher } from './orders.ts';
 import { outsidersWatcher } from './outsiders.ts';
 import { pausesWatcher } from './pauses.ts';
 import { rosterWatcher } from './roster.ts';
-import { scheduleWatcher } from './schedule.ts';
 import { sensorsWatcher } from './sensors.ts';
 import { storeWatcher } from './store.ts';
 import { verificationWatcher } from './verification.ts';

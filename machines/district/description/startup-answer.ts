@@ -1,13 +1,13 @@
 /** Builds the response to a starting peer that asks about its intersection (`startup.ts`). */
 import type { InboundMessageOf, Message } from '../../../protocol/cluster/event.ts';
 import { type Order, orderedLamps } from '../../../protocol/cluster/orders.ts';
+import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { keyOf, type StoredCountdowns } from '../orders/countdowns.ts';
 import { isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
 import { setsAnyOf, stopsSignals } from '../replicated-state/order-values.ts';
 import { withSuspended } from '../replicated-state/orders.ts';
 import { hasEnded, toRecords, toValues, type Value } from '../replicated-state/register-values.ts';
-import type { Snapshot } from '../replicated-state/snapshot.ts';
 import { findAssignment } from './description-choice.ts';
 import type { StoreStatus } from './startup-status.ts';
 

@@ -6,11 +6,7 @@ import { PRIORITY_CALLS_MAX } from '../../../protocol/cluster/calls.ts';
 import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { isNetworkCall, type NetworkCall } from '../../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
-import {
-  computeCallPeriod,
-  isSameTarget,
-  type Period,
-} from '../../signals/intersection-model/active-calls.ts';
+import { computeCallPeriod, isSameTarget, type Period } from './active-calls.ts';
 import { convertStart, type KnownStart } from './call-starts.ts';
 import { type Countdown, computeLeftMs } from './countdowns.ts';
 

@@ -10,10 +10,10 @@
  * that a repair has added. They apply instead, until the log reaches their position.
  */
 import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
 import { findStoredEnd } from '../replicated-state/log-replay.ts';
-import type { StoredLog } from '../replicated-state/snapshot.ts';
 
 export interface StoredOrders {
   readonly orders: readonly Order[];

@@ -5,6 +5,10 @@
  */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
+import {
+  applyContractCommand,
+  validateContractCommand,
+} from '../../../protocol/cluster/contract-commands.ts';
 import { type DecodedCommand, decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import {
@@ -28,7 +32,6 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import { contractDifferences } from '../../../protocol/district/timing.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';
 import { applyDismissal, validateDismissal } from '../../compatibility/dismissal.ts';
-import { applyContractCommand, validateContractCommand } from './contract-commands.ts';
 import {
   applyFlashInterval,
   applyOrderReady,

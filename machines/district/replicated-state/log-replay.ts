@@ -8,9 +8,9 @@
  */
 
 import type { FactOf } from '../../../protocol/cluster/event.ts';
+import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import { planOf } from '../../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import type { StoredLog } from './snapshot.ts';
 
 export interface LogPosition {
   readonly index: number;

@@ -4,6 +4,10 @@
  */
 
 import {
+  applyContractCommand,
+  validateContractCommand,
+} from '../../../protocol/cluster/contract-commands.ts';
+import {
   type Command,
   PREEMPTIONS_MAX,
   type State,
@@ -12,7 +16,6 @@ import { planOf, withPlan } from '../../../protocol/compatibility/free-plans.ts'
 import { digestOf } from '../../../protocol/digest.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
-import { applyContractCommand, validateContractCommand } from './contract-commands.ts';
 import { descriptionOf } from './intersection-change.ts';
 import { isPlanReleased, markPlanReleased, operatorPlanOf } from './plan-ids.ts';
 

@@ -12,6 +12,7 @@ import type {
   StateTransferVersion,
 } from '../../../protocol/cluster/merge-record.ts';
 import type { CommandRecord } from '../../../protocol/cluster/registers.ts';
+import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { selectTransferredStore } from '../../compatibility/merge-without-registers.ts';
 import { inheritValues } from '../../compatibility/register-upgrade.ts';
@@ -22,7 +23,6 @@ import { mergesOf } from '../replicated-state/merges.ts';
 import { identifyOrder, toOrder } from '../replicated-state/order-values.ts';
 import { isTimed, withSuspended } from '../replicated-state/orders.ts';
 import { hasEnded, toRecords, toValues, type Value } from '../replicated-state/register-values.ts';
-import type { Snapshot } from '../replicated-state/snapshot.ts';
 
 /** Usual size of a part. A single larger command makes a part of its own. */
 const PART_CHARS = 60_000;

@@ -7,6 +7,8 @@
  * The last entries may never have been committed. This is harmless, because safety does not depend
  * on the plan, and the committed plan replaces the recovered one as soon as it is known.
  */
+
+import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import { planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -16,7 +18,6 @@ import {
   initialState,
   intersectionsOf,
 } from '../../district/replicated-state/apply-command.ts';
-import type { StoredLog } from '../../district/replicated-state/snapshot.ts';
 
 /**
  * Returns the last plan in a stored log. Returns null if there is none, or if the plan was made for

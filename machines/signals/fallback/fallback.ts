@@ -21,13 +21,13 @@ import { orderedLamps } from '../../../protocol/cluster/orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
+import { type CallTiming, findExpiredCalls } from '../../district/orders/active-calls.ts';
 import { findNewPlan, type LogPosition } from '../../district/replicated-state/log-replay.ts';
 import {
   type CycleTime,
   type CycleTimeEvent,
   readCycleTime,
 } from '../../district/time-base/cycle-time.ts';
-import { type CallTiming, findExpiredCalls } from '../intersection-model/active-calls.ts';
 import { fallbackCycleOf } from '../signal-control/fallback/fallback-cycle.ts';
 import {
   applyCallEvent,

@@ -14,11 +14,6 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { hasPair, opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import {
-  computeClearTimeMs,
-  createOverlapCheck,
-  rightOf,
-} from '../../district/replicated-state/right-of-way.ts';
-import {
   type CallTiming,
   computeCallPeriod,
   firstActiveCall,
@@ -27,7 +22,12 @@ import {
   type Period,
   preemptionRankOf,
   type TimedCall,
-} from '../intersection-model/active-calls.ts';
+} from '../../district/orders/active-calls.ts';
+import {
+  computeClearTimeMs,
+  createOverlapCheck,
+  rightOf,
+} from '../../district/replicated-state/right-of-way.ts';
 import { findProtectedStage } from './grant.ts';
 
 /**

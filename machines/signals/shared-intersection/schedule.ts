@@ -27,6 +27,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../../collections/immutable-map.ts';
+import type { CallTiming } from '../../district/orders/active-calls.ts';
 import {
   applyEventToState,
   initialState,
@@ -35,7 +36,6 @@ import {
 import { findFlashOrder } from '../../district/replicated-state/flash-intervals.ts';
 import { findChangeover } from '../../district/replicated-state/intersection-change.ts';
 import { maxDriftMs, newestTimescaleOf } from '../../district/replicated-state/right-of-way.ts';
-import type { CallTiming } from '../intersection-model/active-calls.ts';
 import type { ScheduleView } from './grant.ts';
 import { computeNextFlashInterval } from './next-flash-interval.ts';
 import { computeNextGrant } from './next-grant.ts';

@@ -27,7 +27,7 @@ import {
   type Subscriber,
   statusMessages,
   withSubscriber,
-} from '../signal-control/status-subscribers.ts';
+} from '../../district/operator/status-subscribers.ts';
 
 /**
  * Limits both the number of scheduled stages and the number of leaders' clock offsets that are

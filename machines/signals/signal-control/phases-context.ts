@@ -6,9 +6,10 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, greenGroupsOf } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
+import type { Subscriber } from '../../district/operator/status-subscribers.ts';
+import type { CallTiming } from '../../district/orders/active-calls.ts';
 import type { LogPosition } from '../../district/replicated-state/log-replay.ts';
 import type { CycleTime, CycleTimeEvent } from '../../district/time-base/cycle-time.ts';
-import type { CallTiming } from '../intersection-model/active-calls.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';
 import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
@@ -19,7 +20,6 @@ import { plannedProgramOf } from './plans/filed-timing.ts';
 import { ownProgramOf } from './plans/own-program.ts';
 import type { Call, CallEvent } from './stages/preemption-calls.ts';
 import { type ControllerState, planFromProgram } from './stages/splits.ts';
-import type { Subscriber } from './status-subscribers.ts';
 
 export interface PhasesInput extends CallTiming {
   readonly id: string;

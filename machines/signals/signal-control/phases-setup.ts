@@ -6,14 +6,19 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { orderedLamps } from '../../../protocol/cluster/orders.ts';
 import { greenGroupsOf, isShared } from '../../../protocol/district/queries.ts';
 import { findSequenceWarnings } from '../../../protocol/district/sequence-limit.ts';
-import { findNewPlan } from '../../district/replicated-state/log-replay.ts';
-import { readCycleTime } from '../../district/time-base/cycle-time.ts';
+import {
+  acknowledgementOf,
+  createSubscriber,
+  withSubscriber,
+} from '../../district/operator/status-subscribers.ts';
 import {
   findEffectiveCommand,
   findExpiredCalls,
   isCallActive,
   nextBoundaryMs,
-} from '../intersection-model/active-calls.ts';
+} from '../../district/orders/active-calls.ts';
+import { findNewPlan } from '../../district/replicated-state/log-replay.ts';
+import { readCycleTime } from '../../district/time-base/cycle-time.ts';
 import { timedBy, withRule } from '../intersection-model/green-reasons.ts';
 import { hasGreenAfter, lastGreenOf, pruneGreenTimes } from '../intersection-model/green-times.ts';
 import { type Green, lastAmberEndMs, withLateStart } from '../intersection-model/stage-sequence.ts';
@@ -54,7 +59,6 @@ import {
 import { canServe, holdFor, redirectChange } from './stages/preemption-stage.ts';
 import { findMainStreet, plannedMinGreenMs, TIMER_MARGIN_MS } from './stages/splits.ts';
 import { COMMAND_LEAD_MS } from './stages/stage-change.ts';
-import { acknowledgementOf, createSubscriber, withSubscriber } from './status-subscribers.ts';
 
 /**
  * Length of each extension of a green that is held for a preemption, in multiples of

@@ -1,9 +1,9 @@
 /** Builds the status messages with which the `phases` machine informs subscribed operators. */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
+import { type StatusMessage, statusMessages } from '../../district/operator/status-subscribers.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import type { Context } from './phases-context.ts';
-import { type StatusMessage, statusMessages } from './status-subscribers.ts';
 
 /**
  * Builds the status messages for all subscribers. Returns none for a shared intersection, whose

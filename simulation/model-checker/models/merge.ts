@@ -7,7 +7,7 @@
  */
 import { replicaMachine } from '../../../machines/cluster/consensus/replica.ts';
 import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
-import { type Context as Merge, mergeMachine } from '../../../machines/cluster/merge/merge.ts';
+import { type Context as Merge, mergeMachine } from '../../../machines/district/merge/merge.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';

@@ -11,9 +11,9 @@ import {
 } from '../../../machines/district/description/startup-answer.ts';
 import type { Context } from '../../../machines/district/description/startup-state.ts';
 import type { StoreStatus } from '../../../machines/district/description/startup-status.ts';
-import type { Snapshot } from '../../../machines/district/replicated-state/snapshot.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { BusEvent, Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { noLog } from '../abstract-log.ts';
 import type { Model, Transition } from '../model.ts';
 import { type Environment, type NodeView, storeOf } from '../node-model.ts';

@@ -20,9 +20,9 @@ import {
 } from '../../../machines/district/description/startup.ts';
 import { deriveStatus, hasLog } from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
-import type { Snapshot } from '../../../machines/district/replicated-state/snapshot.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { mayHaveLostOrder } from '../../../protocol/startup-status.ts';
 import { noLog } from '../abstract-log.ts';

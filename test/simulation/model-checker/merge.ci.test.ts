@@ -14,21 +14,21 @@ test('a merge loses no committed order, and two clusters never yield to each oth
 test.each([
   {
     fault: 'a node moves although its log has changed since its state transfer',
-    file: 'machines/cluster/merge/merge-setup.ts',
+    file: 'machines/district/merge/merge-setup.ts',
     replace: ' && covers(event.confirmed.version, version)',
     by: '',
     found: /was committed, but is in no store/,
   },
   {
     fault: 'a state transfer is confirmed before it is committed',
-    file: 'machines/cluster/merge/merge-setup.ts',
+    file: 'machines/district/merge/merge-setup.ts',
     replace: "store = '', committed } = context;",
     by: "store = '' } = context, committed = { ...context.committed, merges: mergesOf(readSource(context).state) };",
     found: /was committed, but is in no store/,
   },
   {
     fault: 'a cluster that has decided to yield still accepts the other one',
-    file: 'machines/cluster/merge/merge-response.ts',
+    file: 'machines/district/merge/merge-response.ts',
     replace: 'if (decided?.yields) return {};',
     by: '',
     found: /yield to each other/,

@@ -91,7 +91,7 @@ test.each([
   {
     fault: 'a node forgets its orders when it moves',
     invariant: 'orders survive merges',
-    file: 'machines/cluster/merge/merge-setup.ts',
+    file: 'machines/district/merge/merge-setup.ts',
     replace: '{ ...own, index, term }',
     by: '{ ...own, orders: [], index, term }',
   },

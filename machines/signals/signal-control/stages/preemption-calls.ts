@@ -16,7 +16,6 @@ import {
 import type { FactOf } from '../../../../protocol/cluster/event.ts';
 import type { Preemption } from '../../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
-import { type LogPosition, skipReplay } from '../../../district/replicated-state/log-replay.ts';
 import {
   type CallTiming,
   computeCallPeriod,
@@ -27,7 +26,8 @@ import {
   preemptionRankOf,
   replaceOrAppend,
   type TimedCall,
-} from '../../intersection-model/active-calls.ts';
+} from '../../../district/orders/active-calls.ts';
+import { type LogPosition, skipReplay } from '../../../district/replicated-state/log-replay.ts';
 
 /**
  * Maximum number of stored preemption and transit calls from the replicated log. Beyond this limit,

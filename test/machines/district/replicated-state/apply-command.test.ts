@@ -21,7 +21,7 @@ import {
   voter,
   voters,
 } from '../../cluster/consensus/replica-fixtures.ts';
-import { found, x1 } from '../../cluster/merge/clusters.ts';
+import { found, x1 } from '../merge/clusters.ts';
 
 const admit = (index: number, rest: Partial<ReturnType<typeof crossroad>> = {}): Command => ({
   kind: 'district.admit',

@@ -1,11 +1,11 @@
 /** Tests the rule: what an operator has set is replaced only by a command that has seen it. */
 import { describe, expect, test } from 'vitest';
-import { listFollowed } from '../../../../machines/cluster/merge/carried.ts';
-import { decideResponse } from '../../../../machines/cluster/merge/merge-response.ts';
 import {
   buildMergeRecord,
   findUpgradeObstacle,
 } from '../../../../machines/compatibility/merge-without-registers.ts';
+import { listFollowed } from '../../../../machines/district/merge/carried.ts';
+import { decideResponse } from '../../../../machines/district/merge/merge-response.ts';
 import { keyOf } from '../../../../machines/district/orders/countdowns.ts';
 import {
   intersectionsOf,

@@ -12,6 +12,8 @@ import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type Write } from '../../../protocol/cluster/requests.ts';
 import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
+import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
+import { applyLogWrite, replayLog } from '../../cluster/consensus/stored-log.ts';
 import { buildOfferedState, exceedsOffer } from '../../compatibility/state-offer.ts';
 import {
   applyStartupWrite,
@@ -20,10 +22,10 @@ import {
   type StoreStatus,
   toStartupPuts,
   withholdsFile,
-} from '../../district/description/startup-status.ts';
-import type { StoredCountdowns } from '../../district/orders/countdowns.ts';
-import { pendingAdded, type StoredOrders } from '../../district/orders/stored-orders.ts';
-import { mergesOf } from '../../district/replicated-state/merges.ts';
+} from '../description/startup-status.ts';
+import type { StoredCountdowns } from '../orders/countdowns.ts';
+import { pendingAdded, type StoredOrders } from '../orders/stored-orders.ts';
+import { mergesOf } from '../replicated-state/merges.ts';
 import {
   buildParts,
   computeWeight,
@@ -32,9 +34,7 @@ import {
   listCommandValues,
   type Source,
   versionOf,
-} from '../../district/state-transfer/state-transfer.ts';
-import type { StoredLog } from '../consensus/replica-state.ts';
-import { applyLogWrite, replayLog } from '../consensus/stored-log.ts';
+} from '../state-transfer/state-transfer.ts';
 import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
 import { type CommittedMerges, decideMemberResponse, decideResponse } from './merge-response.ts';
 

@@ -41,8 +41,8 @@
  * The delays, guards and actions are in `merge-setup.ts`.
  */
 import { assign } from 'xstate';
-import { withStatus } from '../../district/description/startup-status.ts';
-import { mergesOf } from '../../district/replicated-state/merges.ts';
+import { withStatus } from '../description/startup-status.ts';
+import { mergesOf } from '../replicated-state/merges.ts';
 import { mergeSetup } from './merge-setup.ts';
 
 export type { Context } from './merge-setup.ts';

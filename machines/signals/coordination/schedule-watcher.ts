@@ -13,13 +13,9 @@ import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
 import { listScheduledPlans } from '../../../protocol/district/schedule.ts';
 import { formatList } from '../../../protocol/list-text.ts';
-import {
-  findTimingProblem,
-  type PlanSources,
-  restrictPlan,
-} from '../../signals/coordination/configured-plans.ts';
-import { intersectionsOf } from '../replicated-state/apply-command.ts';
-import { endOthers, type NodeView, raise, type Watcher } from './watcher.ts';
+import { endOthers, type NodeView, raise, type Watcher } from '../../district/alarms/watcher.ts';
+import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
+import { findTimingProblem, type PlanSources, restrictPlan } from './configured-plans.ts';
 
 /** Delay between a change and the review, which batches the admissions of a starting district. */
 const REVIEW_DELAY_MS = 2_000;

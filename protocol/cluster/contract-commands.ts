@@ -3,17 +3,17 @@
  * helper functions for `apply-command.ts`. `machines/cluster/consensus/contract.ts` describes the phases of
  * a change.
  */
-import { formatProblemPath } from '../../../protocol/assert.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { formatProblemPath } from '../assert.ts';
+import { digestOf } from '../digest.ts';
+import type { Timing } from '../district/timing.ts';
+import type { Command, State } from './log-commands.ts';
 import {
   type ContractState,
   checkTimingChange,
   FORMER_CONTRACTS_MAX,
   listTimingChanges,
   maxLeaseBound,
-} from '../../../protocol/cluster/timing-change.ts';
-import { digestOf } from '../../../protocol/digest.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
+} from './timing-change.ts';
 
 type ContractCommand = Prepare | Ready | Switch | Withdraw;
 type Prepare = Extract<Command, { kind: 'contract.prepare' }>;

@@ -1,5 +1,5 @@
 /** The stored forms of the replicated state. */
-import type { Entry, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Entry, State } from './log-commands.ts';
 
 /** The replicated state at `index`. It replaces all entries up to that index. */
 export interface Snapshot {

@@ -3,7 +3,7 @@
  * sends.
  */
 import { describe, expect, test } from 'vitest';
-import { mergeMachine } from '../../../../machines/cluster/merge/merge.ts';
+import { mergeMachine } from '../../../../machines/district/merge/merge.ts';
 import {
   createClusterName,
   parseClusterRank,

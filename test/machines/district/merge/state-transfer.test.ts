@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { LOG_END, logKey } from '../../../../machines/cluster/consensus/log.ts';
 import type { StoredLog } from '../../../../machines/cluster/consensus/replica-state.ts';
 import { applyLogWrite } from '../../../../machines/cluster/consensus/stored-log.ts';
-import { mergeMachine } from '../../../../machines/cluster/merge/merge.ts';
+import { mergeMachine } from '../../../../machines/district/merge/merge.ts';
 import { initialState } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/district/timing.ts';

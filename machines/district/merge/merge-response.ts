@@ -9,17 +9,17 @@ import { isRetired } from '../../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { buildMergeRecord, mayYield } from '../../compatibility/merge-without-registers.ts';
 import { inferFollowed } from '../../compatibility/state-offer.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
-import { digestDescription } from '../../district/replicated-state/file-values.ts';
-import { stopsSignals } from '../../district/replicated-state/order-values.ts';
-import { toRecords, toValues } from '../../district/replicated-state/register-values.ts';
+import { intersectionsOf } from '../replicated-state/apply-command.ts';
+import { digestDescription } from '../replicated-state/file-values.ts';
+import { stopsSignals } from '../replicated-state/order-values.ts';
+import { toRecords, toValues } from '../replicated-state/register-values.ts';
 import {
   computeWeight,
   countMembers,
   hasReceipt,
   listCommandValues,
   type Source,
-} from '../../district/state-transfer/state-transfer.ts';
+} from '../state-transfer/state-transfer.ts';
 
 type Request = InboundMessageOf<'merge.ask'>;
 
