@@ -158,7 +158,8 @@ export class StoreLock implements ScratchOwner {
   async #closeDirectory(): Promise<void> {
     const handle = this.#handle;
     this.#handle = undefined;
-    await handle?.close().catch(() => {});
+    // Under Bun, `close` returns no promise.
+    await Promise.resolve(handle?.close()).catch(() => {});
   }
 
   async #release(): Promise<void> {

@@ -166,8 +166,10 @@ export class Multicast {
       if (process.platform === 'linux' || !this.#hasJoined) socket.addMembership(group.host, from);
       this.#hasJoined = true;
     } catch (error) {
-      // EADDRINUSE means that the socket is already a member of the group.
-      if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error;
+      // EADDRINUSE means that the socket is already a member of the group. Deno reports that as
+      // EINVAL, and a missing interface too, which the next call then finds.
+      const { code } = error as NodeJS.ErrnoException;
+      if (code !== 'EADDRINUSE' && !(code === 'EINVAL' && this.#hasJoined)) throw error;
     }
     socket.setMulticastInterface(from);
   }
