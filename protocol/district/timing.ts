@@ -252,3 +252,7 @@ export const contractDifferences = (expected: unknown, actual: unknown): string[
       (key) => `${key}: ${formatValue(theirs.get(key))} instead of ${formatValue(ours.get(key))}`,
     );
 };
+
+/** Returns the maximum divergence of two clocks over `ms`, if each drifts by at most `driftPpm`. */
+export const maxDriftMs = (ms: number, driftPpm: number): number =>
+  (Math.abs(ms) * 2 * driftPpm) / 1e6;

@@ -7,7 +7,7 @@ import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { type Entry, needsRegisters } from '../../../protocol/cluster/log-commands.ts';
 import { CHUNK_CHARS_MAX } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import { listOrdersInForce, mayChangeOrders } from '../../district/orders/missed-orders.ts';
+import { describeBacklog } from '../../district/replication/leader-rules.ts';
 import { lastIndexOf, termAt } from './log.ts';
 import { buildAppendMessage, followerOf } from './replica-leader.ts';
 import { type Replica, type Step, votersOf } from './replica-state.ts';
@@ -26,7 +26,6 @@ export const resendUncommitted = (replica: Replica): Step => {
 /**
  * Sends a peer the entries after `index`, or a snapshot if those entries have been compacted. A
  * snapshot also replaces committed entries that an observer of an earlier release cannot decode.
- * `orders/missed-orders.ts` explains `ordersInForce`.
  */
 export const resendAfter = (replica: Replica, peer: string, index: number): Step => {
   if (index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
@@ -35,10 +34,8 @@ export const resendAfter = (replica: Replica, peer: string, index: number): Step
     index + k < replica.commit && needsRegisters(command);
   if (!message || message.entries.some(isNewKind))
     return sendChunk(replica, peer, { index: 0, offset: 0 });
-  const hasMissedOrders = message.entries.some(
-    ({ command }, k) => index + k < replica.commit && mayChangeOrders(command),
-  );
-  const hint = hasMissedOrders && { ordersInForce: listOrdersInForce(replica.state, peer) };
+  const missed = message.entries.filter((_, k) => index + k < replica.commit);
+  const hint = describeBacklog(replica.state, peer, missed);
   return {
     next: replica,
     emits: [{ type: 'wire.send', to: peer, message: { ...message, ...hint } }],

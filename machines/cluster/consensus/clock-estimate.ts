@@ -4,7 +4,7 @@
  * estimate.
  */
 import type { Timing } from '../../../protocol/district/timing.ts';
-import { maxDriftMs } from '../../district/replicated-state/right-of-way.ts';
+import { maxDriftMs } from '../../../protocol/district/timing.ts';
 
 export interface Sample {
   /** Clock offset: the leader's time minus the local time. */

@@ -8,13 +8,7 @@
 
 import { checkCommandFormat } from '../../../protocol/cluster/command-format.ts';
 import { validateActiveContract } from '../../../protocol/cluster/contract-commands.ts';
-import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import {
-  findUnreadableDescriptions,
-  findUnreadableEntries,
-  findUnsupported,
-} from '../../../protocol/cluster/features.ts';
 import {
   type Command,
   type Entry,
@@ -26,12 +20,8 @@ import { CHUNK_CHARS_MAX, PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/
 import type { Origin } from '../../../protocol/cluster/registers.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { lookUp, withKey } from '../../collections/immutable-map.ts';
-import { buildRegistersBegin, mayEndUpgrade } from '../../compatibility/register-upgrade.ts';
-import { findRenewal } from '../../district/orders/call-entries.ts';
-import { validateCommand } from '../../district/replicated-state/apply-command.ts';
-import { findOutdatedBase } from '../../district/replicated-state/derived-commands.ts';
+import { buildFollowUp, findProposalProblems } from '../../district/replication/leader-rules.ts';
 import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,
@@ -70,7 +60,7 @@ export const openTerm = (replica: Replica, term: number): Step => {
     sent: lastIndexOf(replica.log),
   };
   const command: Command = { kind: 'term.open', leader: replica.id, origin: selectOrigin(opened) };
-  return flush(withRegisters(withEntry(opened, command), command));
+  return flush(withFollowUp(withEntry(opened, command), command));
 };
 
 /**
@@ -83,11 +73,10 @@ const selectOrigin = (replica: Replica): Origin => {
   return { cluster: current || digestOf([store, incarnation, term, lastIndexOf(log)]), term };
 };
 
-/** Begins the registers if the log has just admitted or retired the last outdated member. */
-const withRegisters = (replica: Replica, command: Command): Replica => {
-  if (!mayEndUpgrade(command)) return replica;
-  const begin = buildRegistersBegin(tentativeState(replica), selectOrigin(replica));
-  return begin ? withEntry(replica, begin) : replica;
+/** Appends the command that must follow the one just appended, if there is one. */
+const withFollowUp = (replica: Replica, command: Command): Replica => {
+  const followUp = buildFollowUp(tentativeState(replica), command, () => selectOrigin(replica));
+  return followUp ? withEntry(replica, followUp) : replica;
 };
 
 /**
@@ -105,7 +94,7 @@ export const propose = (
   if (validation.problems.length > 0) return { next: replica, result: validation };
   const next = withEntry(replica, command);
   const result = { problems: [], transient: false, index: lastIndexOf(next.log) };
-  return { next: withRegisters(next, command), result };
+  return { next: withFollowUp(next, command), result };
 };
 
 /** Returns the index of the entry with the same request id, if the command is a retry. */
@@ -173,34 +162,7 @@ export const validateProposal = (replica: Replica, command: Command): ProposalRe
     )
       return retryLater('a majority of the remaining voters has not caught up');
   }
-  const problems = validateCommand(tentativeState(replica), command);
-  return reject(problems.length > 0 ? problems : findObstacles(replica, command));
-};
-
-/**
- * Makes the checks that apply only when a command is proposed. They are not repeated when an entry
- * is applied, so entries that earlier releases stored keep their effect.
- */
-const findObstacles = (replica: Replica, command: Command): readonly string[] => {
-  const { planIds, log } = replica;
-  const state = tentativeState(replica);
-  const decoded = decodeCommand(command);
-  if (decoded.kind === 'member.admit') {
-    const unreadable = findUnreadableEntries(state, decoded, log.entries);
-    return unreadable.length > 0 ? unreadable : findUnreadableDescriptions(state, decoded);
-  }
-  if (command.kind === 'timetable.set' && command.timetable && planIds) {
-    const unknown = findUnknownPlans(command.timetable, planIds);
-    const choices = planIds.length > 0 ? `has ${[...new Set(planIds)].join(', ')}` : 'has none';
-    if (unknown.length > 0) {
-      return [`unknown plan ${unknown.join(', ')}; the district file of ${replica.id} ${choices}`];
-    }
-  }
-  return [
-    ...findRenewal(log, command),
-    ...findOutdatedBase(state, command),
-    ...findUnsupported(state, command),
-  ];
+  return reject(findProposalProblems(replica, tentativeState(replica), command));
 };
 
 const isOnTimescale = (command: Command) =>

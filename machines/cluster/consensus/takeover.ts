@@ -6,17 +6,12 @@
  */
 
 import type { InboundMessageOf, Message } from '../../../protocol/cluster/event.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
-  buildMergeRecord,
-  findUpgradeObstacle,
-} from '../../compatibility/merge-without-registers.ts';
-import { splitOffer } from '../../compatibility/state-offer.ts';
-import { isWellFormed } from '../../district/replicated-state/merged-state.ts';
-import { mergesOf } from '../../district/replicated-state/merges.ts';
-import { toValues } from '../../district/replicated-state/register-values.ts';
-import { buildEntry, type ReceivedPart } from '../../district/state-transfer/part-entry.ts';
-import { buildReceipt, hasReceipt } from '../../district/state-transfer/state-transfer.ts';
+  isTakenOver,
+  listTakeoverSteps,
+  type TakeoverStep,
+  type Transfer,
+} from '../../district/replication/takeover-rules.ts';
 import { flush, validateProposal } from './replica-leader.ts';
 import { type Replica, type Step, tentativeState, withEntry } from './replica-state.ts';
 
@@ -34,35 +29,22 @@ interface Draft {
   readonly obstacle?: string | undefined;
 }
 
-const append = (replica: Replica, command: Command): Draft => {
-  const [obstacle] = validateProposal(replica, command).problems;
-  return obstacle === undefined ? { replica: withEntry(replica, command) } : { replica, obstacle };
-};
-
-const appendPart = (draft: Draft, part: ReceivedPart): Draft => {
+const appendStep = (draft: Draft, step: TakeoverStep): Draft => {
   if (draft.obstacle !== undefined) return draft;
   const { replica } = draft;
-  const state = tentativeState(replica);
-  const obstacle = toValues(part.records).every(isWellFormed)
-    ? findUpgradeObstacle(state, part)
-    : 'the state transfer is malformed';
-  if (obstacle !== undefined) return { replica, obstacle };
-  const entry = buildEntry(state, part);
-  return entry ? append(replica, { ...entry, timing: replica.timing }) : draft;
+  const { command, obstacle } = step(tentativeState(replica));
+  if (!command) return { replica, obstacle };
+  const [problem] = validateProposal(replica, command).problems;
+  return problem === undefined
+    ? { replica: withEntry(replica, command) }
+    : { replica, obstacle: problem };
 };
 
-const appendReceipt = (draft: Draft, { group, version }: Offer | PartMessage): Draft => {
-  if (draft.obstacle !== undefined) return draft;
-  const receipts = [buildReceipt(group, version)];
-  return append(draft.replica, buildMergeRecord(tentativeState(draft.replica), { receipts }));
-};
+const appendTransfer = (replica: Replica, message: Transfer): Draft =>
+  listTakeoverSteps(message, replica.timing).reduce(appendStep, { replica });
 
 /** Returns the steps that keep a draft's entries, or that keep none of them and send a refusal. */
-const conclude = (
-  before: Replica,
-  { replica, obstacle }: Draft,
-  from: Offer | PartMessage,
-): Step => {
+const conclude = (before: Replica, { replica, obstacle }: Draft, from: Transfer): Step => {
   if (obstacle === undefined) return flush(replica);
   const reason = `${obstacle.slice(0, OBSTACLE_CHARS_MAX)}; correct that, or ${DISCARD_REMEDY}`;
   const message = { type: 'merge.refuse' as const, district: from.district, reason };
@@ -70,8 +52,8 @@ const conclude = (
 };
 
 /** The sender may also have reached a later incarnation of the leader, in another cluster. */
-const isUnwanted = (replica: Replica, { store, group, version }: Offer | PartMessage): boolean =>
-  store !== replica.store || hasReceipt(mergesOf(tentativeState(replica)), group, version);
+const isUnwanted = (replica: Replica, message: Transfer): boolean =>
+  message.store !== replica.store || isTakenOver(tentativeState(replica), message);
 
 /** All nodes of a cluster offer the same content, so one transfer at a time is enough. */
 const isNextPart = ({ transfer, term }: Replica, message: PartMessage): boolean => {
@@ -89,10 +71,9 @@ const isNextPart = ({ transfer, term }: Replica, message: PartMessage): boolean 
 export const takeOverPart = (replica: Replica, message: PartMessage): Step => {
   if (isUnwanted(replica, message) || !isNextPart(replica, message))
     return { next: replica, emits: [] };
-  const draft = appendPart({ replica }, message);
-  if (message.isLast) return conclude(replica, appendReceipt(draft, message), message);
+  const draft = appendTransfer(replica, message);
   const { next, emits } = conclude(replica, draft, message);
-  if (draft.obstacle !== undefined) return { next, emits };
+  if (message.isLast || draft.obstacle !== undefined) return { next, emits };
   const { from, district, store, leader: reply, version, part, at } = message;
   const invitation: Message = { type: 'merge.invite', district, store, reply, part: part + 1 };
   return {
@@ -104,6 +85,5 @@ export const takeOverPart = (replica: Replica, message: PartMessage): Step => {
 /** Takes over all parts at once. */
 export const takeOverState = (replica: Replica, offer: Offer): Step => {
   if (isUnwanted(replica, offer)) return { next: replica, emits: [] };
-  const draft = splitOffer(offer).reduce(appendPart, { replica });
-  return conclude(replica, appendReceipt(draft, offer), offer);
+  return conclude(replica, appendTransfer(replica, offer), offer);
 };

@@ -45,7 +45,6 @@
 
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { orderedLamps } from '../../../protocol/cluster/orders.ts';
-
 import type {
   Grant,
   Interval,
@@ -57,16 +56,13 @@ import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
+import { maxDriftMs } from '../../../protocol/district/timing.ts';
 import { computeIntergreenGapMs, computeLongestGapMs } from './lease-gaps.ts';
 
 type OpenTimescaleCommand = Extract<Command, { kind: 'timescale.open' }>;
 type RegisterCommand = Extract<Command, { kind: 'right.enter' }>;
 type GrantCommand = Extract<Command, { kind: 'right.grant' }>;
 type ReleaseCommand = Extract<Command, { kind: 'right.release' }>;
-
-/** Returns the maximum divergence of two clocks over `ms`, if each drifts by at most `driftPpm`. */
-export const maxDriftMs = (ms: number, driftPpm: number): number =>
-  (Math.abs(ms) * 2 * driftPpm) / 1e6;
 
 /**
  * Returns the log record that describes the latest leader's clock. The start and end times of new

@@ -14,13 +14,10 @@ import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { hasPair, opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
+import { maxDriftMs } from '../../../protocol/district/timing.ts';
 import { boundAt, type Estimate } from '../../cluster/consensus/clock-estimate.ts';
 import type { TimedCall } from '../../district/orders/active-calls.ts';
-import {
-  createOverlapCheck,
-  maxDriftMs,
-  rightOf,
-} from '../../district/replicated-state/right-of-way.ts';
+import { createOverlapCheck, rightOf } from '../../district/replicated-state/right-of-way.ts';
 import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
 import { flashingMs, LATE_MS, MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
 import type { LitSpan } from './lamp-timeline.ts';

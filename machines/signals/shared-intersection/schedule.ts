@@ -20,12 +20,14 @@
  * - Reading the clock error bound, maximum lookahead and drift limit from the active cluster
  *   configuration. Two configurations would evaluate the same lease differently.
  */
+
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
+import { maxDriftMs } from '../../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../../collections/immutable-map.ts';
 import type { CallTiming } from '../../district/orders/active-calls.ts';
 import {
@@ -35,7 +37,7 @@ import {
 } from '../../district/replicated-state/apply-command.ts';
 import { findFlashOrder } from '../../district/replicated-state/flash-intervals.ts';
 import { findChangeover } from '../../district/replicated-state/intersection-change.ts';
-import { maxDriftMs, newestTimescaleOf } from '../../district/replicated-state/right-of-way.ts';
+import { newestTimescaleOf } from '../../district/replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import { computeNextFlashInterval } from './next-flash-interval.ts';
 import { computeNextGrant } from './next-grant.ts';

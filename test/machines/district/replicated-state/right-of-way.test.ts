@@ -2,17 +2,17 @@
  * Tests how each command for right-of-way leases changes the replicated state, and when the command
  * is rejected.
  */
+
 import { describe, expect, test } from 'vitest';
 import { apply } from '../../../../machines/district/replicated-state/apply-command.ts';
 import {
   computeClearTimeMs,
   computeSettlingTimeMs,
-  maxDriftMs,
 } from '../../../../machines/district/replicated-state/right-of-way.ts';
 import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import type { Timescale } from '../../../../protocol/cluster/right-of-way.ts';
 import { RIGHT_OF_WAY_KEYS } from '../../../../protocol/cluster/timing-change.ts';
-import { lan, type Timing } from '../../../../protocol/district/timing.ts';
+import { lan, maxDriftMs, type Timing } from '../../../../protocol/district/timing.ts';
 import {
   dismiss,
   enter,
