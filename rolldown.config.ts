@@ -66,7 +66,9 @@ const clusterPackages: Plugin = {
   },
 };
 
-/** `npx` makes the command executable only when it first links it, and each build replaces the file. */
+/**
+ * `npx` makes the command executable only when it first links it, and each build replaces the file.
+ */
 const executable: Plugin = {
   name: 'executable',
   writeBundle: () => chmodSync('dist/bin/greenwave.js', 0o755),
@@ -105,7 +107,13 @@ export default defineConfig([
         'runtime/files/intersection-file',
       ].map((module) => builtSeparately(`${module}.ts`, `./${module}.js`)),
     ],
-    output: { file: 'dist/cluster.js', sourcemap: true, comments },
+    // The machines of the signals get a chunk of their own, which only observers load.
+    output: {
+      dir: 'dist',
+      chunkFileNames: ({ isDynamicEntry }) => `cluster-${isDynamicEntry ? 'signals' : 'core'}.js`,
+      sourcemap: true,
+      comments,
+    },
   },
   {
     ...common,

@@ -1,4 +1,6 @@
-/** The control mode of an intersection as operators see it, with the reason why it is not adaptive. */
+/**
+ * The control mode of an intersection as operators see it, with the reason why it is not adaptive.
+ */
 import { type Static, Type } from './schema.ts';
 
 /** Reasons for which the node does not time the lamps at all. */
@@ -52,3 +54,5 @@ export const formatMode = (report: ModeReport): string => {
   const { mode, reason } = describeMode(report);
   return reason === undefined ? mode : `${mode} (${reason})`;
 };
+
+export const INITIAL_REPORT: ModeReport = { mode: 'free', reason: 'awaitingLamps' };

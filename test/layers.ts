@@ -86,3 +86,11 @@ export const EVENT_SCHEMAS = [
  */
 export const CLUSTER_IMPORTS =
   /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|messages|reason-codes|requests|timing-change))\.ts$)/;
+
+/** The only modules through which `machines/cluster/` reaches the district. Its README names them. */
+export const DISTRICT_PORTS = [
+  'machines/district/orders/call-entries.ts',
+  'machines/district/replicated-state/apply-command.ts',
+  'machines/district/replication/leader-rules.ts',
+  'machines/district/replication/takeover-rules.ts',
+];

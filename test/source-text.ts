@@ -34,6 +34,8 @@ export interface Import {
   readonly to: string;
   readonly isLocal: boolean;
   readonly isType: boolean;
+  /** True for `import()`, which loads the module only when it is called. */
+  readonly isDynamic: boolean;
 }
 
 export const importsOf = ({ path, code }: Source): Import[] => {
@@ -42,9 +44,10 @@ export const importsOf = ({ path, code }: Source): Import[] => {
     ...code.matchAll(/(?:^|\n)(import)()\s+['"]([^'"]+)['"]/g),
     ...code.matchAll(/\b(import)()\(\s*['"]([^'"]+)['"]/g),
   ];
-  return found.map(([, , type, to = '']) => {
+  return found.map(([text, , type, to = '']) => {
     const isLocal = to.startsWith('.');
     const target = isLocal ? posix.join(dirname(path), to) : to;
-    return { from: path, to: target, isLocal, isType: type !== undefined && type !== '' };
+    const isType = type !== undefined && type !== '';
+    return { from: path, to: target, isLocal, isType, isDynamic: text.startsWith('import(') };
   });
 };

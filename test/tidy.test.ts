@@ -14,6 +14,7 @@ import { messages } from '../protocol/cluster/messages.ts';
 import {
   CLUSTER_IMPORTS,
   CLUSTER_MACHINES,
+  DISTRICT_PORTS,
   EVENT_SCHEMAS,
   LAYERS,
   PORTABLE_XSTATE_TOOLS,
@@ -120,6 +121,31 @@ describe('the layers', () => {
     }
     expect(reached.size).toBeGreaterThan(1);
     expect([...reached].filter((file) => !CLUSTER_IMPORTS.test(file))).toEqual([]);
+  });
+
+  test('let the cluster reach the district only through the modules that its README names', () => {
+    const outside = imports.filter(
+      ({ from, to }) =>
+        from.startsWith('machines/cluster/') && /^machines\/(?!cluster|collections)/.test(to),
+    );
+    expect(new Set(outside.map(({ to }) => to))).toEqual(new Set(DISTRICT_PORTS));
+    const guide = readSource('machines/cluster/README.md', '').text;
+    expect(DISTRICT_PORTS.filter((path) => !guide.includes(`\`${path}\``))).toEqual([]);
+  });
+
+  test('import `machines/signals/` from no other folder of machines, except in node.ts', () => {
+    const importers = imports.filter(
+      ({ from, to }) => /^machines\/(?!signals\/)/.test(from) && to.startsWith('machines/signals/'),
+    );
+    expect(new Set(importers.map(({ from }) => from))).toEqual(new Set(['machines/node.ts']));
+  });
+
+  test('load nothing of `machines/signals/` with `greenwave/cluster`', () => {
+    const loads = imports.filter(({ isType, isDynamic }) => !isType && !isDynamic);
+    const loaded = new Set(['library/cluster.ts']);
+    for (const file of loaded) for (const { from, to } of loads) if (from === file) loaded.add(to);
+    expect(loaded).toContain('machines/cluster/consensus/election.ts');
+    expect([...loaded].filter((file) => file.startsWith('machines/signals/'))).toEqual([]);
   });
 
   test('keep simulations, studies and gateways out of `greenwave/cluster`', () => {
@@ -235,11 +261,12 @@ describe('the layers', () => {
     expect([...links.keys()].filter((folder) => reachableFrom(folder).has(folder))).toEqual([]);
   });
 
-  test('do not import one machine from another, except in machines/node.ts', () => {
+  test('do not import one machine from another, except in node.ts and member.ts', () => {
+    const composers = ['machines/node.ts', 'machines/member.ts'];
     const files = new Set(
       within('machines')
         .filter(
-          ({ code, path }) => /export const \w+Machine\b/.test(code) && !path.endsWith('/node.ts'),
+          ({ code, path }) => /export const \w+Machine\b/.test(code) && !composers.includes(path),
         )
         .map(({ path }) => path),
     );
@@ -247,7 +274,7 @@ describe('the layers', () => {
     expect(files.size).toBe(Object.keys(concerns).length + 4);
     const forbidden = imports.filter(
       ({ from, to, isType }) =>
-        files.has(to) && !isType && from.startsWith('machines/') && from !== 'machines/node.ts',
+        files.has(to) && !isType && from.startsWith('machines/') && !composers.includes(from),
     );
     // The header of mode.ts gives the reason for this exception.
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([
@@ -322,7 +349,7 @@ describe('pure code', () => {
     const found = within('machines').filter(({ code }) =>
       new RegExp(`\\b${pattern}\\b`).test(code),
     );
-    expect(found.map(({ path }) => path)).toEqual(['machines/node.ts']);
+    expect(found.map(({ path }) => path)).toEqual(['machines/supervisor.ts']);
   });
 
   test('in actors, simulation and XState tools reads the time only from the injected clock', () => {

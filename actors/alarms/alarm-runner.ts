@@ -10,36 +10,39 @@ import {
   stepWatcher,
   type WatchedEvent,
 } from '../../machines/district/alarms/watcher.ts';
-import { watchers } from '../../machines/district/alarms/watchers.ts';
 import { alarmTable } from '../../protocol/alarm-table.ts';
 import { createCause } from '../../protocol/alarms.ts';
 import { appendTo } from '../../protocol/collections.ts';
 import type { Clock } from '../bus/clock.ts';
 import type { AlarmTracker } from './alarm-tracker.ts';
 
-/** The watchers that handle each type of event. */
-const routes = new Map<string, AnyWatcher[]>();
-for (const watcher of Object.values(watchers))
-  for (const type of Object.keys(watcher.on)) appendTo(routes, type, watcher);
-
 export class AlarmRunner {
   readonly #tracker: AlarmTracker;
   readonly #clock: Clock;
   readonly #node: NodeView;
-  readonly #states = new Map<AnyWatcher, unknown>(
-    Object.values(watchers).map((watcher) => [watcher, watcher.initial]),
-  );
+  /** The watchers that handle each type of event. */
+  readonly #routes = new Map<string, AnyWatcher[]>();
+  readonly #states = new Map<AnyWatcher, unknown>();
   /** The timer of each watcher, and of each active alarm that has `quietMs`. */
   readonly #timers = new Map<AnyWatcher | string, unknown>();
 
-  constructor(tracker: AlarmTracker, clock: Clock, node: NodeView) {
+  constructor(
+    watchers: readonly AnyWatcher[],
+    tracker: AlarmTracker,
+    clock: Clock,
+    node: NodeView,
+  ) {
     this.#tracker = tracker;
     this.#clock = clock;
     this.#node = node;
+    for (const watcher of watchers) {
+      this.#states.set(watcher, watcher.initial);
+      for (const type of Object.keys(watcher.on)) appendTo(this.#routes, type, watcher);
+    }
   }
 
   onEvent(event: WatchedEvent): void {
-    const receivers = routes.get(event.type);
+    const receivers = this.#routes.get(event.type);
     if (receivers) for (const watcher of receivers) this.#step(watcher, event);
   }
 

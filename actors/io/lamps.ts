@@ -10,7 +10,7 @@
  * provide an in-process driver.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../machines/node.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import {
   type DriverFeature,
   describeMissingFeatures,

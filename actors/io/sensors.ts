@@ -8,7 +8,7 @@
  * safety check and must not depend on sensors.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../machines/node.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Deliver } from '../bus/bus.ts';

@@ -38,7 +38,7 @@ export const connectWatchers = (
     readAddress: (peer) => readPeerAddress(stateOf, peer),
     compareClocks: () => wiring.majorityClock.compare(),
   };
-  const runner = new AlarmRunner(tracker, clock, node);
+  const runner = new AlarmRunner(wiring.kind.watchers, tracker, clock, node);
   if (isObserver) return runner;
   wiring.watch((event) => {
     if (event.type === 'contract.changed') ({ timing } = event);

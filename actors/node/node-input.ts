@@ -1,6 +1,6 @@
 /** Derives the supervisor machine's input from a node's options and its recovered store. */
 
-import type { NodeInput } from '../../machines/node.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import { NODE_FEATURES } from '../../protocol/cluster/features.ts';

@@ -5,19 +5,13 @@
 import { type Actor, createActor } from 'xstate';
 import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
-import { assertDeliveryOrder } from '../../machines/delivery-order.ts';
 import {
   type StartupSnapshot,
   storeStatusOf,
 } from '../../machines/district/description/startup.ts';
 import type { Context as Merge } from '../../machines/district/merge/merge.ts';
-import {
-  concerns,
-  isApplicationMember,
-  type NodeInput,
-  type NodeMachines,
-  nodeMachine,
-} from '../../machines/node.ts';
+import { isApplicationMember, type NodeInput } from '../../machines/node-input.ts';
+import type { ChildMachines } from '../../machines/supervisor.ts';
 import { decode } from '../../protocol/cluster/codec.ts';
 import type { BusEvent, Emitted, Message } from '../../protocol/cluster/event.ts';
 import { ALL, type Send } from '../../protocol/cluster/requests.ts';
@@ -38,6 +32,7 @@ import { VERIFIED_MACHINES, type Verifier } from '../verification/command-verifi
 import { wireActor, wireEvents } from '../wire/wire.ts';
 import { createLogDescriber } from './log-description.ts';
 import { createNodeInput } from './node-input.ts';
+import type { NodeKind } from './node-kind.ts';
 import type { BusListener, GreenwaveNode, NodeOptions } from './node-types.ts';
 
 /** A node's options, with default clocks filled in where the caller provided none. */
@@ -55,13 +50,12 @@ export interface ResolvedNodeOptions extends NodeOptions {
 
 type Publish = (event: { readonly type: string; readonly at?: number }, by?: string) => void;
 
-assertDeliveryOrder(Object.keys(concerns));
-const routingTable = createRoutingTable(concerns, {
+const IO_EVENTS = {
   clock: ['clock.wake', 'clock.ask', 'clock.sampleRequested'],
   storage: storageEvents,
   lamps: lampsEvents,
   wire: wireEvents,
-});
+};
 
 /**
  * Returns true if a message affects cluster time or a lease, and therefore depends on the local
@@ -72,7 +66,8 @@ const isTimeSensitive = ({ type }: { readonly type: string }): boolean =>
 
 export class NodeWiring {
   /** The root actor. It is created here and started by the node's lifecycle. */
-  readonly supervisor: Actor<typeof nodeMachine>;
+  readonly supervisor: Actor<NodeKind['supervisor']>;
+  readonly kind: NodeKind;
   readonly majorityClock: MajorityClock;
   /** The detector for host suspensions. Only set while the node is running. */
   suspension: Suspension | undefined;
@@ -89,10 +84,16 @@ export class NodeWiring {
   readonly #enqueue: Publish;
   readonly #stopListeners: (() => void)[] = [];
 
-  constructor(options: ResolvedNodeOptions, machines: NodeMachines, trace: Trace | undefined) {
+  constructor(
+    options: ResolvedNodeOptions,
+    kind: NodeKind,
+    machines: ChildMachines,
+    trace: Trace | undefined,
+  ) {
     this.#options = options;
+    this.kind = kind;
     const { clock, inspect, signalControl } = options;
-    const replaced = signalControl && { phases: signalControl as NodeMachines['phases'] };
+    const replaced = signalControl && { phases: signalControl };
     this.majorityClock = new MajorityClock(options);
     this.#hostTime = new HostTime(options, this.majorityClock);
     this.watch((event) => {
@@ -100,7 +101,7 @@ export class NodeWiring {
       this.#hostTime.onEvent(event as BusEvent);
     });
     this.#enqueue = createBusQueue({
-      routes: routingTable,
+      routes: createRoutingTable(kind.machines, IO_EVENTS),
       receiver: this.#receiverOf,
       now: clock.now,
       trace,
@@ -111,7 +112,9 @@ export class NodeWiring {
     });
     const input = createNodeInput(options, options.cabinet);
     this.supervisor = createActor(
-      nodeMachine.provide({ actors: { ...machines, ...replaced, ...this.#createIoActors(input) } }),
+      kind.supervisor.provide({
+        actors: { ...machines, ...replaced, ...this.#createIoActors(input) },
+      }),
       {
         clock,
         input,
@@ -179,7 +182,7 @@ export class NodeWiring {
     const { send, sendTimeSensitive } = this;
     const getReplica = () => this.stateOf('replica')?.context as Replica | undefined;
     return {
-      bus: busActor(concerns, send),
+      bus: busActor(this.kind.machines, send),
       clock: clockActor(clock, this.#hostTime, (event) => sendTimeSensitive(event, 'clock')),
       storage: storageActor(options.store, clock, (event) => send(event, 'storage')),
       lamps: lampsActor(

@@ -19,11 +19,8 @@ import { AlarmTracker } from '../alarms/alarm-tracker.ts';
 import { readCalls } from '../observability/call-status.ts';
 import { ForecastPublisher } from '../observability/forecast-publisher.ts';
 import { IntersectionStatus } from '../observability/intersection-status.ts';
-import { computeNodeForecast } from '../observability/node-forecast.ts';
 import { OrderDurability } from '../observability/order-durability.ts';
-import { readRetimingExclusions } from '../observability/retiming-view.ts';
 import { readQuorumStatus } from '../observability/roster-view.ts';
-import { readScheduleStatus } from '../observability/schedule-view.ts';
 import { readServedPreemption } from '../observability/served-preemption.ts';
 import { readTimeBaseStatus } from '../observability/time-base-view.ts';
 import { connectWatchers } from './alarm-wiring.ts';
@@ -93,7 +90,10 @@ export const createStatusResponder = (
     const isVoter = quorum?.voters.some(({ node }) => node === id);
     return quorum && (isVoter || !isLeaderLive) ? { quorum } : undefined;
   };
-  /** Reports all overrides, including those whose node is absent. A follower leaves this to its leader. */
+  /**
+   * Reports all overrides, including those whose node is absent. A follower leaves this to its
+   * leader.
+   */
   const getCommittedOrders = () => {
     const replica = wiring.stateOf('replica')?.context as Replica | undefined;
     // The replica remembers a lost leader until the next term.
@@ -101,13 +101,9 @@ export const createStatusResponder = (
     const orders = (election?.leader ?? id) === id ? replica?.state.orders : undefined;
     return orders && { committedOrders: orders.slice(0, REPORTED_ORDERS_MAX) };
   };
-  const getPlanning = () => {
-    const notRetimed = readRetimingExclusions(wiring.stateOf);
-    const schedule = readScheduleStatus(wiring.stateOf);
-    return notRetimed && { notRetimed, ...(schedule && { schedule }) };
-  };
+  const getPlanning = () => wiring.kind.readPlanning?.(wiring.stateOf);
 
-  const forecast = () => computeNodeForecast(wiring.stateOf, clock.now());
+  const forecast = () => wiring.kind.forecast?.(wiring.stateOf, clock.now()) ?? null;
   const forecastPublisher = new ForecastPublisher({
     clock,
     send: ({ host, port }) => {

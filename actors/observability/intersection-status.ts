@@ -1,13 +1,14 @@
 /**
  * Tracks the overrides, lamp states and control mode of a node's intersection, for status reports.
  */
-import { INITIAL_REPORT } from '../../machines/signals/signal-control/mode.ts';
+
 import type { SensorState } from '../../machines/signals/vehicle-detection/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { REPORTED_SENSORS_MAX, SENSOR_CHARS_MAX } from '../../protocol/cluster/messages.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import type { ModeReport } from '../../protocol/control-mode.ts';
+import { INITIAL_REPORT } from '../../protocol/control-mode.ts';
 
 export class IntersectionStatus {
   #orders: readonly Order[] = [];

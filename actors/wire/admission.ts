@@ -4,7 +4,7 @@
  * indices, and the sender's permissions. Rejected messages are counted and logged. Messages for
  * other clusters and districts are dropped silently.
  */
-import type { NodeInput } from '../../machines/node.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';

@@ -9,7 +9,7 @@
  * entries. The follower would then drop the datagram, request both messages again and fall behind.
  */
 import { fromCallback } from 'xstate';
-import type { NodeInput } from '../../machines/node.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import { type decode, encode } from '../../protocol/cluster/codec.ts';
 import type { BusEvent, InboundMessage, Message } from '../../protocol/cluster/event.ts';
 import { isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';

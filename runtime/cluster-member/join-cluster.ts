@@ -2,10 +2,12 @@
  * Runs a node without an intersection for an application: as a member of the application's own
  * cluster, or as an observer of a district. It has no lamps, sensors or local sockets.
  */
+
 import { type AnyActorRef, type InspectionEvent, type Observer, toObserver } from 'xstate';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { OpenLamps } from '../../actors/io/lamps.ts';
 import type { Store } from '../../actors/io/storage.ts';
+import { createMember } from '../../actors/node/member.ts';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import { ConfigError } from '../../protocol/assert.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
@@ -19,8 +21,15 @@ import {
 } from '../../protocol/district/timing.ts';
 import { Type } from '../../protocol/schema.ts';
 import { type SchemaCheck, schemaCheck } from '../../protocol/schema-check.ts';
+import { withoutEchoes } from '../../transport/echo-filter.ts';
 import { depart } from '../departure/depart.ts';
-import { type HostedNode, type HostSystem, openHost, startNode } from '../host/node-host.ts';
+import {
+  type CreateNode,
+  type HostedNode,
+  type HostSystem,
+  openHost,
+  startNode,
+} from '../host/node-host.ts';
 import type { RunNodeOptions } from '../host/run-node.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 import { FaultWatch } from './fault-watch.ts';
@@ -86,6 +95,12 @@ const KEY_ADVICE =
 
 const noLamps: OpenLamps = () => ({ show: () => {}, leave: () => {}, close: () => {} });
 
+const createApplicationMember: CreateNode = (options) =>
+  createMember({ ...options, transport: withoutEchoes(options.transport) });
+
+/** An observer of a district runs all machines of a node, which a member never loads. */
+const loadNode = async (): Promise<CreateNode> => (await import('../create-node.ts')).createNode;
+
 const toDistrict = ({ cluster, discovery = {} }: JoinClusterOptions): District => {
   const empty = { intersections: [], links: [], plans: [] };
   if (cluster && typeof cluster === 'object') return { ...cluster, ...empty };
@@ -128,6 +143,7 @@ export const startMember = async (
   const { clock = realClock } = system;
   assertValid(options, hostValidator);
   const isObserver = typeof options.cluster !== 'string';
+  const create = isObserver ? await loadNode() : createApplicationMember;
   const events = createMemberEvents({ id, onEvent: options.onEvent, onError });
   const inspector = options.inspect && toObserver(options.inspect);
   const fail = (reason: string) => {
@@ -157,6 +173,7 @@ export const startMember = async (
   const faults = new FaultWatch(clock, (message) => isLeaving() || onError(message));
   let supervisor: AnyActorRef;
   const started: Promise<HostedNode> = startNode(host, {
+    create,
     configure: ({ store }) => ({
       lamps: noLamps,
       // With a vote in memory, a restart would form a new cluster, which `data` is meant to prevent.

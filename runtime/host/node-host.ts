@@ -13,7 +13,6 @@ import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Transport } from '../../transport/transport.ts';
-import { createNode } from '../create-node.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { type OpenStore, runIncarnations } from '../incarnations.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
@@ -30,10 +29,12 @@ import { NodeReporter } from './node-reporter.ts';
 import { createNodeStores } from './node-stores.ts';
 import type { ExitReason, RunNodeOptions, RunningNode } from './run-node.ts';
 
+export type CreateNode = (options: NodeOptions) => GreenwaveNode;
+
 /** The parts of a host that a simulation replaces. */
 export interface HostSystem extends Pick<NodeOptions, 'clock'> {
   readonly openStore?: OpenStore;
-  readonly createNode?: typeof createNode;
+  readonly createNode?: CreateNode;
 }
 
 export interface HostOptions
@@ -67,6 +68,7 @@ export interface IncarnationIo {
 
 /** The parts in which the kinds of node differ. */
 export interface NodeParts {
+  readonly create: CreateNode;
   /** Returns the further options of an incarnation. It may wrap the transport. */
   configure(io: IncarnationIo): Partial<NodeOptions> & Pick<NodeOptions, 'lamps'>;
   /** Called before an incarnation starts. */
@@ -142,7 +144,7 @@ const createNodeFactory = (host: Host, parts: NodeParts): NodeFactory => {
   return (store, restart) => {
     const io = { store, transport: createTransport(host), restart };
     const { transport = io.transport, ...own } = parts.configure(io);
-    const node = (options.createNode ?? createNode)({
+    const node = (options.createNode ?? parts.create)({
       id,
       district,
       store,

@@ -14,6 +14,7 @@ import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Transport } from '../../transport/transport.ts';
+import { createNode } from '../create-node.ts';
 import { watchDistrictFile } from '../district-watch.ts';
 import { isSupervised } from '../io/supervision.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
@@ -175,6 +176,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const io = new CabinetIo(host, options, intersection);
   const monitoring = createCabinetMonitoring(host, options, intersection.id);
   const running = await startNode(host, {
+    create: createNode,
     lateness: monitoring.lateness,
     configure: (incarnation) => ({
       ...io.connect(incarnation),

@@ -1,4 +1,6 @@
-/** Lists the pages of the manual, and reads their links and anchors. Paths start at the repository. */
+/**
+ * Lists the pages of the manual, and reads their links and anchors. Paths start at the repository.
+ */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
 import { LAYERS } from '../layers.ts';
@@ -17,6 +19,7 @@ export const sourceGuides = [
   ...Object.keys(LAYERS).map((folder) => `${folder}/README.md`),
   'gateways/ntcip/virtual-controller/README.md',
   'gateways/rsmp/README.md',
+  'machines/cluster/README.md',
   'machines/district/alarms/README.md',
   'test/README.md',
   'test/mutcd-index.md',

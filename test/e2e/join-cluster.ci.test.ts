@@ -1,7 +1,13 @@
 /** Tests `joinCluster` over real sockets: three members without a district or lamps. */
 
 import { expect, expectTypeOf, onTestFinished, test } from 'vitest';
-import { type Fact, joinCluster } from '../../library/greenwave.ts';
+import {
+  createDistrict,
+  discoveryDefault,
+  type Fact,
+  joinCluster,
+  machines,
+} from '../../library/greenwave.ts';
 import { firstNodePort } from '../ports.ts';
 import { discoveryPort } from './processes.ts';
 
@@ -23,6 +29,22 @@ const join = async (id: string) => {
   const countPeers = () => member.currentNode.getSnapshot('membership')?.context.view.length;
   return { id, member, events, errors, election, countVoters, countPeers };
 };
+
+test('a member runs no machine of the signals, but an observer of a district runs all', async () => {
+  const { member } = await join('a');
+  const discovery = { ...discoveryDefault, port: discoveryPort(1), tcpPort: firstNodePort };
+  const district = { ...createDistrict(2), discovery };
+  const observer = await joinCluster({ cluster: district, id: 'dashboard' });
+  onTestFinished(() => observer.stop());
+  const listMissing = ({ currentNode }: typeof member) =>
+    (Object.keys(machines) as (keyof typeof machines)[]).filter(
+      (name) => !currentNode.getSnapshot(name),
+    );
+  expect(listMissing(member).join(' ')).toBe(
+    'coordination timetable demand schedule holder arrivals fallback mode phases witness',
+  );
+  expect(listMissing(observer)).toEqual([]);
+});
 
 test('members find each other, commit their roster, and replace a leader that is killed', async () => {
   const all = await Promise.all(['a', 'b', 'c'].map(join));

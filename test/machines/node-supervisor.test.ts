@@ -2,10 +2,12 @@
  * Tests that any failure of a machine or an effect actor puts the node into fail-safe. A missing
  * effect actor is a start-up failure and is never silently ignored.
  */
+
 import { describe, expect, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
 import { emptyStoredState } from '../../actors/io/storage.ts';
-import { concerns, type NodeInput, nodeMachine } from '../../machines/node.ts';
+import { concerns, nodeMachine } from '../../machines/node.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import { seeded } from '../transport/seeded-random.ts';

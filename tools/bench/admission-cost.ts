@@ -8,7 +8,7 @@ import { emptyStoredState } from '../../actors/io/storage.ts';
 import { Admission } from '../../actors/wire/admission.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { RejectionLog } from '../../actors/wire/rejection-log.ts';
-import type { NodeInput } from '../../machines/node.ts';
+import type { NodeInput } from '../../machines/node-input.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';

@@ -13,7 +13,7 @@ import type { Command, State, Voter } from '../../../protocol/cluster/log-comman
 import type { Order } from '../../../protocol/cluster/orders.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { QuorumStatus } from '../../../protocol/quorum-status.ts';
-import type { PlanSources } from '../../signals/coordination/configured-plans.ts';
+import type { PlanSources } from '../replicated-state/plan-sources.ts';
 import type { ClockFault } from '../time-base/majority-time.ts';
 
 export interface RosterView {
@@ -31,7 +31,10 @@ export interface Findings {
   readonly revoked: readonly Command[];
 }
 
-/** What a watcher may read of its node. Costly values are functions, so that they are read on demand. */
+/**
+ * What a watcher may read of its node. Costly values are functions, so that they are read on
+ * demand.
+ */
 export interface NodeView {
   readonly id: string;
   /** Undefined for a member of an application's cluster. */

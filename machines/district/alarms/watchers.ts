@@ -1,7 +1,6 @@
-/** All watchers of a node. They receive each event in this order. */
+/** The watchers that every member runs. `machines/node.ts` adds those that need `signals/`. */
 
 import type { AlarmOwner } from '../../../protocol/alarm-table.ts';
-import { scheduleWatcher } from '../../signals/coordination/schedule-watcher.ts';
 import { clocksWatcher } from './clocks.ts';
 import { descriptionWatcher } from './description.ts';
 import { keysWatcher } from './keys.ts';
@@ -19,7 +18,7 @@ import { storeWatcher } from './store.ts';
 import { verificationWatcher } from './verification.ts';
 import type { AnyWatcher } from './watcher.ts';
 
-export const watchers: Readonly<Record<Exclude<AlarmOwner, 'host'>, AnyWatcher>> = {
+export const memberWatchers = {
   clocks: clocksWatcher,
   orders: ordersWatcher,
   keys: keysWatcher,
@@ -30,10 +29,9 @@ export const watchers: Readonly<Record<Exclude<AlarmOwner, 'host'>, AnyWatcher>>
   pauses: pausesWatcher,
   leadership: leadershipWatcher,
   roster: rosterWatcher,
-  schedule: scheduleWatcher,
   store: storeWatcher,
   lamps: lampsWatcher,
   sensors: sensorsWatcher,
   description: descriptionWatcher,
   verification: verificationWatcher,
-};
+} satisfies Partial<Record<AlarmOwner, AnyWatcher>>;

@@ -6,28 +6,21 @@
  * timing, and an alarm names it. A plan is skipped as a whole only if it times no intersection,
  * or if a member could not apply it.
  */
+
 import { findUnsupported } from '../../../protocol/cluster/features.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/compatibility/free-plans.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import { isSelectionOf } from '../../district/replicated-state/plan-ids.ts';
+import type { PlanSources } from '../../district/replicated-state/plan-sources.ts';
 import { filedTimingOf } from '../signal-control/plans/filed-timing.ts';
 import { buildPlan } from './plan-builder.ts';
 import { applyPlanChanges } from './plan-changes.ts';
-
-/** What a node knows about plans from its district file and from the log. */
-export interface PlanSources {
-  /** The plans of the file, with the schedule in force as their `hours` (`resolveSchedule`). */
-  readonly filed: readonly ConfiguredPlan[];
-  /** The ids of the file's intersections, which the district may have outgrown. */
-  readonly filedIntersections?: readonly string[] | undefined;
-  readonly state: State;
-}
 
 /** True if every member can run the plan. Earlier releases know only one cycle, for example. */
 export const isSupported = (state: State, plan: Plan): boolean =>

@@ -42,6 +42,7 @@ import {
   STRETCHING_NAME,
   suffixOf,
 } from '../../district/replicated-state/plan-ids.ts';
+import type { PlanSources } from '../../district/replicated-state/plan-sources.ts';
 import {
   assemblePlan,
   filedTimingOf,
@@ -49,7 +50,7 @@ import {
   listTimings,
 } from '../signal-control/plans/filed-timing.ts';
 import { findObstacle } from './adjustable.ts';
-import { findDefaultPlan, findDuePlan, isSupported, type PlanSources } from './configured-plans.ts';
+import { findDefaultPlan, findDuePlan, isSupported } from './configured-plans.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import {
   computeDesignFlows,

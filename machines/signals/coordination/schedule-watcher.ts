@@ -3,6 +3,7 @@
  * that plan is due. Only the leader's district file decides what runs, so the leader reports. One of
  * an earlier release cannot, so its followers then report the plans that it keeps from running.
  */
+
 import type { CauseOf } from '../../../protocol/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
 import { findUnsupported, listLacking } from '../../../protocol/cluster/features.ts';
@@ -15,7 +16,8 @@ import { listScheduledPlans } from '../../../protocol/district/schedule.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { endOthers, type NodeView, raise, type Watcher } from '../../district/alarms/watcher.ts';
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
-import { findTimingProblem, type PlanSources, restrictPlan } from './configured-plans.ts';
+import type { PlanSources } from '../../district/replicated-state/plan-sources.ts';
+import { findTimingProblem, restrictPlan } from './configured-plans.ts';
 
 /** Delay between a change and the review, which batches the admissions of a starting district. */
 const REVIEW_DELAY_MS = 2_000;

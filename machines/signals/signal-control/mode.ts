@@ -11,9 +11,11 @@
  * whenever a condition changes. The node's `mode` actor receives the same event, takes the same
  * transitions and reports them. No mode affects a minimum green or a clearance.
  */
+
 import { and, assign, enqueueActions, initialTransition, not, setup, transition } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { ModeReason, ModeReport } from '../../../protocol/control-mode.ts';
+import { INITIAL_REPORT } from '../../../protocol/control-mode.ts';
 import type { Conditions } from './mode-conditions.ts';
 
 export type Events = FactOf<'phases.assessed'>;
@@ -49,8 +51,6 @@ export interface ModeDecision extends Omit<GreenTiming, 'mode'> {
   readonly ignoresSensors?: boolean;
   readonly report: ModeReport;
 }
-
-export const INITIAL_REPORT: ModeReport = { mode: 'free', reason: 'awaitingLamps' };
 
 export const isSameReport = (a: ModeReport, b: ModeReport): boolean =>
   a.mode === b.mode && a.reason === b.reason;

@@ -5,7 +5,7 @@
 import { createActor } from 'xstate';
 import { emptyStoredState } from '../../../actors/io/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
-import type { NodeInput } from '../../../machines/node.ts';
+import type { NodeInput } from '../../../machines/node-input.ts';
 import { decode, type Sender } from '../../../protocol/cluster/codec.ts';
 import type {
   BusEvent,

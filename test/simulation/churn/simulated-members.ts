@@ -2,7 +2,7 @@
  * Runs the members of an application's cluster in virtual time. Each is the real `startMember`, with
  * its departure, its restarts and its rules for rejoining, on a simulated clock, disk and network.
  */
-import { createNode } from '../../../actors/node/node.ts';
+import { createMember } from '../../../actors/node/member.ts';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
@@ -242,7 +242,7 @@ export class SimulatedMembers {
       createNode: ({ suspension: _, ...given }) => {
         Object.assign(member, { cluster: null, leader: null, lastVoters: [] });
         const transport = withoutEchoes(this.#connect(member));
-        return createNode(
+        return createMember(
           { ...given, transport, wall, decode: decodeOnce, seal },
           compiledNodeMachines(),
         );

@@ -1,7 +1,9 @@
 /** Runs the watchers of the node n1 at x1 in virtual time, without any machines. */
+
 import { AlarmRunner } from '../../../../actors/alarms/alarm-runner.ts';
 import { AlarmTracker } from '../../../../actors/alarms/alarm-tracker.ts';
 import type { NodeView, WatchedEvent } from '../../../../machines/district/alarms/watcher.ts';
+import { nodeWatchers } from '../../../../machines/node.ts';
 import type { AlarmChange } from '../../../../protocol/alarms.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 import { VirtualClock } from '../../../../simulation/district/virtual-clock.ts';
@@ -36,7 +38,7 @@ export const createWatchedNode = () => {
     readAddress: () => undefined,
     compareClocks: () => [],
   };
-  const runner = new AlarmRunner(alarms, clock, node);
+  const runner = new AlarmRunner(Object.values(nodeWatchers), alarms, clock, node);
   const see = (...inputs: readonly Input[]) => {
     for (const input of inputs) {
       if (typeof input === 'number') clock.run(clock.now() + input);

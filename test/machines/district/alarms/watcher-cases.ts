@@ -5,9 +5,9 @@
 
 import { buildLossReport } from '../../../../machines/cluster/consensus/lost-entries.ts';
 import type { Findings, NodeView } from '../../../../machines/district/alarms/watcher.ts';
-import type { watchers } from '../../../../machines/district/alarms/watchers.ts';
 import { initialState } from '../../../../machines/district/replicated-state/apply-command.ts';
 import type { ClockFault } from '../../../../machines/district/time-base/majority-time.ts';
+import type { nodeWatchers } from '../../../../machines/node.ts';
 import { SENSOR_FAULTS } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Message } from '../../../../protocol/cluster/event.ts';
 import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
@@ -83,7 +83,7 @@ const held: Input = { type: 'startup.held' };
 const outsider = { peer: 'n2', group: 'b', phase: 'member', host: 'h', port: 6 } as const;
 const revoked: Input = { type: 'wire.revokedKeyUsed', name: 'ann', host: 'h' };
 
-export const watcherCases: Readonly<Record<keyof typeof watchers, readonly Case[]>> = {
+export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly Case[]>> = {
   clocks: [
     [
       'compares every 5 s once the membership has settled',

@@ -1,0 +1,18 @@
+/** Creates a member of an application's cluster. It loads nothing of `machines/signals/`. */
+import { memberWatchers } from '../../machines/district/alarms/watchers.ts';
+import { memberMachine, memberMachines } from '../../machines/member.ts';
+import { assemble } from './assembly.ts';
+import type { NodeKind } from './node-kind.ts';
+import type { GreenwaveNode, NodeOptions } from './node-types.ts';
+
+const MEMBER: NodeKind = {
+  supervisor: memberMachine,
+  machines: memberMachines,
+  watchers: Object.values(memberWatchers),
+};
+
+/** Like `createNode`, but without the machines that run signals. */
+export const createMember = (
+  options: NodeOptions,
+  machines: typeof memberMachines = memberMachines,
+): GreenwaveNode => assemble(options, MEMBER, { machines });

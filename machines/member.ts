@@ -1,0 +1,192 @@
+/**
+ * The machines of a *member*: what every process of a cluster runs, whether or not it has signals.
+ * An application's member runs only these, so this file must not import `signals/`. `node.ts` adds
+ * the rest.
+ */
+
+import { VOLATILE_STORE } from '../protocol/cluster/roster.ts';
+import { digestOf } from '../protocol/digest.ts';
+import { followsPlan } from '../protocol/district/queries.ts';
+import { contractMachine } from './cluster/consensus/contract.ts';
+import { electionMachine } from './cluster/consensus/election.ts';
+import { electorateMachine } from './cluster/consensus/electorate.ts';
+import { leaseMachine } from './cluster/consensus/lease.ts';
+import { progressMachine } from './cluster/consensus/progress.ts';
+import { replicaMachine } from './cluster/consensus/replica.ts';
+import { findLastUnappliedIndex, replayLog } from './cluster/consensus/stored-log.ts';
+import { timekeeperMachine } from './cluster/consensus/timekeeper.ts';
+import { keysMachine } from './cluster/keys/keys.ts';
+import { detectorMachine } from './cluster/membership/detector.ts';
+import { genesisMachine } from './cluster/membership/genesis.ts';
+import { membershipMachine } from './cluster/membership/membership.ts';
+import { descriptionMachine } from './district/description/description.ts';
+import { enrolmentMachine } from './district/description/enrolment.ts';
+import { reloadMachine } from './district/description/reload.ts';
+import { startupMachine } from './district/description/startup.ts';
+import { DISTRICT_WAIT_MS } from './district/description/startup-setup.ts';
+import { deriveStatus, hasLog, withholdsFile } from './district/description/startup-status.ts';
+import { findOrdersAhead } from './district/merge/carried.ts';
+import { mergeMachine } from './district/merge/merge.ts';
+import { callsMachine } from './district/orders/calls.ts';
+import { ordersMachine } from './district/orders/orders.ts';
+import { recoverOrders } from './district/orders/stored-orders.ts';
+import { findStoredEnd } from './district/replicated-state/log-replay.ts';
+import { timebaseMachine } from './district/time-base/timebase.ts';
+
+import {
+  baseInput,
+  intersectionInput,
+  isApplicationMember,
+  type NodeInput,
+  storedStateInput,
+} from './node-input.ts';
+import { type ChildInputs, createSupervisor } from './supervisor.ts';
+
+/** The child machines of a member by name, in the order in which they receive each event. */
+export const memberMachines = {
+  contract: contractMachine,
+  membership: membershipMachine,
+  genesis: genesisMachine,
+  merge: mergeMachine,
+  detector: detectorMachine,
+  election: electionMachine,
+  replica: replicaMachine,
+  progress: progressMachine,
+  lease: leaseMachine,
+  enrolment: enrolmentMachine,
+  electorate: electorateMachine,
+  timekeeper: timekeeperMachine,
+  timebase: timebaseMachine,
+  orders: ordersMachine,
+  calls: callsMachine,
+  description: descriptionMachine,
+  startup: startupMachine,
+  reload: reloadMachine,
+  keys: keysMachine,
+} as const;
+
+const isStoredMember = (input: NodeInput): boolean =>
+  isApplicationMember(input) && !input.features?.includes(VOLATILE_STORE);
+
+const statusOf = ({ stored, description, waitForDistrict = false }: NodeInput) =>
+  deriveStatus({ stored, agreed: description?.agreed, waitForDistrict });
+const listStoredRoster = ({ stored }: NodeInput) =>
+  replayLog(stored.log).state.members.map(({ node, store }) => ({ node, store }));
+const votingInput = (node: NodeInput) => ({
+  ...baseInput(node),
+  ...(isApplicationMember(node) && { isApplicationMember: true }),
+});
+
+export const memberInputs: ChildInputs<typeof memberMachines> = {
+  contract: (node) => ({
+    ...baseInput(node),
+    filed: node.filed,
+    isObserver: node.isObserver,
+    agreed: node.stored.contract?.contract ?? null,
+  }),
+  membership: (node) => ({
+    id: node.id,
+    incarnation: node.incarnation,
+    outbids: node.outbids,
+    store: node.store,
+    district: node.district,
+    contract: node.contract,
+    filed: node.filed,
+    agreed: node.stored.contract?.contract ?? null,
+    versions: node.versions,
+    ...(node.features && { features: node.features }),
+    isObserver: node.isObserver,
+    ...(node.intersection && {
+      intersection: { id: node.intersection.id, digest: digestOf(node.intersection) },
+    }),
+  }),
+  genesis: (node) => ({
+    ...votingInput(node),
+    district: node.district,
+    expect: node.expect,
+    // Like an observer, a node that waits for its district only joins an existing cluster.
+    isObserver: node.isObserver || node.waitForDistrict === true || withholdsFile(statusOf(node)),
+    stored: node.stored.group,
+    ballot: node.stored.ballot,
+  }),
+  merge: (node) => ({
+    ...votingInput(node),
+    ...(isStoredMember(node) && { isStoredMember: true }),
+    district: node.district,
+    ...(node.intersection && !node.isObserver && { intersection: node.intersection.id }),
+    status: statusOf(node),
+    stored: node.stored,
+  }),
+  detector: baseInput,
+  election: (node) => ({ ...baseInput(node), stored: node.stored.vote }),
+  replica: (node) => ({
+    ...baseInput(node),
+    incarnation: node.incarnation,
+    stored: node.stored.log,
+    planIds: node.filedPlans.map(({ id }) => id),
+    isObserver: node.isObserver,
+  }),
+  progress: baseInput,
+  lease: baseInput,
+  enrolment: (node) => ({
+    ...baseInput(node),
+    intersection: node.agreed ?? node.intersection,
+    status: statusOf(node),
+    // Plans cover only this district, so links that cross its border are not written to the
+    // log.
+    links: node.links.filter((link) => !('district' in link)),
+    ...(node.features && { features: node.features }),
+    isObserver: node.isObserver,
+    pendingIndex: findLastUnappliedIndex(node.stored.log),
+  }),
+  electorate: votingInput,
+  timekeeper: (node) => ({ ...baseInput(node), incarnation: node.incarnation }),
+  timebase: (node) => ({
+    ...storedStateInput(node),
+    timing: node.contract.timing,
+    followsPlan: followsPlan(node.intersection ?? {}),
+  }),
+  orders: (node) => ({
+    id: node.id,
+    countdowns: node.stored.orders ?? {},
+    intersection: node.intersection,
+    ...(node.stored.added && { hasAdded: true }),
+    ...(node.forcedMsMax !== undefined && { forcedMsMax: node.forcedMsMax }),
+    stored:
+      node.storedOrders ??
+      findOrdersAhead(node.stored) ??
+      recoverOrders(node.stored.log, node.intersection),
+  }),
+  calls: (node) => ({
+    id: node.id,
+    intersection: node.intersection?.id ?? null,
+    isObserver: node.isObserver,
+    storedEnd: findStoredEnd(node.stored.log),
+  }),
+  description: ({ id, store, incarnation, intersection, description, stored }) => ({
+    id,
+    store,
+    incarnation,
+    file: intersection,
+    isRetired: stored.isRetired === true,
+    ...description,
+  }),
+  startup: (node) => ({
+    ...intersectionInput(node),
+    district: node.district,
+    store: node.store,
+    incarnation: node.incarnation,
+    peers: node.peers ?? [],
+    hasStoredLog: hasLog(node.stored),
+    countdowns: node.stored.orders ?? {},
+    storedRoster: listStoredRoster(node),
+    status: statusOf(node),
+    hasUnverifiedOrder: node.hasUnverifiedOrder === true,
+    districtWaitMs: node.districtWaitMs ?? DISTRICT_WAIT_MS,
+  }),
+  reload: () => undefined,
+  keys: ({ id, district }) => ({ id, district }),
+};
+
+/** The root machine of an application's member. */
+export const memberMachine = createSupervisor(memberMachines, memberInputs);

@@ -1,0 +1,128 @@
+/**
+ * The root machine of a node or a member: starts the effect actors and the child machines, and enters
+ * fail-safe if any of them fails.
+ */
+import {
+  type AnyActorLogic,
+  type AnyStateMachine,
+  emit,
+  fromCallback,
+  type InputFrom,
+  type NonReducibleUnknown,
+  setup,
+} from 'xstate';
+import type { BusEvent } from '../protocol/cluster/event.ts';
+import type { NodeInput } from './node-input.ts';
+
+export type ChildMachines = Readonly<Record<string, AnyStateMachine>>;
+
+/** Derives the input of each child machine from that of the supervisor. */
+export type ChildInputs<Machines extends ChildMachines> = {
+  readonly [Name in keyof Machines]: (node: NodeInput) => InputFrom<Machines[Name]>;
+};
+
+/**
+ * Creates a placeholder for an effect actor. It throws on start, so that a missing effect is never
+ * silently ignored.
+ */
+const createMissingEffect = <Input = NonReducibleUnknown>(name: string) =>
+  fromCallback<BusEvent, Input>(() => {
+    throw new Error(`the effect ${name} is not provided`);
+  });
+
+/**
+ * Returns the reason for a node failure: the event's `reason`, or the error that a child actor
+ * threw.
+ */
+const reasonOf = (event: { readonly type: string }): string => {
+  const { reason, error } = event as { reason?: string; error?: unknown };
+  return reason ?? (error instanceof Error ? (error.stack ?? error.message) : String(error));
+};
+
+/**
+ * Creates a supervisor that starts `machines` in their order, each with its name as its `systemId`.
+ */
+export const createSupervisor = <Machines extends ChildMachines>(
+  machines: Machines,
+  inputs: ChildInputs<Machines>,
+) =>
+  setup({
+    types: {} as {
+      input: NodeInput;
+      context: NodeInput;
+      events: { type: 'node.failed'; reason: string } | { type: 'node.stop' };
+      emitted: { type: 'node.failed'; reason: string };
+    },
+    actions: {
+      reportFailure: emit(({ event }: { event: { readonly type: string } }) => ({
+        type: 'node.failed' as const,
+        reason: reasonOf(event),
+      })),
+    },
+    actors: {
+      ...machines,
+      bus: createMissingEffect('bus'),
+      clock: createMissingEffect('clock'),
+      storage: createMissingEffect('storage'),
+      wire: createMissingEffect<NodeInput>('wire'),
+      lamps: createMissingEffect<NodeInput>('lamps'),
+      sensors: createMissingEffect<NodeInput>('sensors'),
+    } as Record<string, AnyActorLogic>,
+  }).createMachine({
+    id: 'node',
+    description: 'Supervises the machines and effect actors of one node.',
+    context: ({ input }) => input,
+    initial: 'running',
+    states: {
+      running: {
+        description: 'All child actors are running.',
+        // The event bus starts first, so that it receives the events that the other actors emit
+        // during start-up.
+        invoke: [
+          { src: 'bus', systemId: 'bus' },
+          { src: 'clock', systemId: 'clock' },
+          { src: 'storage', systemId: 'storage' },
+          { src: 'lamps', systemId: 'lamps', input: ({ context }) => context },
+          ...Object.keys(machines).map((name) => ({
+            src: name,
+            systemId: name,
+            input: ({ context }: { context: NodeInput }) => inputs[name]?.(context),
+          })),
+          // The sensors start after every machine that consumes their readings.
+          { src: 'sensors', systemId: 'sensors', input: ({ context }) => context },
+          // The network actor (`wire`) starts last, because it begins delivering messages
+          // immediately.
+          { src: 'wire', systemId: 'wire', input: ({ context }) => context },
+        ],
+        on: {
+          'xstate.error.actor.*': {
+            description: 'A child actor has thrown an error.',
+            target: 'failSafe',
+            actions: 'reportFailure',
+          },
+          'node.failed': {
+            description: 'An actor has reported a fatal failure.',
+            target: 'failSafe',
+            actions: 'reportFailure',
+          },
+          'node.stop': { description: 'Stops the node.', target: 'stopped' },
+        },
+      },
+      /**
+       * The node sends no more lamp commands. The lamp driver finishes its current sequence in red
+       * and then plays its fallback cycle or flashes.
+       */
+      failSafe: {
+        description: 'All child actors have stopped after a failure.',
+        on: {
+          'xstate.error.actor.*': {
+            description: 'Reports a further failure.',
+            actions: 'reportFailure',
+          },
+          'node.failed': { description: 'Reports a further failure.', actions: 'reportFailure' },
+          'node.stop': { description: 'Stops the node.', target: 'stopped' },
+        },
+      },
+      stopped: { description: 'The node has stopped.', type: 'final' },
+    },
+  });
