@@ -56,7 +56,7 @@ describe.each(RELEASES)('release $release', ({ release }) => {
   });
 });
 
-test.each(['ca671f8', '6a6060a', '030498f'])(
+test.each(['ca671f8', '6a6060a', '030498f', '7eb4491'])(
   'the exports of greenwave/cluster in %s still exist',
   (release) => {
     const names = JSON.parse(readFileSync(releasedFile(release, 'cluster-exports.json'), 'utf8'));

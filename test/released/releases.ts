@@ -18,6 +18,7 @@ export const RELEASES = [
   { release: 'ca671f8', entries: 27, plan: 'progression' },
   { release: '6a6060a', entries: 16, plan: 'progression' },
   { release: '030498f', entries: 25, plan: 'progression' },
+  { release: '7eb4491', entries: 31, plan: 'progression' },
 ] as const;
 
 export const releasedFile = (release: string, name: string): string => join(FOLDER, release, name);

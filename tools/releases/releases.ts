@@ -21,8 +21,9 @@ export const RELEASES = {
   '0.6.0': 'ca671f8',
   '0.7.0': '6a6060a',
   '0.8.0': '030498f',
+  '0.9.0': '7eb4491',
 } as const;
-export const PREVIOUS_RELEASE = '0.8.0';
+export const PREVIOUS_RELEASE = '0.9.0';
 
 /** Returns the full commit id, or undefined if the history lacks it, as a shallow clone's does. */
 export const findCommit = (revision: string): string | undefined => {
