@@ -18,7 +18,9 @@ import { storeWatcher } from './store.ts';
 import { verificationWatcher } from './verification.ts';
 import type { AnyWatcher } from './watcher.ts';
 
-export const memberWatchers = {
+export const memberWatchers: Readonly<
+  Record<Exclude<AlarmOwner, 'host' | 'schedule'>, AnyWatcher>
+> = {
   clocks: clocksWatcher,
   orders: ordersWatcher,
   keys: keysWatcher,
@@ -34,4 +36,4 @@ export const memberWatchers = {
   sensors: sensorsWatcher,
   description: descriptionWatcher,
   verification: verificationWatcher,
-} satisfies Partial<Record<AlarmOwner, AnyWatcher>>;
+};
