@@ -22,7 +22,7 @@ import { witnessMachine } from './signals/shared-intersection/witness.ts';
 import { modeMachine } from './signals/signal-control/mode.ts';
 import { phasesMachine } from './signals/signal-control/phases.ts';
 import { arrivalsMachine } from './signals/vehicle-detection/arrivals.ts';
-import { type ChildInputs, createSupervisor } from './supervisor.ts';
+import { type ChildInputs, createSupervisor, type effects, type Supervisor } from './supervisor.ts';
 
 const { orders, calls, description, startup, reload, keys, ...earlier } = memberMachines;
 
@@ -102,12 +102,23 @@ const inputs: ChildInputs<NodeMachines> = {
 /** The machines start in the order of `concerns`, except that `timetable` precedes `coordination`. */
 const startedFirst = { ...earlier, timetable: timetableMachine };
 
+type Implementations = Parameters<Supervisor['provide']>[0];
+
+/** `setup` cannot infer actors from a type parameter, so this restores their names and types. */
+export interface NodeMachine extends Supervisor {
+  provide(
+    implementations: Omit<Implementations, 'actors'> & {
+      actors?: Partial<NodeMachines & typeof effects>;
+    },
+  ): NodeMachine;
+}
+
 /**
  * The root machine of a node. Invokes the child machines in `concerns` and the effect actors `bus`,
  * `clock`, `storage`, `wire`, `lamps` and `sensors`, which must be supplied with `provide`. If any
  * actor fails, it emits `node.failed` and enters `failSafe`. Send `node.stop` to stop the node.
  */
-export const nodeMachine = createSupervisor({ ...startedFirst, ...concerns }, inputs);
+export const nodeMachine: NodeMachine = createSupervisor({ ...startedFirst, ...concerns }, inputs);
 
 /** The watchers that raise a node's alarms. They receive each event in this order. */
 export const nodeWatchers: Readonly<Record<Exclude<AlarmOwner, 'host'>, AnyWatcher>> = {

@@ -39,9 +39,16 @@ const reasonOf = (event: { readonly type: string }): string => {
   return reason ?? (error instanceof Error ? (error.stack ?? error.message) : String(error));
 };
 
-/**
- * Creates a supervisor that starts `machines` in their order, each with its name as its `systemId`.
- */
+export const effects = {
+  bus: createMissingEffect('bus'),
+  clock: createMissingEffect('clock'),
+  storage: createMissingEffect('storage'),
+  wire: createMissingEffect<NodeInput>('wire'),
+  lamps: createMissingEffect<NodeInput>('lamps'),
+  sensors: createMissingEffect<NodeInput>('sensors'),
+};
+
+/** Creates a supervisor that starts `machines` in their order, each with its name as its id. */
 export const createSupervisor = <Machines extends ChildMachines>(
   machines: Machines,
   inputs: ChildInputs<Machines>,
@@ -59,15 +66,7 @@ export const createSupervisor = <Machines extends ChildMachines>(
         reason: reasonOf(event),
       })),
     },
-    actors: {
-      ...machines,
-      bus: createMissingEffect('bus'),
-      clock: createMissingEffect('clock'),
-      storage: createMissingEffect('storage'),
-      wire: createMissingEffect<NodeInput>('wire'),
-      lamps: createMissingEffect<NodeInput>('lamps'),
-      sensors: createMissingEffect<NodeInput>('sensors'),
-    } as Record<string, AnyActorLogic>,
+    actors: { ...machines, ...effects } as Record<string, AnyActorLogic>,
   }).createMachine({
     id: 'node',
     description: 'Supervises the machines and effect actors of one node.',
@@ -126,3 +125,5 @@ export const createSupervisor = <Machines extends ChildMachines>(
       stopped: { description: 'The node has stopped.', type: 'final' },
     },
   });
+
+export type Supervisor = ReturnType<typeof createSupervisor>;

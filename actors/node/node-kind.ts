@@ -1,13 +1,13 @@
 /** What distinguishes a node with signals from an application's member, when each is assembled. */
 import type { AnyWatcher } from '../../machines/district/alarms/watcher.ts';
-import type { ChildMachines, createSupervisor } from '../../machines/supervisor.ts';
+import type { ChildMachines, Supervisor } from '../../machines/supervisor.ts';
 import type { ScheduleStatus } from '../../protocol/district/schedule-status.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';
 
 export interface NodeKind {
-  readonly supervisor: ReturnType<typeof createSupervisor>;
+  readonly supervisor: Supervisor;
   /** The supervisor's child machines, in the order in which they receive each event. */
   readonly machines: ChildMachines;
   readonly watchers: readonly AnyWatcher[];

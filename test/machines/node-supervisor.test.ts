@@ -3,7 +3,7 @@
  * effect actor is a start-up failure and is never silently ignored.
  */
 
-import { describe, expect, test } from 'vitest';
+import { describe, expect, expectTypeOf, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
 import { emptyStoredState } from '../../actors/io/storage.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
@@ -107,6 +107,13 @@ describe.each(Object.keys(effects))('the effect %s', (name) => {
     expect(state()).toBe('failSafe');
     expect(eventTypes.some((type) => type.startsWith('xstate.error.actor.'))).toBe(true);
   });
+});
+
+test('`provide` takes only the node’s actors, each with its own type', () => {
+  type Actors = NonNullable<Parameters<typeof nodeMachine.provide>[0]['actors']>;
+  expectTypeOf<Actors>().not.toHaveProperty('unknown');
+  expectTypeOf(concerns.election).toExtend<Actors['election']>();
+  expectTypeOf(concerns.phases).not.toExtend<Actors['election']>();
 });
 
 describe.each(Object.entries(concerns))('the machine %s', (name, machine) => {
