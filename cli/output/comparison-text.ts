@@ -3,6 +3,7 @@
 import { formatList } from '../../protocol/list-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { SingleComparison } from '../../studies/comparison/single-comparison.ts';
+import { describeUnservedCounts } from '../../studies/comparison/unserved-counts.ts';
 import type { DriveOutcome } from '../../studies/drive/drive-run.ts';
 import { shortenId } from './breakdown-text.ts';
 
@@ -24,6 +25,7 @@ export const formatComparison = (
     existingTeleports = 0,
     changePercent,
     notCompared,
+    unservedCounts,
     worseLights = [],
   }: SingleComparison,
 ): string => {
@@ -40,6 +42,7 @@ export const formatComparison = (
   );
   return [
     `delay per vehicle: ${meanDelayS.toFixed(1)} s with Greenwave${existing}${change}`,
+    ...describeUnservedCounts(unservedCounts),
     `Greenwave controlled ${controlledLights.length} of ${pluralise(lightCount, 'traffic light')}` +
       (others > 0 ? `; ${others} stayed with SUMO, with unchanged programs and times` : '') +
       (keptPrograms.length > 0 ? ' (--lights all tries the kept lights too)' : ''),

@@ -1,9 +1,11 @@
 /** Summarises the runs of a traffic study by scenario and configuration, over their seeds. */
+
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import { findInvalidReason } from './invalid-run.ts';
 import { roundNumbers } from './rounded-figures.ts';
 import { computeMean, estimateChangePercent, estimateMean } from './statistics.ts';
 import type { StudyFigures } from './study-run.ts';
+import { findUnservedCounts, type UnservedCount } from './unserved-counts.ts';
 
 /** What distinguishes the configurations of a study. */
 export interface ConfigurationName {
@@ -31,6 +33,8 @@ export interface StudyMean extends ConfigurationName {
   /** The change of the delay against the reference baseline, paired by seed. */
   readonly changePercent?: number;
   readonly changeMarginPercent?: number;
+  /** The movements whose counts the reference baseline does not serve. They distort the change. */
+  readonly unservedCounts?: readonly UnservedCount[];
   /** Why there is no change, if a run failed or a signal flashed without an injected fault. */
   readonly notCompared?: string;
   /** The number of traffic lights that Greenwave controlled, and of all. Baselines have neither. */
@@ -81,7 +85,10 @@ export const computeMeans = (rows: readonly StudyRow[]): StudyMean[] => {
 
 /** A second baseline, and the change of Greenwave's delay against it. */
 export interface BaselineComparison
-  extends Pick<StudyMean, 'changePercent' | 'changeMarginPercent' | 'notCompared'> {
+  extends Pick<
+    StudyMean,
+    'changePercent' | 'changeMarginPercent' | 'unservedCounts' | 'notCompared'
+  > {
   readonly baseline: StudyMean;
 }
 
@@ -151,5 +158,10 @@ const averageClasses = (rows: readonly StudyRow[]): Record<string, number> => {
 const compare = (before: readonly StudyRow[], after: readonly StudyRow[]) => {
   if (before.every(({ meanDelayS }) => meanDelayS === 0)) return {};
   const { mean, margin } = estimateChangePercent(before.map(delayOf), after.map(delayOf));
-  return { changePercent: mean, ...(margin !== undefined && { changeMarginPercent: margin }) };
+  const unservedCounts = findUnservedCounts(before);
+  return {
+    changePercent: mean,
+    ...(margin !== undefined && { changeMarginPercent: margin }),
+    ...(unservedCounts.length > 0 && { unservedCounts }),
+  };
 };

@@ -1,4 +1,5 @@
 /** Compares a single run under Greenwave's control with the existing program, for the same seed. */
+
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { findInvalidReason } from './invalid-run.ts';
 import {
@@ -7,6 +8,7 @@ import {
   type StudyFigures,
   type StudyRun,
 } from './study-run.ts';
+import { findUnservedCounts, type UnservedCount } from './unserved-counts.ts';
 
 export interface WorseLight {
   readonly id: string;
@@ -19,6 +21,8 @@ export interface SingleComparison {
   readonly existingDelayS?: number;
   readonly existingTeleports?: number;
   readonly changePercent?: number;
+  /** The movements whose counts the existing program does not serve. They distort the change. */
+  readonly unservedCounts?: readonly UnservedCount[];
   /** Why there is no percentage. */
   readonly notCompared?: string;
   /** The largest loss comes first. */
@@ -45,10 +49,12 @@ export const compareRuns = (existing: RunFigures, own: StudyFigures): SingleComp
         one.meanDelayS >= CLEAR_LOSS.factor * one.existingDelayS,
     )
     .sort((a, b) => lossOf(b) - lossOf(a));
+  const unservedCounts = findUnservedCounts([existing]);
   return {
     existingDelayS,
     existingTeleports,
     changePercent: 100 * (own.meanDelayS / existingDelayS - 1),
+    ...(unservedCounts.length > 0 && { unservedCounts }),
     worseLights,
   };
 };

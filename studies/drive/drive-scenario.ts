@@ -14,7 +14,7 @@ import { type DriveOutcome, drive } from './drive-run.ts';
 import { prepareDrive } from './drive-setup.ts';
 import type { PlanOutcome } from './plan-choice.ts';
 import type { RequestOutcome } from './request-types.ts';
-import type { EndToEnd, IntersectionDelay } from './summary/output-figures.ts';
+import type { EndToEnd, IntersectionDelay, MovementDelay } from './summary/output-figures.ts';
 import type { ClassDelay, VehicleAccount } from './summary/run-figures.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
@@ -57,6 +57,8 @@ export interface DriveResult extends RequestOutcome {
   readonly classes: readonly ClassDelay[];
   /** The delay and the queues at each traffic light and its approaches. */
   readonly intersections: readonly IntersectionDelay[];
+  /** The delay and the queue of each movement, if the scenario was built from a Synchro file. */
+  readonly movements?: readonly MovementDelay[];
   /** The trips along the whole street that passes the most traffic lights, if there were any. */
   readonly endToEnd?: EndToEnd;
   /** People in vehicles. Only set if the scenario has a `personNumber` or persons who ride. */
@@ -172,6 +174,7 @@ const toDriveResult = (
   ...(outcome.plan && { plan: outcome.plan }),
   classes: outcome.classes,
   intersections: outcome.intersections,
+  ...(outcome.movements && { movements: outcome.movements }),
   ...(outcome.endToEnd && { endToEnd: outcome.endToEnd }),
   ...(outcome.occupants !== undefined && {
     occupants: { count: outcome.occupants, meanDelayS: outcome.meanOccupantDelayS ?? 0 },

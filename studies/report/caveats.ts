@@ -1,8 +1,9 @@
 /** Lists what the mean delay hides, and what could change a reader's mind about a result. */
+
 import { appendTo } from '../../protocol/collections.ts';
-import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { computeMean } from '../comparison/statistics.ts';
+import { describeUnservedCounts, findUnservedCounts } from '../comparison/unserved-counts.ts';
 import { compare, type Figure, formatNumber, levelOfServiceOf, type Pair } from './comparison.ts';
 import { type Content, html } from './html.ts';
 import { compareIntersections } from './intersection-section.ts';
@@ -13,11 +14,11 @@ const APPROACHES_MAX = 10;
 
 export const listFindingCaveats = (pair: Pair): Content[] =>
   [
+    ...describeUnservedCounts(findUnservedCounts(pair.before.runs)),
     pair.after.runs[0]?.detectionNotes?.find(({ code }) => code === 'moreThanFile')?.message,
     describeControlledLights(pair),
     describeImport(pair),
     describeFallback(pair),
-    ...describeNotRetimed(pair),
     describeFailingApproaches(pair),
     describeCount(
       pair,
@@ -68,11 +69,6 @@ const describeFallback = ({ after: { runs } }: Pair): Content => {
     `The signals ran in a fallback mode for ${formatNumber(fallback, 1)} % of the time.`
   );
 };
-
-const describeNotRetimed = ({ after: { runs } }: Pair): Content[] =>
-  [...new Set(runs.flatMap(({ notRetimed = [] }) => notRetimed.map(formatExclusion)))].map(
-    (text) => `The leader does not retime ${text}.`,
-  );
 
 const describeFailingApproaches = (pair: Pair): Content => {
   const falls = compareIntersections(pair)

@@ -74,7 +74,7 @@ export const compareIntersections = (pair: Pair) =>
     },
   );
 
-const renderLevel = ({ mean }: Estimate): Markup => {
+export const renderLevel = ({ mean }: Estimate): Markup => {
   const level = levelOfServiceOf(mean);
   return html`<span class="level level-${level}">${level}</span>`;
 };

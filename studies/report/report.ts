@@ -2,6 +2,8 @@
  * Writes a before-and-after report as one HTML file. The file has no scripts and references no
  * other resource, so it can be sent, archived and printed as it is.
  */
+
+import { convertLength, type LengthUnit } from '../../formats/sumo/io/street-record.ts';
 import { APPROACH_REACH_M } from '../../formats/sumo/network/approach-zones.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
@@ -20,6 +22,7 @@ import {
 } from './comparison.ts';
 import { type Content, html, type Markup, row, table, trusted } from './html.ts';
 import { renderLosers, renderServiceLevels } from './intersection-section.ts';
+import { renderMovements } from './movement-section.ts';
 import { renderPage } from './page.ts';
 import {
   countViolations,
@@ -49,7 +52,7 @@ export const renderReport = ({ title, command, studies }: Report): string => {
   const hasSeveral = chapters.length > 1;
   const body = html`${hasSeveral && renderOverview(chapters)}
 ${chapters.map((chapter) => renderChapter(chapter, hasSeveral))}
-${METHOD}`;
+${renderMethod(studies[0]?.lengthUnit ?? 'm')}`;
   return renderPage({
     title,
     command,
@@ -100,6 +103,7 @@ ${[...(study.notes ?? []), ...(after.notes ?? [])].map((note) => html`<p class="
 <h3>Conditions</h3>
 <dl>${listConditions(chapter).map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>
 ${!invalidReason && renderComparisons(chapter)}
+${!invalidReason && renderMovements(chapter, study.lengthUnit ?? 'm')}
 ${study.sections}
 <div class="diagrams"><h3>Time-space diagrams</h3>
 ${renderDiagrams(chapter)}</div>
@@ -144,6 +148,7 @@ const renderDiagrams = (chapter: Chapter): Content => {
     formatTimeOfDay(diagram.beginS + ms / 1000),
   );
   const showsCrossStreet = countVehicles(diagram.crossStreet) > countVehicles(diagram);
+  const isImperial = chapter.study.lengthUnit === 'ft';
   const figures = (['before', 'after'] as const).map((side) => {
     const { name, timeSpace: recorded } = chapter[side];
     const timeSpace = showsCrossStreet ? recorded?.crossStreet : recorded;
@@ -151,7 +156,7 @@ const renderDiagrams = (chapter: Chapter): Content => {
     const options = { id: `${chapter.id}-${side}`, label: `Time-space diagram. ${caption}` };
     return (
       timeSpace &&
-      html`<figure><figcaption>${caption}</figcaption>${trusted(renderTimeSpaceElement(timeSpace, options))}</figure>\n`
+      html`<figure><figcaption>${caption}</figcaption>${trusted(renderTimeSpaceElement({ ...timeSpace, isImperial }, options))}</figure>\n`
     );
   });
   return html`<p class="note lead">Seed ${chapter.study.seeds[0]}, ${from} to ${to}. Each line is a vehicle on its way to a signal, and is horizontal while the vehicle stands. It begins or ends where the vehicle turns into or off the street. The bars show the signals for through traffic. The counts are the through vehicles that would have reached the signal on green without delay.</p>
@@ -162,14 +167,19 @@ const LEVEL_LIMITS = SERVICE_LEVELS.map(([level, limitS]) => `${level} up to ${l
   ', ',
 );
 
-const METHOD = html`<h2 id="method">Method</h2>
+const formatReach = (unit: LengthUnit): string =>
+  `${formatNumber(convertLength(APPROACH_REACH_M, unit), 0)} ${unit}`;
+
+const renderMethod = (unit: LengthUnit): Markup => html`<h2 id="method">Method</h2>
 <p><strong>Delay per vehicle</strong> is the time lost by driving below the desired speed, plus
 the time spent waiting to enter the network. It covers all vehicles that were due, including those
 that had not arrived by the end. A vehicle that could not enter, or that SUMO discarded or
 removed, counts as delayed until the end of the run. Planned stops are not delay. A
-<strong>stop</strong> is a drop below 0.1 m/s. Pedestrian delay covers completed walks.</p>
+<strong>stop</strong> is a drop below ${unit === 'ft' ? '0.2 mph' : '0.1 m/s'}.
+Pedestrian delay covers completed walks.</p>
 <p><strong>Delay at an intersection</strong> is the time lost inside the junction and on its
-approaches, back to the previous signal or about ${APPROACH_REACH_M} m, plus the wait to enter the
+approaches, back to the previous signal or about ${formatReach(unit)},
+plus the wait to enter the
 network there, divided by the number of vehicles, including those that could not enter or
 never reached the stop line.
  It approximates the control delay of the Highway Capacity Manual (HCM): it includes time

@@ -1,8 +1,10 @@
 /** Turns a retiming into a before-and-after study for a report. */
+
 import { basename } from 'node:path';
 import { toImportWarning } from '../../formats/import/import-result.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
+import { describeUnservedCounts, findUnservedCounts } from '../comparison/unserved-counts.ts';
 import { selectReportView } from '../diagrams/report-view.ts';
 import { groupByMessage, listCycles } from '../retime-sumo/list-text.ts';
 import type { Retiming } from '../retime-sumo/retime.ts';
@@ -50,8 +52,10 @@ export const buildRetimingStudy = async (
   );
   const filedCycles = listCycles(lights.map(({ light }) => light.filed));
   const cycles = listCycles(lights.map(({ timing }) => timing));
+  const shortfalls = describeUnservedCounts(findUnservedCounts(filedRuns));
   return {
-    name: basename(scenario.file, '.sumocfg'),
+    name: scenario.street?.name ?? basename(scenario.file, '.sumocfg'),
+    lengthUnit: scenario.street?.lengthUnit,
     seeds,
     conditions: [
       ...describeScenario(scenario, { teleportS, sumo: await describeSimulator() }),
@@ -65,7 +69,8 @@ export const buildRetimingStudy = async (
     notes: [
       ...(isNew ? [] : [`The existing programs are kept: ${reason}.`]),
       ...(outcome === 'limits-met' ? [`The limits force this timing, although ${reason}.`] : []),
-      ...retiming.warnings,
+      // The finding already names the unserved counts.
+      ...retiming.warnings.filter((one) => !shortfalls.includes(one)),
       ...groupByMessage([...kept, ...lights.flatMap(listSheetWarnings).map(toImportWarning)]),
       ...(signal.aborted ? ['The time budget ended before all diagrams were recorded.'] : []),
     ],

@@ -1,7 +1,7 @@
 /** The input of a report: traffic studies that compare signal controls on the same seeds. */
 
 import type { ImportWarning } from '../../formats/import/import-result.ts';
-import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
+import type { LengthUnit } from '../../formats/sumo/io/street-record.ts';
 import type { CheckedRun } from '../comparison/invalid-run.ts';
 import type { TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
 import type { DetectionNote } from '../drive/detection/detection-notes.ts';
@@ -17,7 +17,6 @@ export interface ReportRun extends RunFigures, CheckedRun {
   readonly fallbackPercent?: number;
   readonly fallbackReasons?: readonly FallbackReason[];
   readonly detectionNotes?: readonly DetectionNote[];
-  readonly notRetimed?: readonly RetimingExclusion[];
   readonly controller?: { readonly fallbackPercent: number } | undefined;
 }
 
@@ -39,8 +38,10 @@ export interface Variant {
 export type Condition = readonly [name: string, value: string];
 
 export interface Study {
-  /** The name of the scenario. */
+  /** The name of the street, or else of the scenario. */
   readonly name: string;
+  /** The unit of the Synchro file. Default: metres. */
+  readonly lengthUnit?: LengthUnit | undefined;
   readonly seeds: readonly number[];
   /** Everything other than the seeds that the results depend on. */
   readonly conditions: readonly Condition[];

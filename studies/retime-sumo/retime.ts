@@ -9,6 +9,7 @@ import type { DistrictFile, Intersection } from '../../protocol/district/distric
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { computeWarmUpS, isShort, listPeriodWarnings } from '../comparison/short-period.ts';
+import { describeUnservedCounts, findUnservedCounts } from '../comparison/unserved-counts.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { type FiledLight, listFiledLights } from './filed-lights.ts';
 import { findDemandPeriod } from './measured-trips.ts';
@@ -110,7 +111,8 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
           seed,
           teleportS,
           programs,
-          byIntersection,
+          // The check of the counts needs the figures by movement.
+          byIntersection: byIntersection || scenario.street !== undefined,
           measuredFromS,
           signal,
         });
@@ -152,7 +154,11 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       });
       return {
         ...period,
-        warnings: [...period.warnings, ...unmet],
+        warnings: [
+          ...period.warnings,
+          ...describeUnservedCounts(findUnservedCounts(filedRuns)),
+          ...unmet,
+        ],
         outcome,
         reason,
         searchSeeds,

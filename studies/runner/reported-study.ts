@@ -1,5 +1,7 @@
 /** Runs the study of `drive` or `bench-traffic`, and writes its report if one is requested. */
+
 import { basename } from 'node:path';
+import { withStreet } from '../../formats/sumo/network/approach-names.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -55,10 +57,17 @@ export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRows> 
     viewOf: (file) => scenarios.find((one) => one.file === file)?.view,
   });
   const rowsPerScenario = rows.length / scenarios.length;
-  const studies = scenarios.map((scenario, k) => ({
-    ...toStudy(scenario, rows.slice(k * rowsPerScenario, (k + 1) * rowsPerScenario), seeds),
-    actuatedRuns: actuated,
-  }));
+  const studies = scenarios.map((scenario, k) => {
+    const study = toStudy(
+      scenario,
+      rows.slice(k * rowsPerScenario, (k + 1) * rowsPerScenario),
+      seeds,
+    );
+    const street = scenario.street?.name;
+    // Several scenarios may be periods of one street.
+    const name = scenarios.length > 1 ? withStreet(study.name, street) : (street ?? study.name);
+    return { ...study, name, actuatedRuns: actuated };
+  });
   const subject = studies.length > 1 ? pluralise(studies.length, 'scenario') : studies[0]?.name;
   const title = `Signal control before and after: ${subject}`;
   await writeReport(report, { title, command: process.argv.slice(2), studies });
@@ -106,6 +115,7 @@ const prepare = async (
   return {
     file,
     configurations,
+    street: scenario.street,
     district: setup.district,
     view: selectReportView(setup.district, scenario, view),
     conditions: describeScenario(scenario, {
@@ -131,7 +141,7 @@ const describeFixedSignals = ({ intersections }: District): string[] => {
 };
 
 const toStudy = (
-  { configurations, district, conditions, period, notes, relaxable }: PreparedScenario,
+  { configurations, street, district, conditions, period, notes, relaxable }: PreparedScenario,
   rows: readonly RecordedRow[],
   seeds: readonly number[],
 ): Study => {
@@ -167,6 +177,7 @@ const toStudy = (
   const warmUpS = rows[0]?.warmUpS;
   return {
     name: rows[0]?.scenario ?? '',
+    lengthUnit: street?.lengthUnit,
     seeds,
     conditions: warmUpS ? [...conditions, ['Warm-up', `${warmUpS} s`]] : conditions,
     notes: [...listPeriodWarnings(period, warmUpS), ...notes],

@@ -10,6 +10,7 @@ import {
   type StudyMean,
   type StudyRow,
 } from '../comparison/means.ts';
+import { describeUnservedCounts } from '../comparison/unserved-counts.ts';
 import { describeFallbackReasons } from '../drive/fallback-time.ts';
 
 interface Column {
@@ -33,7 +34,10 @@ const formatChange = ({ changePercent, changeMarginPercent }: StudyMean | Baseli
 /** Returns no line if there is no percentage. The table then gives the reason. */
 export const formatSecondChange = (control: string, comparison: BaselineComparison): string[] => {
   const change = formatChange(comparison);
-  return change ? [`change of ${control} against ${comparison.baseline.control}: ${change} %`] : [];
+  const caveat = comparison.unservedCounts ? ', but that baseline does not serve its counts' : '';
+  return change
+    ? [`change of ${control} against ${comparison.baseline.control}: ${change} %${caveat}`]
+    : [];
 };
 
 const createClassColumn = (vehicleClass: string): Column => ({
@@ -120,7 +124,15 @@ const formatScenario = (
     detectionNotes.map(({ message }) => message),
   );
   const table = formatTable(head, rows, { align: 'right' });
-  return [table, ...refusals, ...new Set(detection), ...fallbacks, ...notes, ...hints].join('\n');
+  return [
+    table,
+    ...describeUnservedCounts(means.find((mean) => mean.unservedCounts)?.unservedCounts),
+    ...refusals,
+    ...new Set(detection),
+    ...fallbacks,
+    ...notes,
+    ...hints,
+  ].join('\n');
 };
 
 const formatComparison = (means: readonly StudyMean[], reference: string): string[] => {
@@ -138,5 +150,10 @@ const formatComparison = (means: readonly StudyMean[], reference: string): strin
     const below = changes.filter(({ percent }) => percent < 0).length;
     rows.push([name, `${below} of ${own.length}`, withSign(worst.percent), worst.scenario]);
   }
-  return rows.length > 0 ? [formatTable(head, rows, { align: 'right' })] : [];
+  const overloaded = new Set(means.flatMap((mean) => (mean.unservedCounts ? mean.scenario : [])));
+  const caveats =
+    overloaded.size > 0
+      ? [`the baseline does not serve its counts in ${[...overloaded].join(', ')}`]
+      : [];
+  return rows.length > 0 ? [formatTable(head, rows, { align: 'right' }), ...caveats] : [];
 };

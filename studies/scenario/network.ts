@@ -11,11 +11,13 @@ import { findSumo } from '../../formats/sumo/io/executables.ts';
 import { inTemporaryFolder } from '../retime-sumo/plain-run.ts';
 import type { DetectorLink } from './detector-links.ts';
 import type { Layout, Road, RoadTurn } from './layout.ts';
-import type { Edge, EdgesOf, RoadEdges } from './road-edges.ts';
+import { type Edge, type EdgesOf, type RoadEdges, TAPER_M } from './road-edges.ts';
 import { formatDocument, formatElement } from './xml-elements.ts';
 
 /** With SUMO's default of 4 m, the paths of opposite left turns would cross. */
 const CORNER_RADIUS_M = 9;
+/** With SUMO's default of 4.5 m, a left turn slows down even if nobody is oncoming. */
+const LEFT_TURN_VISIBILITY_M = 60;
 const NETWORK_FILE = 'network.net.xml';
 
 /** Returns the text of the network. Rejects with `SumoError` if netconvert is missing or fails. */
@@ -53,7 +55,7 @@ const listNodes = ({ positions, signals }: Layout, edges: readonly Edge[]): stri
     const tl = signals.get(id);
     const control = tl
       ? { type: 'traffic_light_right_on_red', tl, radius: CORNER_RADIUS_M }
-      : { type: 'priority', radius: 0 };
+      : { type: 'priority', radius: TAPER_M / 2 };
     return formatElement('node', { id, x, y, ...control });
   });
 };
@@ -87,6 +89,7 @@ const connectTurn = ({ column, from, to, lanes }: RoadTurn, edgesOf: EdgesOf): s
       fromLane,
       toLane: first + k,
       uncontrolled: column.isFree ? 'true' : undefined,
+      visibility: column.turn === 'l' ? LEFT_TURN_VISIBILITY_M : undefined,
     }),
   );
 };

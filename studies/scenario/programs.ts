@@ -13,12 +13,13 @@ import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts
 import { importTables } from '../../formats/synchro/import/import-utdf.ts';
 import { readActuation } from '../../formats/synchro/utdf/actuation.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
-import { readControllers } from '../../formats/synchro/utdf/controllers.ts';
+import { type Controller, readControllers } from '../../formats/synchro/utdf/controllers.ts';
 import type { LaneColumn } from '../../formats/synchro/utdf/lanes.ts';
 import { defaultExitOf, type Movement } from '../../formats/synchro/utdf/movements.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
+import { withAverageGreens } from './average-greens.ts';
 import { assignZones } from './baseline-zones.ts';
 import type { Layout } from './layout.ts';
 
@@ -28,11 +29,13 @@ interface ProgramOptions {
   readonly street: StreetRecord;
   /** The controllers that get an actuated program if SUMO can run it. Others are fixed-time. */
   readonly actuated: readonly string[];
+  /** Gives an actuated controller on fixed times its average greens, instead of its full splits. */
+  readonly averagesGreens: boolean;
 }
 
 export const buildPrograms = (
   tables: Tables,
-  { layout, network, street, actuated }: ProgramOptions,
+  { layout, network, street, actuated, averagesGreens }: ProgramOptions,
   warn: Warn,
 ): readonly SumoProgram[] => {
   const only = [...layout.signals.values()];
@@ -41,20 +44,36 @@ export const buildPrograms = (
       .filter(({ id }) => only.includes(id))
       .map((controller) => [controller.id, readActuation(tables, controller)]),
   );
-  const imported = importTables(tables, { name: 'corridor', plan: tables.plan, only });
-  const intersections = imported.district.intersections.map((intersection) =>
-    fitMovements(intersection, controllers.get(intersection.id)?.movements ?? [], layout),
-  );
   const nema = new Map([...controllers].filter(([id]) => actuated.includes(id)));
-  const exported = exportPrograms(
-    intersections,
-    network,
-    nema.size > 0 ? nema : undefined,
-    controllers,
+  const convert = (replacements: readonly Controller[]) => {
+    const imported = importTables(tables, {
+      name: 'corridor',
+      plan: tables.plan,
+      only,
+      replacements,
+    });
+    const intersections = imported.district.intersections.map((intersection) =>
+      fitMovements(intersection, controllers.get(intersection.id)?.movements ?? [], layout),
+    );
+    const exported = exportPrograms(
+      intersections,
+      network,
+      nema.size > 0 ? nema : undefined,
+      controllers,
+    );
+    return { imported, intersections, exported };
+  };
+  const filed = convert([]);
+  const fixed = filed.exported.programs.flatMap(
+    ({ light, type }) => (type !== 'NEMA' && controllers.get(light)) || [],
   );
-  for (const warning of [...imported.warnings, ...exported.warnings]) {
+  const averaged = averagesGreens ? withAverageGreens(tables, fixed) : [];
+  const { imported, intersections, exported } = averaged.length > 0 ? convert(averaged) : filed;
+  for (const warning of [...filed.imported.warnings, ...exported.warnings]) {
     if (controllers.has(warning.place)) warn(warning);
   }
+  for (const { id } of averaged)
+    warn({ place: id, message: 'its fixed times are the average greens of the capacity analysis' });
   const { lights } = fitDistrict(intersections, network);
   return exported.programs.map((exportedProgram) => {
     const program = assignZones(exportedProgram, layout, street);

@@ -27,6 +27,11 @@ export type EdgesOf = (road: Road) => RoadEdges;
 /** Synchro measures from centre to centre. About this much of a link lies inside an intersection. */
 const SETBACK_M = 16;
 const EDGE_M_MIN = 15;
+/**
+ * The length of the junction in which lanes shift sideways where a bay begins. Without that room,
+ * vehicles turn across each other. It is taken from the edge before it.
+ */
+export const TAPER_M = 8;
 /** The length of a lane that ends after an intersection. */
 const MERGE_M = 100;
 
@@ -61,6 +66,9 @@ interface LinkEnds {
   readonly enteringLanes: number;
 }
 
+const measureSectionM = (startM: number, nextStartM: number | undefined): number =>
+  nextStartM === undefined ? startM : Math.max(EDGE_M_MIN - TAPER_M, startM - nextStartM - TAPER_M);
+
 const divideLink = ({ signals, positions }: Layout, link: RoadLink, ends: LinkEnds): Edge[] => {
   const setbackOf = (node: string) => (signals.has(node) ? SETBACK_M : 0);
   const setbacksM = setbackOf(link.from) + setbackOf(link.to);
@@ -78,7 +86,7 @@ const divideLink = ({ signals, positions }: Layout, link: RoadLink, ends: LinkEn
     from: k === 0 ? link.from : idOf(k),
     to: k === sections.length - 1 ? link.to : idOf(k + 1),
     start: k === 0 ? from : interpolate(to, from, (startM + SETBACK_M) / (lengthM + setbacksM)),
-    lengthM: startM - (sections[k + 1]?.startM ?? 0),
+    lengthM: measureSectionM(startM, sections[k + 1]?.startM),
     lanes,
     rightLanes,
   }));

@@ -15,9 +15,14 @@ const FLOW_VPH_MAX = 360;
  * at about 1,900 vehicles per hour and lane. Drivers on city streets do not keep right.
  */
 const DRIVER = { minGap: 2.5, tau: 1.25, sigma: 0.2, speedDev: 0.05, lcKeepRight: 0 };
+/**
+ * A yielding driver needs no margin beyond the gap in which the turn is safe, and does not dawdle in
+ * it. SUMO's `impatience` would add capacity too, but by making oncoming traffic brake.
+ */
+const GAP_ACCEPTANCE = { jmTimegapMinor: 0, jmSigmaMinor: 0 };
 const VEHICLE_TYPES = [
-  { id: 'car', vClass: 'passenger', length: 5.1, ...DRIVER },
-  { id: 'heavy', vClass: 'truck', length: 11.2, ...DRIVER },
+  { id: 'car', vClass: 'passenger', length: 5.1, ...DRIVER, ...GAP_ACCEPTANCE },
+  { id: 'heavy', vClass: 'truck', length: 11.2, ...DRIVER, ...GAP_ACCEPTANCE },
 ];
 
 export const formatRouteFile = (

@@ -63,7 +63,13 @@ export const buildScenario = async (
     const networkText = await buildNetwork(layout, edgesOf, links);
     const network = await readSumoNetwork([networkText]);
     const reported = [...warnings];
-    const options = { layout, network, street: recorded, actuated: nema ? ids : [] };
+    const options = {
+      layout,
+      network,
+      street: recorded,
+      actuated: nema ? ids : [],
+      averagesGreens: nema === true,
+    };
     const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
     const street = keepActuatedZones(recorded, layout, programs);
     return { layout, edgesOf, networkText, network, street, routes, programs, warnings: reported };

@@ -1,5 +1,7 @@
 /** Describes a verification in sentences, for the terminal and for the report. */
+
 import { pluralise } from '../../runtime/pluralise.ts';
+import { describeUnservedCounts } from '../comparison/unserved-counts.ts';
 import { GEH_LIMIT, MATCHING_SHARE_MIN } from './turning-flows.ts';
 import type { SimulatedTiming, Verification } from './verification.ts';
 
@@ -58,15 +60,17 @@ export const describeVerification = (
     `${finding}: the delay per trip is ${compare((one) => `${one.meanDelayS.toFixed(1)} s`)} ` +
       `(${formatEstimate(verification)}; one hour, ` +
       `${pluralise(seeds.length, 'paired seed')}, ${control}).`,
+    ...describeUnservedCounts(before.unservedCounts),
     withoutActuation.length > 0 &&
       (isFixedTime
         ? `With --fixed-time, ${fixed} ran without actuation, which can overstate a gain.`
-        : `SUMO cannot actuate ${fixed}, and ran fixed times instead, which can overstate a gain.`),
+        : `SUMO cannot actuate ${fixed}, and ran the average greens as fixed times instead, which can overstate a gain.`),
     verification.withoutTurnsOnRed.length > 0 &&
       `SUMO’s actuated controllers allow no turns on red, so right turns at ${nameSignals(verification.withoutTurnsOnRed)} wait longer than in the analysis.`,
     ...verification.warnings.map((warning) => `${warning}.`),
     `Of ${before.movements} turning flows, ${compare(countMatches)} are within GEH ${GEH_LIMIT} of the counts.`,
     countMatches(before) < MATCHING_SHARE_MIN * before.movements &&
+      !before.unservedCounts?.length &&
       'The existing timing does not carry the counted traffic in SUMO. Check the file before you rely on this result.',
     [before, after].some((one) => one.waitingOutside > WAITING_SHARE_USUAL * one.vehicles) &&
       `Vehicles that could not enter the network: ${compare((one) => Math.round(one.waitingOutside))}.`,

@@ -2,6 +2,7 @@
  * Compares two timings of one Synchro file in SUMO, without Greenwave's control. Both get the same
  * network, the same arrivals for each seed, and the same kind of controller at each signal.
  */
+
 import { readFileSync } from 'node:fs';
 import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
 import { readScenario } from '../../formats/sumo/scenario.ts';
@@ -9,6 +10,7 @@ import { readControllers } from '../../formats/synchro/utdf/controllers.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
 import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';
+import { findUnservedCounts, type UnservedCount } from '../comparison/unserved-counts.ts';
 import { DRIVE_DEFAULTS } from '../drive/drive-options.ts';
 import type { EndToEnd } from '../drive/summary/output-figures.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
@@ -49,6 +51,8 @@ export interface SimulatedTiming {
   /** The number of counted movements, and those that miss their count with the first seed. */
   readonly movements: number;
   readonly mismatches: readonly TurningFlow[];
+  /** The movements whose counts this timing does not serve. */
+  readonly unservedCounts?: readonly UnservedCount[];
 }
 
 export interface Verification {
@@ -77,7 +81,9 @@ export const verifyInSumo = async (
   const corridor = await buildScenario(timings.before, { ids: timings.ids, nema });
   const actuated = nema ? findActuated(corridor, timings) : [];
   const [existing = '', retimed = ''] = [timings.before, timings.after].map((tables) =>
-    formatProgramFile(buildPrograms(tables, { ...corridor, actuated }, () => {})),
+    formatProgramFile(
+      buildPrograms(tables, { ...corridor, actuated, averagesGreens: nema }, () => {}),
+    ),
   );
   const runs = await simulate(corridor, new Set([existing, retimed]), options);
   const before = summarise(runs.filter(({ programs }) => programs === existing));
@@ -113,7 +119,7 @@ const hasTurnsOnRed = ({ layout }: CorridorScenario, id: string): boolean =>
 const findActuated = (corridor: CorridorScenario, { before, after, ids }: Timings) =>
   [before, after].reduce(
     (actuated, tables) =>
-      buildPrograms(tables, { ...corridor, actuated }, () => {})
+      buildPrograms(tables, { ...corridor, actuated, averagesGreens: false }, () => {})
         .filter(({ type }) => type === 'NEMA')
         .map(({ light }) => light),
     ids,
@@ -134,7 +140,13 @@ const simulate = (
     const files = writeScenario(folder, { ...corridor, programs: [] });
     const scenario = await readScenario(files.scenario);
     const run = async ({ seed, programs }: { seed: number; programs: string }): Promise<Run> => {
-      const options = { seed, programs, signal, teleportS: DRIVE_DEFAULTS.teleportAfterS };
+      const options = {
+        seed,
+        programs,
+        signal,
+        byIntersection: true,
+        teleportS: DRIVE_DEFAULTS.teleportAfterS,
+      };
       if (seed !== seeds[0]) return { programs, results: await runPlain(scenario, options) };
       const { results, trips } = await runWithTrips(scenario, options);
       return { programs, results, flows: compareTurningFlows(corridor, trips) };
@@ -152,7 +164,7 @@ const simulate = (
   });
 
 const summarise = (runs: readonly Run[]): SimulatedTiming => {
-  const average = (key: keyof SimulatedTiming & keyof RunFigures) =>
+  const average = (key: 'meanDelayS' | 'vehicles' | 'waitingOutside' | 'teleports') =>
     computeMean(runs.map(({ results }) => results[key]));
   const flows = runs[0]?.flows ?? [];
   return {
@@ -164,5 +176,6 @@ const summarise = (runs: readonly Run[]): SimulatedTiming => {
     teleports: average('teleports'),
     movements: flows.length,
     mismatches: flows.filter(({ geh }) => geh >= GEH_LIMIT),
+    unservedCounts: findUnservedCounts(runs.map(({ results }) => results)),
   };
 };

@@ -56,6 +56,8 @@ export interface UtdfOptions extends DistrictNameOptions {
   readonly plans?: readonly TimingPlan[] | undefined;
   /** True if a timetable will start the plans, so that the signals must follow even a single one. */
   readonly isScheduled?: boolean;
+  /** Controllers whose timing replaces that of the file's first plan. */
+  readonly replacements?: readonly Controller[];
 }
 
 /**
@@ -85,7 +87,7 @@ export const importFileTables = (tables: Tables, options: UtdfOptions): Imported
 /** Converts tables in which `plan` is already selected. */
 export const importTables = (
   tables: Tables,
-  { plan, plans: timingPlans, isScheduled = false, only, ...named }: UtdfOptions,
+  { plan, plans: timingPlans, isScheduled = false, only, replacements = [], ...named }: UtdfOptions,
 ): ImportedDistrict => {
   const warnings = new Map<string, Warning>();
   // A cell may be read several times, but is reported once.
@@ -95,9 +97,9 @@ export const importTables = (
   for (const { node, problem } of tables.repeated)
     warn({ place: node, message: `${problem}; the later line is used` });
   warnAboutOtherPlans(tables, { isPlanSelected: plan !== undefined, warn });
-  const usable = controllers.filter(
-    (one) => (only?.includes(one.id) ?? true) && isUsable(one, warn),
-  );
+  const usable = controllers
+    .filter((one) => (only?.includes(one.id) ?? true) && isUsable(one, warn))
+    .map((one) => replacements.find(({ id }) => id === one.id) ?? one);
   const [first = { id: named.name, tables }, ...others] = makeIdsUnique(
     plan === undefined
       ? (timingPlans ?? listTimingPlans(tables, named.name))

@@ -3,6 +3,7 @@
  * supports only one output each for trips, statistics and the summary. They are redirected to a
  * temporary directory, parsed, and then copied to the paths that the scenario specifies.
  */
+
 import { createReadStream, createWriteStream } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
@@ -31,6 +32,8 @@ import { createDiscardsReader } from './discards.ts';
 import { createEndToEndMeter } from './end-to-end.ts';
 import { locateEntryWaits } from './entry-waits.ts';
 import { formatEdgeDataRequest, readIntersectionDelays } from './intersection-delay.ts';
+import { computeMovementDelays, formatPassageRequest, readPassages } from './movement-delay.ts';
+import { readPlannedRoutes } from './planned-routes.ts';
 import { createTripsReader, readStatistics, readVehicleCounts } from './trips.ts';
 
 const OUTPUT_FILES = {
@@ -41,6 +44,7 @@ const OUTPUT_FILES = {
 } as const;
 type Output = keyof typeof OUTPUT_FILES;
 const EDGES_FILE = 'greenwave-edges.xml';
+const PASSAGES_FILE = 'greenwave-passages.xml';
 /** Minimum output precision. With fewer decimals, short delays would be rounded to zero. */
 const PRECISION_MIN = 2;
 /**
@@ -53,7 +57,7 @@ const PATH_TO_ROOT = '../'.repeat(process.platform === 'win32' ? 20 : 64);
 export interface ResultsOptions {
   /** The end of the warm-up. The figures leave out the trips that were due before it. */
   readonly measuredFromS?: number | undefined;
-  /** Measures delay and queues by intersection and approach. */
+  /** Measures delay and queues by intersection, approach and movement. */
   readonly byIntersection?: boolean | undefined;
   /**
    * Discards the output files that the scenario specifies, so that concurrent runs of one scenario
@@ -147,6 +151,7 @@ export class Results {
       measuredFromS,
       removals: listRemovals(values),
       onArrival: corridor.add,
+      listsDepartures: this.#street !== undefined,
     });
     await this.#readAndCopy('trips', trips.write, (text) => filterTripinfo(text, values));
     if (optionOf(values, 'people')) {
@@ -164,6 +169,7 @@ export class Results {
     const text = await readFile(statistics.file, 'utf8');
     await this.#write('statistics', statistics, [text]);
     const endToEnd = corridor.end();
+    const movements = await this.#readMovements(trips.details, discards.end());
     return {
       ...accountForVehicles({
         trips: trips.end(),
@@ -176,7 +182,13 @@ export class Results {
       ...(endToEnd && { endToEnd }),
       junctionCollisionsChecked: checksJunctionCollisions(this.#scenario),
       intersections: await this.#readIntersections(trips.details, discards.end()),
+      ...(movements && { movements }),
     };
+  }
+
+  /** The street whose movements are measured. */
+  get #street(): SumoScenario['street'] {
+    return this.#zones.length > 0 ? this.#scenario.street : undefined;
   }
 
   async #prepareInputs(): Promise<void> {
@@ -202,6 +214,11 @@ export class Results {
       await writeFile(request, formatEdgeDataRequest(this.#zones, options));
       additional.push(request);
     }
+    if (this.#street) {
+      const request = join(this.#folder, 'greenwave-loops.add.xml');
+      await writeFile(request, formatPassageRequest(this.#street, scenario.roads, PASSAGES_FILE));
+      additional.push(request);
+    }
     this.#scenario = { ...scenario, routes, additional };
   }
 
@@ -213,6 +230,25 @@ export class Results {
     const { file } = await findOutput(this.#folder, EDGES_FILE);
     const waits = await locateEntryWaits(this.#scenario, details, discards);
     return readIntersectionDelays(this.#zones, createReadStream(file, 'utf8'), waits);
+  }
+
+  async #readMovements(
+    { departures, undepartedS }: TripDetails,
+    { endS }: Discards,
+  ): Promise<RunFigures['movements']> {
+    if (!this.#street) return undefined;
+    const { roads, routes, beginS } = this.#scenario;
+    const { measuredFromS = beginS } = this.#options;
+    const { file } = await findOutput(this.#folder, PASSAGES_FILE);
+    const passages = await readPassages(createReadStream(file, 'utf8'));
+    const routeOf = await readPlannedRoutes(routes);
+    const vehicles = [...departures].map(([id, { dueS, hasArrived }]) => ({
+      id,
+      departS: dueS ?? endS - (undepartedS.get(id) ?? 0),
+      hasArrived,
+      edges: routeOf(id),
+    }));
+    return computeMovementDelays(this.#street, roads, { vehicles, passages, measuredFromS, endS });
   }
 
   async #readAndCopy(

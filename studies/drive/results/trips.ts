@@ -37,6 +37,8 @@ interface TripsOptions {
   readonly removals?: readonly string[];
   /** Trips that were due before this time are left out, unless they never began. */
   readonly measuredFromS?: number | undefined;
+  /** Fills `departures` of the details. */
+  readonly listsDepartures?: boolean;
   /** Called for each measured vehicle that has arrived. */
   readonly onArrival?: ((trip: CompletedTrip) => void) | undefined;
 }
@@ -84,6 +86,7 @@ export const createTripsReader = ({
   removals = [],
   measuredFromS = Number.NEGATIVE_INFINITY,
   onArrival,
+  listsDepartures = false,
 }: TripsOptions = {}): TripsReader => {
   const details: TripDetails = {
     classes: new Map(),
@@ -92,6 +95,7 @@ export const createTripsReader = ({
     hasOccupancy: false,
     entryDelaysS: new Map(),
     undepartedS: new Map(),
+    departures: new Map(),
     warmUpVehicles: 0,
   };
   const sums = { vehicles: 0, arrived: 0, began: 0, delayS: 0, tripS: 0, waitingS: 0, stops: 0 };
@@ -103,6 +107,13 @@ export const createTripsReader = ({
     if (name === 'tripinfo' || name === 'personinfo') {
       const departS = attribute('depart');
       isWarmUp = departS >= 0 && departS - attribute('departDelay') < measuredFromS;
+      if (listsDepartures && name === 'tripinfo') {
+        const dueS = departS >= 0 ? departS - attribute('departDelay') : undefined;
+        details.departures.set(attributes['id'] ?? '', {
+          dueS,
+          hasArrived: attribute('arrival') >= 0,
+        });
+      }
       if (isWarmUp && name === 'tripinfo') details.warmUpVehicles += 1;
     }
     if (isWarmUp) return;

@@ -60,6 +60,11 @@ export interface TripDetails {
   readonly entryDelaysS: Map<string, number>;
   /** The wait of each vehicle that never entered, by its id. */
   readonly undepartedS: Map<string, number>;
+  /** The vehicles of the whole run. The end of the run dates those that never entered. */
+  readonly departures: Map<
+    string,
+    { readonly dueS: number | undefined; readonly hasArrived: boolean }
+  >;
   /** Vehicles that were due during the warm-up, and are not measured. */
   warmUpVehicles: number;
 }
@@ -101,6 +106,24 @@ export interface IntersectionDelay {
   /** Time loss on all approaches, per vehicle. */
   readonly meanDelayS: number;
   readonly approaches: readonly ApproachDelay[];
+}
+
+/** One movement of a scenario that was built from a Synchro file. */
+export interface MovementDelay {
+  readonly node: string;
+  /** The column of the Synchro file, such as `NBL`. */
+  readonly movement: string;
+  /** The SUMO edge that ends at the stop line. */
+  readonly edge: string;
+  readonly countedVph: number;
+  /** Vehicles that were due to make the movement, even if they never crossed the stop line. */
+  readonly vehicles: number;
+  /** Vehicles that would have passed by the end of the run without any delay, but have not. */
+  readonly unserved: number;
+  /** The time lost from the previous signal, or from the time of departure, to the junction's exit. */
+  readonly meanDelayS: number;
+  /** The 95th percentile of the queue's length per lane. */
+  readonly p95QueueM: number;
 }
 
 /** The completed trips from one end of a corridor to the other, in both directions. */

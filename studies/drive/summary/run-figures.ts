@@ -7,6 +7,7 @@ import type {
   Discards,
   EndToEnd,
   IntersectionDelay,
+  MovementDelay,
   Statistics,
   TripDetails,
   Trips,
@@ -49,6 +50,8 @@ export interface RunFigures extends Trips, Statistics, VehicleAccount {
   readonly junctionCollisionsChecked: boolean;
   /** Empty unless the breakdown by intersection was requested. */
   readonly intersections: readonly IntersectionDelay[];
+  /** Present with that breakdown, if the scenario was built from a Synchro file. */
+  readonly movements?: readonly MovementDelay[];
 }
 
 interface Outputs {

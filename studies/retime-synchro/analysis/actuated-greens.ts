@@ -9,7 +9,7 @@
  */
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import { changeOf, type Phase, RECALL } from '../../../formats/synchro/utdf/phases.ts';
-import { sumOf } from '../../../protocol/arithmetic.ts';
+import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import type { Timing } from './capacity-profiles.ts';
 import { type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 
@@ -48,28 +48,37 @@ interface Slot {
   splitS: number;
 }
 type Barrier = readonly (readonly Slot[])[];
+/** Returns the split of a phase that starts at its `startS`, or 0 if it is skipped. */
+type SplitRule = (slot: Slot, cycleS: number) => number;
 
 export const runFullSplits = (timing: Timing): RunningTiming => ({
   ...timing,
   phases: timing.phases.map((phase) => ({ ...phase, meanGreenS: phase.splitS - changeOf(phase) })),
 });
 
+const createSlots = ({ phases }: Timing, demands: readonly PhaseDemand[]): Slot[] =>
+  phases.flatMap((phase, k): Slot | [] => {
+    const demand = demands[k];
+    return demand ? { phase, demand, dueS: 0, startS: 0, splitS: 0 } : [];
+  });
+
 /** `demands` are in the order of the phases. */
 export const estimateActuatedTiming = (
   timing: Timing,
   demands: readonly PhaseDemand[],
 ): RunningTiming => {
-  const slots = timing.phases.flatMap((phase, k): Slot | [] => {
-    const demand = demands[k];
-    return demand ? { phase, demand, dueS: 0, startS: 0, splitS: 0 } : [];
-  });
+  const slots = createSlots(timing, demands);
   const barriers = arrangeBarriers(slots, timing.cycleS);
   const isCoordinated = demands.some(({ role }) => role === 'coordinated');
   const run = isCoordinated ? runCoordinatedCycle : runFreeCycle;
   const sums = slots.map((slot) => ({ slot, startS: 0, splitS: 0, greenS: 0, served: 0 }));
   let cyclesS = 0;
   for (const scenario of SCENARIOS) {
-    const cycleS = run(barriers, scenario, timing.cycleS);
+    const cycleS = run(
+      barriers,
+      (slot, ownS) => computeSplitS(slot, scenario, ownS),
+      timing.cycleS,
+    );
     cyclesS += cycleS;
     const served = slots.filter(({ splitS }) => splitS > 0);
     for (const sum of sums) {
@@ -101,6 +110,39 @@ export const estimateActuatedTiming = (
   };
 };
 
+/**
+ * Returns a fixed timing in which each phase has its mean green, or else its minimum. The coordinated
+ * phases end on time, and get the rest of the cycle.
+ */
+export const fixAverageGreens = (
+  timing: Timing,
+  demands: readonly PhaseDemand[],
+  running: RunningTiming,
+): Timing => {
+  const slots = createSlots(timing, demands);
+  const splitOf: SplitRule = (slot) => {
+    const { phase, demand, dueS, startS } = slot;
+    const shortestS = phase.minGreenS + changeOf(phase);
+    if (demand.role === 'coordinated') return Math.max(dueS - startS, shortestS);
+    const greenS = running.phases.find(({ number }) => number === phase.number)?.meanGreenS ?? 0;
+    const meanS = Math.round(10 * greenS) / 10 + changeOf(phase);
+    return Math.min(findLongestSplitS(slot), Math.max(shortestS, meanS));
+  };
+  const run = demands.some(({ role }) => role === 'coordinated')
+    ? runCoordinatedCycle
+    : runFreeCycle;
+  const cycleS = roundToMs(run(arrangeBarriers(slots, timing.cycleS), splitOf, timing.cycleS));
+  return {
+    cycleS,
+    offsetS: wrapToCycle(timing.offsetS, cycleS),
+    phases: slots.map(({ phase, startS, splitS }) => ({
+      ...phase,
+      startS: wrapToCycle(startS, cycleS),
+      splitS: roundToMs(splitS),
+    })),
+  };
+};
+
 /** Orders the barriers in time so that the main street's is the last, and sets each `dueS`. */
 const arrangeBarriers = (slots: readonly Slot[], cycleS: number): Barrier[] => {
   const barriers: Slot[][][] = [];
@@ -128,30 +170,30 @@ const arrangeBarriers = (slots: readonly Slot[], cycleS: number): Barrier[] => {
   return barriers.sort((a, b) => offsetOf(a) - offsetOf(b));
 };
 
-const runCoordinatedCycle = (barriers: readonly Barrier[], scenario: Scenario, cycleS: number) => {
+const runCoordinatedCycle = (barriers: readonly Barrier[], splitOf: SplitRule, cycleS: number) => {
   const main = barriers.at(-1) ?? [];
   const [first] = main[0] ?? [];
   const mainStartS = (first?.dueS ?? 0) - (first?.phase.splitS ?? 0);
   // The coordinated phases end on time, so the end of their barrier does not depend on its start.
-  const endS = runBarrier(main, { scenario, cycleS, fromS: mainStartS });
+  const endS = runBarrier(main, { splitOf, cycleS, fromS: mainStartS });
   let fromS = endS - cycleS;
   for (const rings of barriers)
-    fromS = runBarrier(rings, { scenario, cycleS, fromS, untilS: rings === main ? endS : 0 });
+    fromS = runBarrier(rings, { splitOf, cycleS, fromS, untilS: rings === main ? endS : 0 });
   return cycleS;
 };
 
-const runFreeCycle = (barriers: readonly Barrier[], scenario: Scenario, longestS: number) => {
+const runFreeCycle = (barriers: readonly Barrier[], splitOf: SplitRule, longestS: number) => {
   let cycleS = longestS;
   for (let round = 0; round < FREE_CYCLE_ROUNDS; round += 1) {
     let fromS = 0;
-    for (const rings of barriers) fromS = runBarrier(rings, { scenario, cycleS, fromS });
+    for (const rings of barriers) fromS = runBarrier(rings, { splitOf, cycleS, fromS });
     cycleS = fromS;
   }
   return cycleS;
 };
 
 interface BarrierRun {
-  readonly scenario: Scenario;
+  readonly splitOf: SplitRule;
   readonly cycleS: number;
   readonly fromS: number;
   /** The earliest end. */
@@ -159,13 +201,13 @@ interface BarrierRun {
 }
 
 /** Sets the times of a barrier's phases, and returns the time at which all rings cross it. */
-const runBarrier = (rings: Barrier, { scenario, cycleS, fromS, untilS = 0 }: BarrierRun) => {
+const runBarrier = (rings: Barrier, { splitOf, cycleS, fromS, untilS = 0 }: BarrierRun) => {
   let endS = Math.max(fromS, untilS);
   for (const ring of rings) {
     let atS = fromS;
     for (const slot of ring) {
       slot.startS = atS;
-      slot.splitS = computeSplitS(slot, scenario, cycleS);
+      slot.splitS = splitOf(slot, cycleS);
       atS += slot.splitS;
     }
     endS = Math.max(endS, atS);
@@ -182,12 +224,12 @@ const runBarrier = (rings: Barrier, { scenario, cycleS, fromS, untilS = 0 }: Bar
   return endS;
 };
 
+const findLongestSplitS = ({ phase, demand, dueS, startS }: Slot): number =>
+  demand.hasFixedForceOff ? Math.max(phase.splitS, dueS - startS) : phase.splitS;
+
 /** Returns the split of a phase that starts at `startS`, or 0 if nothing calls it. */
-const computeSplitS = (
-  { phase, demand, dueS, startS }: Slot,
-  { percentile, z }: Scenario,
-  cycleS: number,
-): number => {
+const computeSplitS = (slot: Slot, { percentile, z }: Scenario, cycleS: number): number => {
+  const { phase, demand, dueS, startS } = slot;
   const { role, isMain, lanes, pedestriansPerHour } = demand;
   if (role === 'coordinated') return Math.max(dueS - startS, phase.minGreenS + changeOf(phase));
   if (role === 'maximum') return phase.splitS;
@@ -207,6 +249,5 @@ const computeSplitS = (
       blockedS + (3600 * queued) / dischargeVph + START_UP_S + (phase.gapS ?? DEFAULT_PASSAGE_S);
     greenS = Math.max(greenS, gapOutS);
   }
-  const limitS = demand.hasFixedForceOff ? Math.max(phase.splitS, dueS - startS) : phase.splitS;
-  return Math.min(limitS, greenS + changeOf(phase));
+  return Math.min(findLongestSplitS(slot), greenS + changeOf(phase));
 };

@@ -38,10 +38,10 @@ test.each([
   expect(build(text).turnOf('1 nbt')?.lanes).toEqual(fromRight);
 });
 
-test('a turn bay has its storage length, and a surplus through lane ends after the signal', () => {
-  expect(build(corridor).turnOf('2 ebt')?.edges).toEqual(['1-2 2×273', '1-2.1 3×61']);
+test('a turn bay has its storage length after a taper, and a surplus through lane ends after the signal', () => {
+  expect(build(corridor).turnOf('2 ebt')?.edges).toEqual(['1-2 2×265', '1-2.1 3×61']);
   const wide = build(editCorridor('Lanes,1,1,1,0,1,1,0,1,3,0,1,2,0'));
-  expect(wide.turnOf('2 ebt')?.edges).toEqual(['1-2 3×100', '1-2.1 2×173', '1-2.2 3×61']);
+  expect(wide.turnOf('2 ebt')?.edges).toEqual(['1-2 3×92', '1-2.1 2×165', '1-2.2 3×61']);
 });
 
 test('a road crosses an unsignalised node, but ends at a signal that is not chosen', () => {
@@ -49,7 +49,7 @@ test('a road crosses an unsignalised node, but ends at a signal that is not chos
     rest.replaceAll(/^[\w ]+,2,.*\n/gm, ''),
   );
   expect(build(withoutSignal).turnOf('3 ebt')?.edges[0]).toBe('1-2 2×350');
-  expect(build(corridor, ['1', '3']).turnOf('3 ebt')?.edges[0]).toBe('2-3 2×173');
+  expect(build(corridor, ['1', '3']).turnOf('3 ebt')?.edges[0]).toBe('2-3 2×165');
 });
 
 test('routes add up to every count, even if neighbouring counts do not balance', () => {
