@@ -1,9 +1,16 @@
 /** The traffic tables compare and judge runs as the manual says. */
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { digestScenario } from '../../tools/bench/control/digests.ts';
+import { VERSION } from '../../runtime/version.ts';
+import {
+  WITH_ADVANCE,
+  WITH_EXISTING,
+  WITH_IDEAL_LOOPS,
+} from '../../tools/bench/control/corridor-results.ts';
+import { digestModule, digestScenario } from '../../tools/bench/control/digests.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from '../../tools/bench/control/networks.ts';
 import { compareWithRelease } from '../../tools/bench/control/release-comparison.ts';
 import {
@@ -19,6 +26,7 @@ import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { openRunCache } from '../../tools/bench/run-cache.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/releases.ts';
 import { removeFolder } from '../remove-folder.ts';
+import { createCorridorRows, editElliot, SHORTFALL } from './corridor-rows.ts';
 
 type Figures = Row['figures'];
 
@@ -26,14 +34,6 @@ const createRows = (table: TableName, network: string, before: Figures, after: F
   { table, network, control: 'Existing', figures: before },
   { table, network, control: 'Adaptive', figures: after },
 ];
-
-/** Each corridor has a delay of 100 s under its existing timing. */
-const createCorridorRows = (delayOf: (index: number) => number): Row[] =>
-  CORRIDORS.flatMap(({ name }, k) => {
-    const others = { endToEndStops: [1, 1], strandedTurns: [0, 0] };
-    const delayS = [delayOf(k), delayOf(k)];
-    return createRows('corridors', name, { ...others, delayS: [100, 100] }, { ...others, delayS });
-  });
 
 const createFolder = (): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-tables-'));
@@ -56,27 +56,39 @@ test('a table pairs runs by seed, marks only significant rises, and counts jams'
 test('a second baseline gets columns and a sentence, and no target applies to it', () => {
   const insert = (control: string, delayS: number[]) => (row: Row) =>
     row.control === 'Existing' ? [row, { ...row, control, figures: { delayS } }] : [row];
-  const corridors = createCorridorRows(() => 60).flatMap(insert('Retimed', [120, 120]));
   const networks = createRows(
     'networks',
     'acosta',
     { delayS: [50, 50] },
     { delayS: [22, 22] },
   ).flatMap(insert('sumo-actuated', [20, 20]));
-  expect(TABLE_FORMATS.corridors(corridors)).toContain('| −40 ± 0 % | 120.0 ± 0.0 | −50 ± 0 % |');
   expect(TABLE_FORMATS.networks(networks)).toContain('| −56 ± 0 % | 20.0 ± 0.0 | **+10 ± 0 %** |');
-  expect(TABLE_FORMATS.corridors(corridors)).toMatch(/ is −40 %.*retime.* is −50 %/s);
   expect(TABLE_FORMATS.networks(networks)).toMatch(/actuation.* is \+10 %/s);
-  expect(listMissedTargets(corridors)).toEqual([]);
+  expect(listMissedTargets(networks)).toEqual([]);
 });
 
-test('`vehicles` and the collisions of `sumo-actuated` get columns only if they were measured', () => {
+test('the corridor table compares both kinds of detection with both timings', () => {
+  const text = TABLE_FORMATS.corridors(createCorridorRows());
+  expect(text).toContain(
+    '| 100.0 ± 0.0 | 80.0 ± 0.0 | 60.0 ± 0.0 | −40 ± 0 % | −25 ± 0 % | 50.0 ± 0.0 | −50 ± 0 % | −38 ± 0 % |',
+  );
+  expect(text).toMatch(
+    /existing detectors, the mean.* is −40 %.*retime.* is −25 %.*advance loops, the mean.* is −50 %/s,
+  );
+});
+
+test('an overloaded street stays in the table, marked, and is left out of its means', () => {
+  const text = TABLE_FORMATS.corridors(
+    createCorridorRows(editElliot('Existing', { ...SHORTFALL, figures: { delayS: [900, 900] } })),
+  );
+  expect(text).toContain('| Elliot Road, **overloaded** (213, 215, 216, 219) | 900.0');
+  expect(text).toContain(`is −40 %. Delay falls significantly on ${CORRIDORS.length - 1} of`);
+  expect(text).toContain('Elliot Road (150 of 1000 on NBT at 213)');
+});
+
+test('the collisions of `sumo-actuated` get a column only if they were measured', () => {
   const insert = (control: string, figures: Figures) => (row: Row) =>
     row.control === 'Existing' ? [row, { ...row, control, figures }] : [row];
-  const corridors = createCorridorRows(() => 60);
-  const tracked = corridors.flatMap(insert('vehicles', { delayS: [45, 45] }));
-  expect(TABLE_FORMATS.corridors(corridors)).not.toContain('`vehicles`');
-  expect(TABLE_FORMATS.corridors(tracked)).toContain('| 60.0 ± 0.0 | −40 ± 0 % | 45.0 ± 0.0 |');
   const networks = createRows('networks', 'acosta', { collisions: [9, 9] }, { collisions: [5, 5] });
   const actuated = networks.flatMap(insert('sumo-actuated', { collisions: [7, 8] }));
   expect(TABLE_FORMATS.networks(networks)).not.toContain('Collisions under');
@@ -120,8 +132,6 @@ test('a run that differs from the release only by the rounding of its results is
 });
 
 test.each<[string, Row[], RegExp]>([
-  ['a corridor loses', createCorridorRows((k) => (k === 0 ? 101 : 50)), /southern-127.*delayS/],
-  ['the corridors gain too little', createCorridorRows(() => 85), /mean gain is below 16 %/],
   [
     'a map loses much',
     createRows('maps', 'taipei-cars', { delayS: [10, 10] }, { delayS: [12, 12] }),
@@ -151,12 +161,52 @@ test.each<[string, Row[], RegExp]>([
   expect(listMissedTargets(rows)).toEqual([expect.stringMatching(message)]);
 });
 
+test.each<[string, Row[], RegExp]>([
+  [
+    'a corridor loses',
+    createCorridorRows(editElliot(WITH_EXISTING, { figures: { delayS: [101, 101] } })),
+    /elliot-213, Adaptive \(existing\): delayS rises/,
+  ],
+  [
+    'the corridors gain nothing',
+    createCorridorRows(
+      ({ control }) => control === WITH_ADVANCE && { figures: { delayS: [100, 100] } },
+    ),
+    /existing\+advance\): (the mean gain is below|there is no target yet; set it to 0 %)/,
+  ],
+  [
+    'the corridors gain too little',
+    createCorridorRows(
+      ({ control }) =>
+        control === WITH_ADVANCE && { control: WITH_IDEAL_LOOPS, figures: { delayS: [85, 85] } },
+    ),
+    /mean gain is below 16 %/,
+  ],
+  [
+    'too few streets serve their counts',
+    createCorridorRows(({ network }) => network !== 'elliot-213' && SHORTFALL),
+    /only 1 streets are not overloaded/,
+  ],
+])('a target of the corridors is missed if %s', (_, rows, message) => {
+  expect(listMissedTargets(rows)).toContainEqual(expect.stringMatching(message));
+});
+
 test('the published results meet every target', () => {
   expect(listMissedTargets(readResults().rows)).toEqual([]);
 });
 
 test('the published results have every network, control and seed', () => {
-  const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
+  // Only 0.9.0 may still show its own corridors, so the next release must measure today's.
+  const corridors = {
+    networks: CORRIDORS.slice(0, 11),
+    controls: { Existing: {}, Retimed: {}, [WITH_IDEAL_LOOPS]: {} },
+    seedCount: 5,
+  };
+  const isEarlier =
+    `${VERSION}` === '0.9.0' &&
+    !readResults().rows.some(({ control }) => control === WITH_EXISTING);
+  const tables = { ...STUDY_TABLES, ...(isEarlier && { corridors }) };
+  const expected = Object.entries(tables).flatMap(([table, one]) =>
     one.networks.flatMap(({ name }) =>
       Object.keys(one.controls).map((control) => `${table} ${name} ${control} ${one.seedCount}`),
     ),
@@ -186,4 +236,20 @@ test("a scenario's digest covers all its files, but not their comments", () => {
   const digest = digestWith('<!-- Monday --><routes/>');
   expect(digestWith('<!-- Tuesday --><routes/>')).toBe(digest);
   expect(digestWith('<!-- Monday --><routes><trip/></routes>')).not.toBe(digest);
+});
+
+test("a module's digest covers what it imports, and no other code", () => {
+  const folder = createFolder();
+  const digestWith = (files: Record<string, string>) => {
+    for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+    return digestModule(join(folder, 'worker.js'));
+  };
+  const digest = digestWith({
+    'worker.js': "import { run } from './run.js';",
+    'run.js': "import './worker.js'; await import('./planner.js');",
+    'planner.js': '1',
+    'command.js': '1',
+  });
+  expect(digestWith({ 'command.js': '2' })).toBe(digest);
+  expect(digestWith({ 'planner.js': '2' })).not.toBe(digest);
 });

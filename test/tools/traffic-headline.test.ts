@@ -1,67 +1,76 @@
 /** The README's chart and sentences follow the results, whichever way they turn out. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { WITH_EXISTING, WITH_IDEAL_LOOPS } from '../../tools/bench/control/corridor-results.ts';
 import { CORRIDORS } from '../../tools/bench/control/networks.ts';
-import type { Row } from '../../tools/bench/control/results.ts';
+import { type Row, readResults } from '../../tools/bench/control/results.ts';
 import { drawDelayChart, formatHeadline } from '../../tools/docs/traffic-headline.ts';
+import { ROOT } from '../source-text.ts';
+import { createCorridorRows, editElliot, SHORTFALL } from './corridor-rows.ts';
 
-/** Every corridor has the same results, except for adaptive control on Elliot Road. */
-const createRows = (elliot: Row['figures'] = {}): Row[] =>
-  CORRIDORS.flatMap(({ name: network }) =>
-    Object.entries({ Existing: 100, Retimed: 80, vehicles: 10, Adaptive: 50 }).map(
-      ([control, delayS]) => ({
-        table: 'corridors' as const,
-        network,
-        control,
-        figures: {
-          delayS: [delayS, delayS],
-          endToEndStops: [1, 1],
-          ...(network === 'elliot-213' && control === 'Adaptive' ? elliot : {}),
-        },
-      }),
-    ),
-  );
+const createRows = (figures: Row['figures'] = {}): Row[] =>
+  createCorridorRows(editElliot(WITH_EXISTING, { figures }));
 
-const GAINS = 'On average, retiming lowers the existing delay by 20 %, and adaptive control';
+test('the sentences give both kinds of detection, against both timings', () => {
+  expect(formatHeadline(createRows()).split('\n').slice(2)).toEqual([
+    '- On average, retiming lowers the existing delay by 20 %.',
+    '- With the existing detectors, adaptive control lowers the existing delay by 40 %, and lowers that of the retimed signals by 25 %.',
+    '- With added advance loops, adaptive control lowers the existing delay by 50 %, and lowers that of the retimed signals by 38 %.',
+  ]);
+});
 
 test.each([
-  ['no loss', {}, [`${GAINS} lowers it by 50 %.`]],
-  ['no loss within the noise', { delayS: [10, 200] }, [`${GAINS} lowers it by 45 %.`]],
+  ['no loss within the noise', { delayS: [10, 200] }, /signals by \d+ %\.$/],
   [
     'a loss against the retimed signals',
     { delayS: [96, 96] },
-    [
-      `${GAINS} lowers it by 46 %.`,
-      'Adaptive control has more delay than the retimed signals on Elliot Road (+20 %).',
-    ],
+    /by \d+ %\. It has more delay than the retimed signals on Elliot Road \(\+20 %\)\.$/,
   ],
   [
     'every loss',
     { delayS: [820, 820], endToEndStops: [2, 2] },
-    [
-      `${GAINS} raises it by 20 %.`,
-      'Adaptive control adds delay on Elliot Road (+720 %).',
-      'Adaptive control has more delay than the retimed signals on Elliot Road (+925 %).',
-      'On 1 of the streets, adaptive control stops through traffic more often than the existing timing does.',
-    ],
+    /raises the existing delay.* It adds delay on Elliot Road \(\+720 %\)\..*\(\+925 %\)\. On 1 of the streets, it stops/,
   ],
-])('the sentences name %s', (_, elliot, sentences) => {
-  expect(formatHeadline(createRows(elliot)).split('\n').slice(2)).toEqual(sentences);
+])('the sentences name %s', (_, elliot, sentence) => {
+  expect(formatHeadline(createRows(elliot)).split('\n')[3]).toMatch(sentence);
 });
 
-test('the chart has three bars for each street, to one scale, and gives their values as text', () => {
+test('an overloaded street is marked, and counts towards no mean', () => {
+  const rows = createCorridorRows(
+    editElliot('Existing', { ...SHORTFALL, figures: { delayS: [900, 900] } }),
+  );
+  expect(formatHeadline(rows)).toContain('lowers the existing delay by 40 %');
+  expect(formatHeadline(rows)).toContain(`${CORRIDORS.length} streets. They omit Elliot Road,`);
+  expect(drawDelayChart(rows).match(/\(overloaded\)/g)).toHaveLength(1);
+});
+
+test('the chart has four bars for each street, to one scale, and gives their values as text', () => {
   const rows = createRows({ delayS: [190, 210] });
   const chart = drawDelayChart(rows);
   const lengths = [...chart.matchAll(/width="(\d+)" height="\d+" class="bar/g)].map(([, length]) =>
     Number(length),
   );
-  const bars = lengths.slice(3); // The legend comes first.
-  expect(bars).toHaveLength(3 * CORRIDORS.length);
-  expect(bars.slice(3, 9)).toEqual([138, 110, 69, 138, 110, 276]);
-  expect(chart).toContain('Elliot Road: Existing timing 100, Retimed 80, Adaptive control 200.');
-  expect(formatHeadline(rows)).toContain('retimed 80 to 80 s, adaptive 50 to 200 s]');
+  const bars = lengths.slice(4); // The legend comes first.
+  expect(bars).toHaveLength(4 * CORRIDORS.length);
+  expect(bars.slice(4, 12)).toEqual([138, 110, 83, 69, 138, 110, 276, 69]);
+  expect(chart).toContain(
+    'Elliot Road: Existing timing 100, Retimed 80, Adaptive, existing detectors 200',
+  );
+  expect(formatHeadline(rows)).toContain('adaptive, existing detectors 60 to 200 s');
 });
 
 test('results that lack a control are refused', () => {
   const rows = createRows().filter(({ control }) => control !== 'Retimed');
   expect(() => drawDelayChart(rows)).toThrow('lack the control Retimed');
+});
+
+test.each([
+  ['README.md', 'The figures below overstate'],
+  ['docs/design/benchmarks.md', 'has more detectors here than the streets have'],
+])('%s has its caveat exactly while the corridors are those with ideal loops', (page, caveat) => {
+  const hasIdealLoops = readResults().rows.some(
+    ({ table, control }) => table === 'corridors' && control === WITH_IDEAL_LOOPS,
+  );
+  expect(readFileSync(join(ROOT, page), 'utf8').includes(caveat)).toBe(hasIdealLoops);
 });

@@ -7,7 +7,7 @@ import { element, escapeXml, textElement } from '../../studies/diagrams/svg.ts';
 
 interface BarChart {
   readonly title: string;
-  /** The name of each bar of a group, from the top. There are colours for three. */
+  /** The name of each bar of a group, from the top. There are colours for four. */
   readonly series: readonly string[];
   readonly groups: readonly BarGroup[];
 }
@@ -22,18 +22,21 @@ interface BarGroup {
 
 const WIDTH = 460;
 const MARGIN = 12;
-const HEADER_HEIGHT = 66;
+/** The title, and a legend of two rows and two columns. */
+const HEADER_HEIGHT = 86;
 const BARS_X = 142;
 const BAR_LENGTH_MAX = 276;
 const BAR_PITCH = 14;
 const GROUP_GAP = 12;
-const LEGEND_PITCH = 148;
+const LEGEND_PITCH = { x: 218, y: 20 };
 
-/** Grey, blue and orange stay distinct with the common kinds of colour blindness. */
+/** Grey, blue and two oranges of different lightness stay distinct with the common kinds of colour blindness. */
 const STYLE = `<style>
-svg { --page: #fff; --text: #1f2328; --bar0: #8c959f; --bar1: #0b5cad; --bar2: #d9730d; }
+svg { --page: #fff; --text: #1f2328; }
+svg { --bar0: #8c959f; --bar1: #0b5cad; --bar2: #d9730d; --bar3: #7a3a00; }
 @media (prefers-color-scheme: dark) {
-  svg { --page: #0d1117; --text: #e6edf3; --bar0: #768390; --bar1: #58a6ff; --bar2: #ffb454; }
+  svg { --page: #0d1117; --text: #e6edf3; }
+  svg { --bar0: #768390; --bar1: #58a6ff; --bar2: #ffb454; --bar3: #c9620a; }
 }
 text { font: 15px Helvetica, Arial, sans-serif; fill: var(--text, #1f2328); }
 .title { font-weight: bold; }
@@ -43,6 +46,7 @@ text { font: 15px Helvetica, Arial, sans-serif; fill: var(--text, #1f2328); }
 .bar0 { fill: var(--bar0); }
 .bar1 { fill: var(--bar1); }
 .bar2 { fill: var(--bar2); }
+.bar3 { fill: var(--bar3); }
 </style>`;
 
 const drawText = (x: number, y: number, text: string, classes?: string): string =>
@@ -52,8 +56,9 @@ const drawBar = (x: number, y: number, width: number, seriesIndex: number): stri
   element('rect', { x, y, width, height: BAR_PITCH - 2, class: `bar${seriesIndex}` });
 
 const drawLegendEntry = (name: string, index: number): string => {
-  const x = MARGIN + index * LEGEND_PITCH;
-  return drawBar(x, 38, 14, index) + drawText(x + 20, 49, name);
+  const x = MARGIN + (index % 2) * LEGEND_PITCH.x;
+  const y = 38 + Math.floor(index / 2) * LEGEND_PITCH.y;
+  return drawBar(x, y, 14, index) + drawText(x + 20, y + 11, name);
 };
 
 const drawGroup = ({ name, note, values }: BarGroup, top: number, scale: number): string[] => {

@@ -1,59 +1,63 @@
 /** Generates the README's chart of the corridors, and the sentences below it, from their results. */
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { type Comparison, estimateChange, rises, valuesOf } from '../bench/control/comparison.ts';
-import { CORRIDORS, type Corridor } from '../bench/control/networks.ts';
+import {
+  type AdaptiveControl,
+  compareCounted,
+  findRow,
+  isOverloaded,
+  listAdaptiveControls,
+  listMeasuredCorridors,
+} from '../bench/control/corridor-results.ts';
+import type { Corridor } from '../bench/control/networks.ts';
 import type { Row } from '../bench/control/results.ts';
 import { drawBarChart } from './bar-chart.ts';
 
 export const DELAY_CHART_FILE = 'docs/pictures/delay.svg';
 
-/** The controls of the results that the chart shows, with their names in its legend. */
-const SERIES = [
+/** Returns the controls of the results that the chart shows, with their names in its legend. */
+const listSeries = (rows: readonly Row[]) => [
   { control: 'Existing', name: 'Existing timing' },
   { control: 'Retimed', name: 'Retimed' },
-  { control: 'Adaptive', name: 'Adaptive control' },
-] as const;
+  ...listAdaptiveControls(rows).map(({ control, legend }) => ({
+    control,
+    name: `Adaptive, ${legend}`,
+  })),
+];
 
-type Control = (typeof SERIES)[number]['control'];
-
-const findRow = (rows: readonly Row[], { name }: Corridor, control: Control): Row => {
-  const row = rows.find((one) => one.network === name && one.control === control);
-  if (!row) throw new Error(`The results lack the control ${control} on ${name}`);
-  return row;
-};
-
-const computeDelayS = (rows: readonly Row[], corridor: Corridor, control: Control): number =>
+const computeDelayS = (rows: readonly Row[], corridor: Corridor, control: string): number =>
   computeMean(valuesOf(findRow(rows, corridor, control), 'delayS'));
+
+const formatNote = (rows: readonly Row[], corridor: Corridor): string | undefined => {
+  if (isOverloaded(rows, corridor)) return '(overloaded)';
+  return corridor.isHeldOut && '(held out)';
+};
 
 /** Draws the corridors in the order of their existing delay. */
 export const drawDelayChart = (rows: readonly Row[]): string =>
   drawBarChart({
     title: 'Mean delay per trip, in seconds (shorter is better)',
-    series: SERIES.map(({ name }) => name),
-    groups: CORRIDORS.toSorted(
-      (a, b) => computeDelayS(rows, a, 'Existing') - computeDelayS(rows, b, 'Existing'),
-    ).map((corridor) => ({
-      name: corridor.title ?? corridor.name,
-      note: corridor.isHeldOut && '(held out)',
-      values: SERIES.map(({ control }) => computeDelayS(rows, corridor, control)),
-    })),
+    series: listSeries(rows).map(({ name }) => name),
+    groups: listMeasuredCorridors(rows)
+      .toSorted((a, b) => computeDelayS(rows, a, 'Existing') - computeDelayS(rows, b, 'Existing'))
+      .map((corridor) => ({
+        name: corridor.title ?? corridor.name,
+        note: formatNote(rows, corridor),
+        values: listSeries(rows).map(({ control }) => computeDelayS(rows, corridor, control)),
+      })),
   });
 
 const formatAlternative = (rows: readonly Row[]): string => {
-  const ranges = SERIES.map(({ control }) => {
-    const delaysS = CORRIDORS.map((corridor) => computeDelayS(rows, corridor, control));
+  const ranges = listSeries(rows).map(({ control, name }) => {
+    const delaysS = listMeasuredCorridors(rows).map((one) => computeDelayS(rows, one, control));
     const range = [Math.min(...delaysS), Math.max(...delaysS)].map(Math.round).join(' to ');
-    return `${control.toLowerCase()} ${range} s`;
+    return `${name.toLowerCase()} ${range} s`;
   });
-  return `Bar chart of each street's delay: ${ranges.join(', ')}`;
+  return `Bar chart of each street's delay: ${ranges.join('; ')}`;
 };
 
-const compare = (rows: readonly Row[], before: Control, after: Control): Comparison[] =>
-  CORRIDORS.map((network) => ({
-    network,
-    before: findRow(rows, network, before),
-    after: findRow(rows, network, after),
-  }));
+const formatStreets = (names: readonly string[]): string =>
+  new Intl.ListFormat('en-GB').format(names);
 
 const describeMeanChange = (changes: readonly Comparison[], object: string): string => {
   const percent = computeMean(changes.map((one) => estimateChange(one, 'delayS').mean));
@@ -65,28 +69,54 @@ const describeLosses = (claim: string, changes: readonly Comparison[]): string[]
   const streets = changes
     .filter((one) => rises(one, 'delayS'))
     .map((one) => `${one.network.title} (+${estimateChange(one, 'delayS').mean.toFixed(0)} %)`);
-  return streets.length > 0 ? [`${claim} on ${new Intl.ListFormat('en-GB').format(streets)}.`] : [];
+  return streets.length > 0 ? [`${claim} on ${formatStreets(streets)}.`] : [];
 };
 
 const describeStops = (changes: readonly Comparison[]): string[] => {
   const count = changes.filter((one) => rises(one, 'endToEndStops')).length;
   if (count === 0) return [];
   return [
-    `On ${count} of the streets, adaptive control stops through traffic more often than the existing timing does.`,
+    `On ${count} of the streets, it stops through traffic more often than the existing timing does.`,
+  ];
+};
+
+const describeAdaptive = (
+  rows: readonly Row[],
+  { control, detection }: AdaptiveControl,
+): string => {
+  const overExisting = compareCounted(rows, { before: 'Existing', after: control });
+  const overRetimed = compareCounted(rows, { before: 'Retimed', after: control });
+  return [
+    `With ${detection}, adaptive control ${describeMeanChange(overExisting, 'the existing delay')}, and ${describeMeanChange(overRetimed, 'that of the retimed signals')}.`,
+    ...describeLosses('It adds delay', overExisting),
+    ...describeLosses('It has more delay than the retimed signals', overRetimed),
+    ...describeStops(overExisting),
+  ].join(' ');
+};
+
+const describeOverloads = (rows: readonly Row[]): string[] => {
+  const all = listMeasuredCorridors(rows);
+  const overloaded = all.filter((one) => isOverloaded(rows, one)).map(({ title = '' }) => title);
+  if (overloaded.length === 0) return [];
+  return [
+    '',
+    `These figures are for ${all.length - overloaded.length} of the ${all.length} streets. They omit ${formatStreets(overloaded)}, where the existing timing does not serve the counted traffic in SUMO.`,
   ];
 };
 
 export const formatHeadline = (rows: readonly Row[]): string => {
-  const retimed = compare(rows, 'Existing', 'Retimed');
-  const adaptive = compare(rows, 'Existing', 'Adaptive');
-  const overRetimed = compare(rows, 'Retimed', 'Adaptive');
+  const retimed = compareCounted(rows, { before: 'Existing', after: 'Retimed' });
+  const items = [
+    [
+      `On average, retiming ${describeMeanChange(retimed, 'the existing delay')}.`,
+      ...describeLosses('It adds delay', retimed),
+    ].join(' '),
+    ...listAdaptiveControls(rows).map((one) => describeAdaptive(rows, one)),
+  ];
   return [
     `![${formatAlternative(rows)}](${DELAY_CHART_FILE})`,
     '',
-    `On average, retiming ${describeMeanChange(retimed, 'the existing delay')}, and adaptive control ${describeMeanChange(adaptive, 'it')}.`,
-    ...describeLosses('Retiming adds delay', retimed),
-    ...describeLosses('Adaptive control adds delay', adaptive),
-    ...describeLosses('Adaptive control has more delay than the retimed signals', overRetimed),
-    ...describeStops(adaptive),
+    ...items.map((item) => `- ${item}`),
+    ...describeOverloads(rows),
   ].join('\n');
 };

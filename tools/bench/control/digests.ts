@@ -1,20 +1,44 @@
 /** Identifies what decides the result of a run, so that a stored run is reused only if that is equal. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { computeDigest } from '../run-cache.ts';
 
-const readFolder = (folder: string, extension = ''): string =>
-  readdirSync(folder)
-    .filter((name) => name.endsWith(extension))
-    .sort()
-    .map((name) => readFileSync(join(folder, name), 'latin1'))
-    .join('\n');
-
 /** The SUMO tools write the time and their temporary paths into comments. */
-export const digestScenario = (file: string): string =>
-  computeDigest(readFolder(dirname(file)).replace(/<!--.*?-->/gs, ''));
+export const digestScenario = (file: string): string => {
+  const folder = dirname(file);
+  const texts = readdirSync(folder)
+    .sort()
+    .map((name) => readFileSync(join(folder, name), 'latin1'));
+  return computeDigest(texts.join('\n').replace(/<!--.*?-->/gs, ''));
+};
 
-/** The bundles of the commands hold all the code that a study runs, and none of the tools or tests. */
-export const digestBuild = (): string =>
-  computeDigest(readFolder(resolvePackagePath('dist/bin'), '.cjs'));
+/** Matches static and dynamic imports. A match inside a comment or a string only adds to the digest. */
+const IMPORT = /\b(?:from|import)\s*\(?\s*['"]([^'"\n]+)['"]/g;
+const PACKAGE_NAME = /^(@[^/]+\/)?[^/]+/;
+
+/**
+ * Covers a built module, the modules that it imports directly or indirectly, and the versions of the
+ * packages that they import. A change to any other code keeps the digest.
+ */
+export const digestModule = (entry: string): string => {
+  const files = new Set([entry]);
+  const parts: string[] = [];
+  // Iterating a set also visits the members that the loop adds.
+  for (const file of files) {
+    const text = readFileSync(file, 'utf8');
+    parts.push(text);
+    for (const [, specifier = ''] of text.matchAll(IMPORT)) {
+      const isLocal = specifier.startsWith('.');
+      const path = isLocal
+        ? join(dirname(file), specifier)
+        : resolvePackagePath(`node_modules/${PACKAGE_NAME.exec(specifier)?.[0]}/package.json`);
+      if (existsSync(path) && /\.(js|json)$/.test(path)) files.add(path);
+    }
+  }
+  return computeDigest(parts.join('\n'));
+};
+
+/** The worker imports all the code that a run executes, and no command, web UI or table. */
+export const digestRunCode = (): string =>
+  digestModule(resolvePackagePath('dist/tools/bench/control/run-worker.js'));

@@ -22,15 +22,15 @@ export const readReleasedRows = (): readonly Row[] => {
   return status === 0 ? JSON.parse(stdout).rows : [];
 };
 
-/** Returns a line for each kind of network. Only networks with the same seeds on both sides count. */
+/** Returns a line for each kind of network. It needs the same control and seeds on both sides. */
 export const compareWithRelease = (released: readonly Row[], rows: readonly Row[]): string[] => {
-  const sides = [released, roundRows(rows)];
+  const rounded = roundRows(rows);
   const pairs = COMPARED_TABLES.flatMap((table) => {
     const { networks }: Table = STUDY_TABLES[table];
     return networks.flatMap((network) => {
-      const [before, after] = sides.map((side) =>
-        side.findLast((row) => row.table === table && row.network === network.name),
-      );
+      const isOwn = (row: Row) => row.table === table && row.network === network.name;
+      const after = rounded.findLast(isOwn);
+      const before = released.find((row) => isOwn(row) && row.control === after?.control);
       return before && after && delaysOf(before).length === delaysOf(after).length
         ? { network, before, after }
         : [];

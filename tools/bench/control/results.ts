@@ -1,8 +1,10 @@
 /** The file of results that `tables.ts` writes, and from which `npm run docs` generates the tables. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../../protocol/collections.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
+import type { UnservedCount } from '../../../studies/comparison/unserved-counts.ts';
 import type { RunFigure } from './run-figures.ts';
 import type { RetimingFigure } from './synchro-retiming.ts';
 import type { TableName } from './table-list.ts';
@@ -16,6 +18,8 @@ export interface Row {
   readonly control: string;
   /** One value for each seed, in the order of the seeds. */
   readonly figures: Readonly<Partial<Record<Figure, readonly number[]>>>;
+  /** Set if the row is a baseline that does not serve its counts. */
+  readonly unservedCounts?: readonly UnservedCount[] | undefined;
   /** Why these runs say nothing about their control, such as a safety violation. */
   readonly problem?: string | undefined;
 }

@@ -1,15 +1,17 @@
 /** Measures the rows of a table in which nodes control SUMO's signals. */
+
 import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { findInvalidReason } from '../../../studies/comparison/invalid-run.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
+import { findUnservedCounts } from '../../../studies/comparison/unserved-counts.ts';
 import type { WorkerPool } from '../../../studies/runner/worker-pool.ts';
 import type { RunCache } from '../run-cache.ts';
-import { digestBuild, digestScenario } from './digests.ts';
+import { digestRunCode, digestScenario } from './digests.ts';
 import type { MeasuredRun, RunRequest } from './measure-run.ts';
 import type { Network } from './networks.ts';
 import type { Row } from './results.ts';
 import { listFigures } from './run-figures.ts';
-import { type Folders, prepareScenario } from './scenarios.ts';
+import { type Folders, prepareDistrict, prepareScenario } from './scenarios.ts';
 import { STUDY_TABLES, type Table } from './table-list.ts';
 
 export interface Measurement extends Folders {
@@ -28,7 +30,7 @@ export const measureStudyTable = async (
 ): Promise<Row[]> => {
   const { networks, seeds, durationS, jobs, memoise, pool } = measurement;
   const { controls, figures }: Table = STUDY_TABLES[table];
-  const build = digestBuild();
+  const build = digestRunCode();
   const prepared = await runInParallel(networks, 1, async (network) => {
     const existing = await prepareScenario(network, measurement);
     const end = durationS && { endS: (await readScenario(existing)).beginS + durationS };
@@ -38,18 +40,23 @@ export const measureStudyTable = async (
         : existing;
       const scenario = digestScenario(file);
       const options = { ...settings.options, ...(end || {}) };
-      return { network, control, file, scenario, settings: { ...settings, options } };
+      const district =
+        settings.isImported && 'signals' in network
+          ? await prepareDistrict(network, measurement)
+          : undefined;
+      return { network, control, file, scenario, district, settings: { ...settings, options } };
     });
   });
   const rows = prepared.flat();
   const requests = rows.flatMap((row) => seeds.map((seed) => ({ ...row, seed })));
   const runs = await runInParallel([...requests.entries()], jobs, ([index, request]) => {
-    const { network, control, file, scenario, settings, seed } = request;
+    const { network, control, file, scenario, district, settings, seed } = request;
     // SUMO runs the existing program alone, so all builds share those runs.
     const code = settings.options.control === 'filed' ? null : build;
-    return memoise(JSON.stringify([code, scenario, settings, seed]), async () => {
+    return memoise(JSON.stringify([code, scenario, district?.text, settings, seed]), async () => {
       const startedMs = performance.now();
-      const run = await pool.perform({ file, ...settings, options: { ...settings.options, seed } });
+      const options = { ...settings.options, seed, districtFile: district?.path };
+      const run = await pool.perform({ file, ...settings, options });
       const tookS = (performance.now() - startedMs) / 1000;
       console.error(
         `[${table} ${index + 1}/${requests.length}] ${network.name}, ${control}, seed ${seed}: ` +
@@ -58,13 +65,15 @@ export const measureStudyTable = async (
       return run;
     });
   });
-  return rows.map(({ network, control }, k) => {
+  return rows.map(({ network, control, settings }, k) => {
     const own = runs.slice(k * seeds.length, (k + 1) * seeds.length);
+    const unserved = settings.options.control === 'filed' ? findUnservedCounts(own) : [];
     return {
       table,
       network: network.name,
       control,
       figures: listFigures(own, network, figures),
+      unservedCounts: unserved.length > 0 ? unserved : undefined,
       problem: findInvalidReason(own),
     };
   });

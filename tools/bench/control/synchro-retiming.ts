@@ -43,6 +43,7 @@ export const measureRetiming = async (
       network: corridor.name,
       control,
       figures: { delayS: side.delaysBySeedS, ...Object.fromEntries(directions), ...extra },
+      unservedCounts: side.unservedCounts?.length ? side.unservedCounts : undefined,
       problem: reproducesCounts ? undefined : 'the simulation does not reproduce the counts',
     };
   };

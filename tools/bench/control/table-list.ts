@@ -2,7 +2,9 @@
  * The runs of the traffic tables. All of them together must stay within about six processor hours,
  * so that each release measures them again.
  */
+
 import type { StudyOptions } from '../../../studies/comparison/study-run.ts';
+import { WITH_ADVANCE, WITH_EXISTING } from './corridor-results.ts';
 import {
   CORRIDORS,
   GENERATED_MAPS,
@@ -20,6 +22,8 @@ export interface Control {
   readonly countsEvents?: true;
   /** A corridor has the timing that `greenwave retime` finds, instead of the file's own. */
   readonly isRetimed?: true;
+  /** The nodes run the district that `greenwave import` writes for a corridor's Synchro file. */
+  readonly isImported?: true;
 }
 
 export interface Table {
@@ -34,8 +38,13 @@ const withLoops = (options: StudyOptions): Control => ({
   options: { sensing: 'loops', keepClearanceTimes: true, ...options },
 });
 
+/** A cabinet would run the imported district, with the detectors that the street has. */
+const asInstalled = (options: StudyOptions = {}): Control => ({
+  options: { control: 'adaptive', sensing: 'existing', ...options },
+  isImported: true,
+});
+
 const EXISTING = withLoops({ control: 'filed' });
-const ADAPTIVE = withLoops({ control: 'adaptive' });
 const SECOND_HALF = { warmUpS: PRETIMED_DEMAND_S / 2 };
 
 export const STUDY_TABLES = {
@@ -44,8 +53,8 @@ export const STUDY_TABLES = {
     controls: {
       Existing: { ...EXISTING, countsEvents: true },
       Retimed: { ...EXISTING, isRetimed: true },
-      vehicles: withLoops({ control: 'adaptive', sensing: 'vehicles' }),
-      Adaptive: { ...ADAPTIVE, countsEvents: true },
+      [WITH_EXISTING]: { ...asInstalled(), countsEvents: true },
+      [WITH_ADVANCE]: { ...asInstalled({ sensing: 'existing+advance' }), countsEvents: true },
     },
     seedCount: 5,
     figures: [
@@ -61,10 +70,10 @@ export const STUDY_TABLES = {
     // The corridor with the most nodes, and a busy one that served for no tuning.
     networks: CORRIDORS.filter(({ name }) => ['university-25', 'kyrene-180'].includes(name)),
     controls: {
-      None: { ...ADAPTIVE, countsEvents: true },
-      'The leader dies and restarts': withLoops({ killNodes: ['leader@600'] }),
-      'A node stays dead': withLoops({ killNodes: ['n2@600..'] }),
-      'All links stay cut': withLoops({ cutLinks: ['all@600..'] }),
+      None: { ...asInstalled(), countsEvents: true },
+      'The leader dies and restarts': asInstalled({ killNodes: ['leader@600'] }),
+      'A node stays dead': asInstalled({ killNodes: ['n2@600..'] }),
+      'All links stay cut': asInstalled({ cutLinks: ['all@600..'] }),
     },
     seedCount: 5,
     figures: ['delayS', 'endToEndStops', 'leaderlessS', 'flashingS', 'teleports'],
@@ -74,7 +83,7 @@ export const STUDY_TABLES = {
     controls: {
       Existing: EXISTING,
       'sumo-actuated': withLoops({ control: 'sumo-actuated' }),
-      Adaptive: ADAPTIVE,
+      Adaptive: withLoops({ control: 'adaptive' }),
     },
     seedCount: 3,
     figures: ['delayS', 'stops', 'collisions', 'teleports'],

@@ -1,4 +1,5 @@
 /** Formats the rows of each traffic table as Markdown. A significant rise is bold. */
+
 import { computeMean, estimateMean } from '../../../studies/comparison/statistics.ts';
 import { formatChangePercent, formatEstimate, formatNumber, formatTable } from '../markdown.ts';
 import {
@@ -12,6 +13,13 @@ import {
   rises,
   valuesOf,
 } from './comparison.ts';
+import {
+  type AdaptiveControl,
+  compareControls,
+  compareCounted,
+  listAdaptiveControls,
+  listMeasuredCorridors,
+} from './corridor-results.ts';
 import {
   CORRIDORS,
   GENERATED_MAPS,
@@ -36,8 +44,10 @@ const tabulate = (comparisons: readonly Comparison[], columns: Record<string, Ce
 const formatName = ({ name, title = name, isHeldOut }: Network): string =>
   isHeldOut ? `${title}, held out` : title;
 
-const nameWithSignals: Cell = ({ network }) =>
-  formatName(network) + ('signals' in network ? ` (${network.signals.join(', ')})` : '');
+const nameWithSignals: Cell = ({ network, before }) =>
+  formatName(network) +
+  (before.unservedCounts ? ', **overloaded**' : '') +
+  ('signals' in network ? ` (${network.signals.join(', ')})` : '');
 
 const markRise = (one: Comparison, figure: Figure, text: string): string =>
   rises(one, figure) ? `**${text}**` : text;
@@ -88,22 +98,12 @@ interface SecondBaseline {
   readonly lead: string;
 }
 
-const RETIMED: SecondBaseline = {
-  control: 'Retimed',
-  networks: CORRIDORS,
-  heading: 'after `retime`',
-  lead: 'Against the timing that `greenwave retime` finds for the same streets',
-};
-
 const ACTUATED: SecondBaseline = {
   control: 'sumo-actuated',
   networks: PUBLIC_NETWORKS,
   heading: 'under `sumo-actuated`',
   lead: 'On public networks, against SUMO’s own actuation of the lights that have fixed times',
 };
-
-/** Adaptive control without the errors of the loops' estimate. */
-const VEHICLES = { control: 'vehicles' };
 
 /** Returns columns whose cells compare with the second baseline. */
 const against = (
@@ -156,32 +156,98 @@ const describeJams = (rows: readonly Row[]): string => {
   return jams === 0 ? 'No run jams.' : `**Runs that jam: ${jams}.**`;
 };
 
-const summariseCorridors = (changes: readonly Comparison[]): string =>
-  `The mean change in delay is ${formatMeanChange(changes, 'delayS')}. ` +
+const summariseDelays = (changes: readonly Comparison[]): string =>
+  `the mean change in delay is ${formatMeanChange(changes, 'delayS')}. ` +
   `Delay falls significantly on ${count(changes, falls, 'delayS')} of the ${changes.length} ` +
-  `streets, and rises significantly on ${count(changes, rises, 'delayS')}.\n` +
-  `Stops from end to end fall on ${count(changes, falls, 'endToEndStops')}, ` +
-  `and rise on ${count(changes, rises, 'endToEndStops')}.`;
+  `streets, and rises significantly on ${count(changes, rises, 'delayS')}.`;
 
-const formatCorridors: Format = (rows) => {
-  const changes = listChanges(rows, CORRIDORS);
+const summariseAdaptive = (
+  rows: readonly Row[],
+  { control, detection }: AdaptiveControl,
+): string[] => {
+  const changes = compareCounted(rows, { before: 'Existing', after: control });
+  if (changes.length === 0) return [];
   return [
-    tabulate(changes, {
-      'Corridor (`INTID`)': nameWithSignals,
-      ...delayColumns('Existing', 'Adaptive'),
-      ...secondDelayColumns(rows, RETIMED),
-      ...against(rows, VEHICLES, {
-        'Adaptive delay with `vehicles` (s)': interval('before', 'delayS', 1),
-      }),
+    [
+      `With ${detection}, ${summariseDelays(changes)}`,
+      `Stops from end to end fall on ${count(changes, falls, 'endToEndStops')}, and rise on ${count(changes, rises, 'endToEndStops')}.`,
+      `Against the timing that \`greenwave retime\` finds, ${summariseDelays(compareCounted(rows, { before: 'Retimed', after: control }))}`,
+    ].join('\n'),
+  ];
+};
+
+/** Names the largest shortfall of each overloaded street. */
+const describeOverloads = (rows: readonly Row[]): string[] => {
+  const streets = compareControls(rows, { before: 'Existing', after: 'Existing' }).flatMap(
+    ({ network, before: { unservedCounts: [worst] = [] } }) =>
+      worst
+        ? `${network.title} (${worst.unserved} of ${worst.countedVph} on ${worst.movement} at ${worst.node})`
+        : [],
+  );
+  return streets.length > 0
+    ? [
+        `The means omit the overloaded streets. Their largest shortfalls, in vehicles of the hour, are: ${streets.join(', ')}.`,
+      ]
+    : [];
+};
+
+const tabulateCorridorDelays = (rows: readonly Row[]): string => {
+  const between =
+    (before: string, after: string, cell: Cell): Cell =>
+    ({ network }) =>
+      compareControls(rows, { before, after })
+        .filter((one) => one.network === network)
+        .map(cell)
+        .join();
+  const adaptive = listAdaptiveControls(rows).flatMap(({ control, legend }): [string, Cell][] => [
+    [`Adaptive, ${legend} (s)`, between('Existing', control, interval('after', 'delayS', 1))],
+    ['Against existing', between('Existing', control, change('delayS'))],
+    ['Against retimed', between('Retimed', control, change('delayS'))],
+  ]);
+  const columns: [string, Cell][] = [
+    ['Corridor (`INTID`)', nameWithSignals],
+    ['Existing delay (s)', interval('before', 'delayS', 1)],
+    ['Retimed delay (s)', interval('after', 'delayS', 1)],
+    ...adaptive,
+  ];
+  return formatTable(
+    columns.map(([heading]) => heading),
+    compareControls(rows, { before: 'Existing', after: 'Retimed' }).map((one) =>
+      columns.map(([, cell]) => cell(one)),
+    ),
+  );
+};
+
+const tabulateCorridorEvents = (rows: readonly Row[]): string => {
+  const controls = listAdaptiveControls(rows);
+  const changes = controls.flatMap(({ control }) =>
+    compareControls(rows, { before: 'Existing', after: control }),
+  );
+  return tabulate(
+    listMeasuredCorridors(rows).flatMap((corridor) =>
+      changes.filter(({ network }) => network === corridor),
+    ),
+    {
+      Corridor: ({ network, after }) =>
+        after.control === controls[0]?.control ? formatName(network) : '',
+      Detection: ({ after }) =>
+        controls.find(({ control }) => control === after.control)?.legend ?? '',
       'Stops from end to end': bothMeans('endToEndStops', 2),
       'Stranded turns': bothMeans('strandedTurns', 1),
       'Collisions at signals': bothMeans('signalCollisions', 1),
       'Collisions elsewhere': bothMeans('otherCollisions', 1),
-    }),
-    `${summariseCorridors(changes)} ${describeJams(rows)}`,
-    ...summariseSecond(rows, RETIMED),
-  ].join('\n\n');
+    },
+  );
 };
+
+const formatCorridors: Format = (rows) =>
+  [
+    tabulateCorridorDelays(rows),
+    ...listAdaptiveControls(rows).flatMap((one) => summariseAdaptive(rows, one)),
+    ...describeOverloads(rows),
+    describeJams(rows),
+    tabulateCorridorEvents(rows),
+  ].join('\n\n');
 
 const formatFailures: Format = (rows) =>
   `${tabulate(compareRows(rows, CORRIDORS), {

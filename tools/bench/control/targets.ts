@@ -1,16 +1,28 @@
 /** What the traffic tables of a release must show. */
+
 import { computeMean } from '../../../studies/comparison/statistics.ts';
 import { RISE_PERCENT_MAX } from '../../synchro/judgement.ts';
 import { type Comparison, estimateChange, isAbove, listChanges, valuesOf } from './comparison.ts';
+import {
+  type AdaptiveControl,
+  COUNTED_CORRIDORS_MIN,
+  compareCounted,
+  listAdaptiveControls,
+  listMeasuredCorridors,
+  WITH_IDEAL_LOOPS,
+} from './corridor-results.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from './networks.ts';
 import type { Figure, Row } from './results.ts';
 import { STUDY_TABLES, SYNCHRO_TABLE, type TableName } from './table-list.ts';
 
-const CORRIDOR_GAIN_PERCENT_MIN = 16;
+/**
+ * The mean gain in per cent that each kind of detection must keep on the corridors. It is the measured
+ * gain, rounded down, and guards it against later changes.
+ */
+const CORRIDOR_GAINS_PERCENT_MIN: Readonly<Record<string, number>> = { [WITH_IDEAL_LOOPS]: 16 };
 
 /** The rise in per cent that no network of a table may exceed significantly. */
 const RISE_LIMITS: readonly (readonly [TableName, Figure, number])[] = [
-  ['corridors', 'delayS', 0],
   ['maps', 'delayS', 15],
   ['automatic-retiming', 'delayS', 0],
   [SYNCHRO_TABLE, 'delayS', 0],
@@ -23,18 +35,35 @@ const RISE_LIMITS: readonly (readonly [TableName, Figure, number])[] = [
 const hasNewTeleports = ({ before, after }: Comparison): boolean =>
   valuesOf(after, 'teleports').some(Boolean) && !valuesOf(before, 'teleports').some(Boolean);
 
-/** Returns a message for each miss. The corridors' mean gain is judged only if all have run. */
+const describe = ({ table, network, control }: Row, text: string) =>
+  `${table}, ${network}, ${control}: ${text}`;
+
+/** The means are judged only if all corridors have run. */
+const listCorridorMisses = (rows: readonly Row[], { control }: AdaptiveControl): string[] => {
+  const changes = compareCounted(rows, { before: 'Existing', after: control });
+  const losses = changes
+    .filter((one) => isAbove(estimateChange(one, 'delayS')))
+    .map(({ after }) => describe(after, 'delayS rises'));
+  if (listMeasuredCorridors(rows).length < CORRIDORS.length) return losses;
+  const gain = -computeMean(changes.map((one) => estimateChange(one, 'delayS').mean));
+  const target = CORRIDOR_GAINS_PERCENT_MIN[control];
+  const misses = [
+    changes.length < COUNTED_CORRIDORS_MIN &&
+      `only ${changes.length} streets are not overloaded; list further ones`,
+    target === undefined && `there is no target yet; set it to ${Math.floor(gain)} % in targets.ts`,
+    target !== undefined && gain < target && `the mean gain is below ${target} %`,
+  ];
+  return [...losses, ...misses.flatMap((text) => (text ? `corridors, ${control}: ${text}` : []))];
+};
+
+/** Returns a message for each miss. */
 export const listMissedTargets = (rows: readonly Row[]): string[] => {
   const changesOf = (name: TableName) =>
     listChanges(
       rows.filter(({ table }) => table === name),
       name === SYNCHRO_TABLE ? RETIMED_CORRIDORS : STUDY_TABLES[name].networks,
     );
-  const describe = ({ table, network, control }: Row, text: string) =>
-    `${table}, ${network}, ${control}: ${text}`;
-  const gains = changesOf('corridors').map((one) => -estimateChange(one, 'delayS').mean);
-  const gainsTooLittle =
-    gains.length === CORRIDORS.length && computeMean(gains) < CORRIDOR_GAIN_PERCENT_MIN;
+  const corridors = rows.filter(({ table }) => table === 'corridors');
   return [
     ...rows.flatMap((row) => (row.problem ? describe(row, row.problem) : [])),
     ...RISE_LIMITS.flatMap(([table, figure, limit]) =>
@@ -45,6 +74,6 @@ export const listMissedTargets = (rows: readonly Row[]): string[] => {
     ...changesOf('maps')
       .filter(hasNewTeleports)
       .map(({ after }) => describe(after, 'SUMO teleports vehicles only under this control')),
-    ...(gainsTooLittle ? [`corridors: the mean gain is below ${CORRIDOR_GAIN_PERCENT_MIN} %`] : []),
+    ...listAdaptiveControls(corridors).flatMap((one) => listCorridorMisses(corridors, one)),
   ];
 };

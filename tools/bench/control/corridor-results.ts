@@ -1,0 +1,63 @@
+/**
+ * Selects the comparisons of the corridor table, for its text, its targets and the README.
+ *
+ * A street is overloaded if its existing timing does not serve its counts, as `findUnservedCounts`
+ * judges it over all seeds. Such a street stays in the table, marked, but counts towards no mean. The
+ * rule looks only at SUMO's own runs, so no result of Greenwave can decide which streets count.
+ */
+import type { Comparison } from './comparison.ts';
+import { CORRIDORS, type Corridor } from './networks.ts';
+import type { Row } from './results.ts';
+
+/** With fewer streets that are not overloaded, further ones must be listed. */
+export const COUNTED_CORRIDORS_MIN = 8;
+
+export interface AdaptiveControl {
+  /** The name of its rows in the results. */
+  readonly control: string;
+  /** Its detection, as in a sentence. `legend` is the short form. */
+  readonly detection: string;
+  readonly legend: string;
+}
+
+export const WITH_EXISTING = 'Adaptive (existing)';
+export const WITH_ADVANCE = 'Adaptive (existing+advance)';
+/** Releases up to 0.9.0 measured adaptive control with `loops`, on the district of the SUMO network. */
+export const WITH_IDEAL_LOOPS = 'Adaptive';
+
+const ADAPTIVE_CONTROLS: readonly AdaptiveControl[] = [
+  { control: WITH_IDEAL_LOOPS, detection: 'ideal loops', legend: 'ideal loops' },
+  { control: WITH_EXISTING, detection: 'the existing detectors', legend: 'existing detectors' },
+  { control: WITH_ADVANCE, detection: 'added advance loops', legend: 'advance loops' },
+];
+
+/** Returns those that the results were measured with. */
+export const listAdaptiveControls = (rows: readonly Row[]): AdaptiveControl[] =>
+  ADAPTIVE_CONTROLS.filter(({ control }) => rows.some((row) => row.control === control));
+
+export const listMeasuredCorridors = (rows: readonly Row[]): Corridor[] =>
+  CORRIDORS.filter(({ name }) => rows.some(({ network }) => network === name));
+
+/** Throws if the results lack the row. */
+export const findRow = (rows: readonly Row[], { name }: Corridor, control: string): Row => {
+  const row = rows.find((one) => one.network === name && one.control === control);
+  if (!row) throw new Error(`The results lack the control ${control} on ${name}`);
+  return row;
+};
+
+export const isOverloaded = (rows: readonly Row[], corridor: Corridor): boolean =>
+  findRow(rows, corridor, 'Existing').unservedCounts !== undefined;
+
+export const compareControls = (
+  rows: readonly Row[],
+  { before, after }: Readonly<Record<'before' | 'after', string>>,
+): Comparison<Corridor>[] =>
+  listMeasuredCorridors(rows).map((network) => ({
+    network,
+    before: findRow(rows, network, before),
+    after: findRow(rows, network, after),
+  }));
+
+/** Like `compareControls`, without the overloaded streets. */
+export const compareCounted: typeof compareControls = (rows, controls) =>
+  compareControls(rows, controls).filter(({ network }) => !isOverloaded(rows, network));
