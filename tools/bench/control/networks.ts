@@ -61,6 +61,12 @@ export const CORRIDORS = [
   defineCorridor('Scottsdale Road', [17, 18, 224]),
   defineCorridor('McClintock Drive', [99, 114, 115], HELD_OUT),
   defineCorridor('Kyrene Road', [180, 196, 208], HELD_OUT),
+  // Too many of the streets above are overloaded. These were listed before their first run, as three
+  // consecutive coordinated signals with counts on a street that the table did not have.
+  defineCorridor('Curry Road', [8, 9, 10]),
+  defineCorridor('Mill Avenue', [117, 91, 71]),
+  defineCorridor('Rio Salado Parkway', [20, 37, 61], HELD_OUT),
+  defineCorridor('Guadalupe Road', [186, 188, 191], HELD_OUT),
 ];
 
 /**
