@@ -17,6 +17,8 @@ import type { ApproachLane } from './network/approach.ts';
 const STOP_LINE_REACH_M = 15;
 /** A shorter zone would miss the first vehicle, which SUMO stops one metre before the line. */
 const ZONE_M_MIN = 1.8;
+/** SUMO aborts if the floating-point sum of a loop's position and length exceeds its lane's length. */
+const LANE_END_GAP_M = 0.01;
 const TOLERANCE_M = 0.5;
 
 export interface LaidLane {
@@ -70,7 +72,10 @@ const divideDetector = (
   return (covered.length > 0 ? covered : touched.slice(-1)).map(({ lane, endM }, k) => {
     const positionAt = (distanceM: number) =>
       roundToHundredths(
-        Math.min(lane.lengthM, Math.max(LANE_START_MARGIN_M, endM + lane.lengthM - distanceM)),
+        Math.min(
+          lane.lengthM - LANE_END_GAP_M,
+          Math.max(LANE_START_MARGIN_M, endM + lane.lengthM - distanceM),
+        ),
       );
     const positionM = positionAt(farEndOf(detector));
     const lengthM = roundToHundredths(positionAt(detector.positionM) - positionM);

@@ -20,15 +20,15 @@ interface BarGroup {
   readonly values: readonly number[];
 }
 
-const WIDTH = 460;
+const WIDTH = 490;
 const MARGIN = 12;
 /** The title, and a legend of two rows and two columns. */
 const HEADER_HEIGHT = 86;
-const BARS_X = 142;
+const BARS_X = 168;
 const BAR_LENGTH_MAX = 276;
 const BAR_PITCH = 14;
 const GROUP_GAP = 12;
-const LEGEND_PITCH = { x: 218, y: 20 };
+const LEGEND_PITCH = { x: 246, y: 20 };
 
 /** Grey, blue and two oranges of different lightness stay distinct with the common kinds of colour blindness. */
 const STYLE = `<style>

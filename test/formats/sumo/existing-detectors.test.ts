@@ -1,6 +1,6 @@
 /** The detectors of a Synchro file are read, and fitted to the two inputs that a lane has. */
 import { expect, test } from 'vitest';
-import { fitToCabinet } from '../../../formats/sumo/existing-detectors.ts';
+import { fitToCabinet, layExistingDetectors } from '../../../formats/sumo/existing-detectors.ts';
 import { parseStreetRecord } from '../../../formats/sumo/io/street-record.ts';
 import { readLaneDetectors } from '../../../formats/synchro/utdf/lane-detectors.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
@@ -55,6 +55,23 @@ test.each([
   ],
 ])('%s', (_, stated, laid) => {
   expect(fitToCabinet(toDetectors(stated), 100)).toEqual(toDetectors(laid));
+});
+
+test('no loop ends beyond its lane, which would abort SUMO', () => {
+  const detectors = [{ positionM: 0, lengthM: 1.83 }];
+  for (let centimetres = 1500; centimetres < 2500; centimetres += 1) {
+    const lengthM = centimetres / 100;
+    const lane = { id: 'a_0', kind: 'vehicle', lengthM, speedMps: 15, shape: [] } as const;
+    const stretches = [{ lane, endM: 0, isJoined: false }];
+    const { sites } = layExistingDetectors(
+      [{ ...lane, intersection: '1', street: 'a', groups: [], stretches, reachM: lengthM }],
+      [{ id: 'a_0', node: '1', column: 'NBT', detectors }],
+      { addsAdvanceLoops: false },
+    );
+    expect((sites[0]?.positionM ?? Number.NaN) + (sites[0]?.lengthM ?? 0)).toBeLessThanOrEqual(
+      lengthM,
+    );
+  }
 });
 
 const ZONE = [{ positionM: 0, lengthM: 15.24 }];
