@@ -67,6 +67,11 @@ export const CORRIDORS = [
   defineCorridor('Mill Avenue', [117, 91, 71]),
   defineCorridor('Rio Salado Parkway', [20, 37, 61], HELD_OUT),
   defineCorridor('Guadalupe Road', [186, 188, 191], HELD_OUT),
+  // Curry Road and Mill Avenue are overloaded too. These were then listed before their first run:
+  // the busiest such signals of three streets with volume-to-capacity ratios below 0.8.
+  defineCorridor('Baseline Road West', [152, 153, 154]),
+  defineCorridor('Priest Drive North', [24, 13, 6]),
+  defineCorridor('Rural Road North', [93, 82, 76]),
 ];
 
 /**
