@@ -29,8 +29,10 @@ export const ROLE_SYMBOLS: Record<Role, string> = {
   unknown: '·',
 };
 
+export const SUSPENDED_SYMBOL = '‖';
+
 export const roleSymbolOf = (node: NodeView): string =>
-  node.standing === 'stalled' ? '‖' : ROLE_SYMBOLS[roleOf(node)];
+  node.standing === 'stalled' ? SUSPENDED_SYMBOL : ROLE_SYMBOLS[roleOf(node)];
 
 const formatBadge = ({ node, isSmall }: BadgeOptions): string => {
   const symbol = roleSymbolOf(node);

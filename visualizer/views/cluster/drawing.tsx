@@ -130,7 +130,10 @@ export const ClusterDrawing = ({ model, playback, step }: Props) => {
         )}
       </div>
       <ul class="picture-legend">
-        <li>φ: suspicion of the leader, which is given up at {history.timing.suspicionPhi}</li>
+        <li>
+          φ on a card: the node’s suspicion of the leader, which it gives up at{' '}
+          {history.timing.suspicionPhi}
+        </li>
         <li>
           <span class="lost-key">- - ✕</span> message not received
         </li>

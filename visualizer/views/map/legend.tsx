@@ -1,4 +1,5 @@
 /** The map legend, including a summary of the current preemptions and network faults. */
+import { ROLE_SYMBOLS, SUSPENDED_SYMBOL } from '../../elements/badge.ts';
 import { listPreemptions, type PreemptionView } from '../../model/preemptions.ts';
 import { formatIds } from '../../model/wording.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
@@ -13,6 +14,13 @@ const LAMPS = [
   ['dark', 'dark'],
 ] as const;
 const FLASHING_LAMPS = ['flashingGreen', 'flashingAmber', 'flashingRed'] as const;
+
+const NODE_MARKS = [
+  [ROLE_SYMBOLS.candidate, 'candidate'],
+  [ROLE_SYMBOLS.leaderless, 'no leader'],
+  [SUSPENDED_SYMBOL, 'suspended'],
+  [ROLE_SYMBOLS.down, 'down'],
+] as const;
 
 const STATUS_TEXTS = [
   ['active', 'now at'],
@@ -65,6 +73,26 @@ export const MapLegend = ({ model }: PaneProps) => {
           </span>
           leader
         </li>
+        <li>
+          <span class="arrow-key" aria-hidden="true">
+            ⇄
+          </span>
+          directions with green
+        </li>
+        {example && (
+          <>
+            <li>
+              {NODE_MARKS.map(([symbol, text]) => (
+                <span key={text} class="badge-key">
+                  <b>{symbol}</b> {text}
+                </span>
+              ))}
+            </li>
+            <li>
+              <i class="message-key election" /> election <i class="message-key" /> log messages
+            </li>
+          </>
+        )}
         {example?.intersection !== undefined && (
           <li class="node-key">
             Node <b>{example.node}</b> is the computer of intersection <b>{example.intersection}</b>
