@@ -56,7 +56,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
   )
   .option(
     '--accept-actors',
-    'also show the actors that local programs send with @statelyai/inspect',
+    'also show the actors that local programs send with greenwave/inspect or @statelyai/inspect',
   )
   .option('--json', 'print events as JSON lines')
   .document({

@@ -8,7 +8,7 @@ export const NO_NODE_HINT =
   'No node is running yet. Start one in another terminal:\n  npx greenwave node';
 
 export const formatActorsHint = ({ stream }: InspectorAddresses): string =>
-  `Send your own actors with ${pc.dim(`createWebSocketInspector({ url: '${stream}' })`)}`;
+  `Send your own actors with ${pc.dim(`createInspector({ url: '${stream}' })`)} from greenwave/inspect`;
 
 export const formatInspectorAddresses = (
   { page, stream, statecharts }: InspectorAddresses,

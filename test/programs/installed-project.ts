@@ -48,6 +48,14 @@ export class InstalledProject {
     const options = `cluster: 'installed', data: 'data', discovery: { port: ${discoveryPort(0)} }`;
     this.write('package.json', '{ "type": "module" }');
     this.write('worker.ts', worker.replace("cluster: 'workers'", options));
+    const [inspection = ''] = blocksOf('docs/start/own-machines.md', 'ts');
+    this.write(
+      'inspected.ts',
+      worker
+        .replace("cluster: 'workers'", options)
+        .replace(/^const actor = .*/ms, () => inspection)
+        .replace('createInspector()', 'createInspector({ url: process.argv[3] })'),
+    );
     this.write('simulation.ts', simulation);
     // CommonJS has no top-level await.
     this.write('wrapped.ts', `${simulation.replace('\n\n', '\n(async () => {')}})();`);
@@ -76,7 +84,7 @@ export class InstalledProject {
   /** Compiles the programs strictly, together with the declarations of all packages. */
   compile(...options: string[]): void {
     const strict = ['--strict', '--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
-    const files = ['worker.ts', 'simulation.ts', 'wrapped.ts', 'misuse.ts'];
+    const files = ['worker.ts', 'inspected.ts', 'simulation.ts', 'wrapped.ts', 'misuse.ts'];
     this.run(locateTool('tsc'), '--ignoreConfig', ...strict, ...options, ...files);
   }
 

@@ -1,7 +1,8 @@
 /** Tests the tarball in a project that has the oldest supported XState, also as a bundle. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { InspectorServer } from '../../visualizer/inspector/server.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { ROOT } from '../source-text.ts';
 import { FORMATS, InstalledProject, locateTool, nameBundle } from './installed-project.ts';
@@ -54,6 +55,22 @@ test('the README’s command runs its program without a build', async () => {
   const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
   const [tool, ...args] = /(?<=`npx )\w+ worker[^`]*/.exec(readme)?.[0].split(' ') ?? [];
   await project.expectJob(join(project.folder, `node_modules/.bin/${tool}`), ...args);
+});
+
+test('the manual’s inspected worker sends its actors, and ends by itself', async () => {
+  const names = new Set<unknown>();
+  const server = new InspectorServer({
+    frame: new URL('http://127.0.0.1'),
+    acceptsApplications: true,
+    applicationListener: {
+      onMessage: (_, message) => names.add('name' in message && message.name),
+      onClose: () => {},
+    },
+    onEvent: () => {},
+  });
+  onTestFinished(() => server.close());
+  await project.expectJob(node, 'inspected.js', 'w1', `ws://127.0.0.1:${await server.listen(0)}`);
+  expect(names).toContain('w1');
 });
 
 test('a simulation runs on compiled machines', () => {

@@ -14,7 +14,12 @@ import {
   stopChild,
 } from 'xstate';
 import { prefixActorIds } from '../../visualizer/inspector/application-messages.ts';
-import { ActorLog, computeActors, STEPS_MAX } from '../../visualizer/model/actor-log.ts';
+import {
+  ActorLog,
+  BASELINE_CHARS_MAX,
+  computeActors,
+  STEPS_MAX,
+} from '../../visualizer/model/actor-log.ts';
 import {
   ACTORS_MAX,
   ActorRecorder,
@@ -22,8 +27,8 @@ import {
 } from '../../visualizer/server/actor-recorder.ts';
 import { findChart, nameActor } from '../../visualizer/views/actors/actor-chart.ts';
 import { labelStatus } from '../../visualizer/views/actors/actor-text.ts';
-import { findRestartedActor } from '../../visualizer/views/actors/restarted-actor.ts';
-import { findTakenTransitions } from '../../visualizer/views/actors/taken-transitions.ts';
+import { createSelection, findSuccessor } from '../../visualizer/views/actors/selection.ts';
+import { findFittingTransitions } from '../../visualizer/views/actors/taken-transitions.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { washer } from './sample-machines.ts';
 
@@ -35,8 +40,7 @@ const record = (logic: AnyActorLogic) => {
   const page = new ActorLog();
   const recorder = new ActorRecorder((change) => page.apply(change));
   const send = (message: object) => {
-    const bytes = prefixActorIds(Buffer.from(JSON.stringify(message)), 'app');
-    recorder.record('app', JSON.parse(String(bytes)), 0);
+    recorder.record('app', prefixActorIds(JSON.parse(JSON.stringify(message)), 'app'), 0);
   };
   const actor = createActor(logic, { id: 'root', inspect: createInspector({ send }).inspect });
   actor.subscribe({ error: () => {} });
@@ -110,6 +114,7 @@ const counter = createMachine({
   on: {
     add: { actions: assign({ count: ({ context }) => context['count'] + 1 }) },
     write: { actions: assign({ text: 'x'.repeat(2 * DATA_CHARS_MAX) }) },
+    fill: { actions: assign({ text: 'x'.repeat(DATA_CHARS_MAX - 50) }) },
   },
 });
 
@@ -130,11 +135,12 @@ test('the history is bounded, and a page that opens late has the same one', () =
 
 test('a long context is truncated, and fewer such events are kept', async () => {
   const { actor, page, listStatuses } = record(counter);
-  for (let k = 0; k < 90; k += 1) actor.send({ type: 'write' });
+  for (let k = 0; k < 90; k += 1) actor.send({ type: 'fill' });
+  actor.send({ type: 'write' });
   await listStatuses();
   const { steps } = page.toHistory();
-  expect(steps.length).toBeLessThan(80);
-  expect(steps.at(-1)?.snapshot?.data['context']).toMatch(/x… \(200021 characters\)$/);
+  expect(steps.length).toBeLessThan(82);
+  expect(steps.at(-1)?.snapshot?.data['context']).toMatch(/x… \(200000 characters\)"}$/);
 });
 
 test('ended actors make room for new ones, failed ones last, and running ones never', () => {
@@ -182,7 +188,7 @@ test.each([
   ['paused', 'resume', running('rinsing'), ['resume']],
   ['paused', 'knob.turn', 'idle', []],
 ])('from %j, the event %s leads to %j by %j', (from, eventType, to, triggers) => {
-  const taken = findTakenTransitions(readChart('', washer), { from, to, eventType });
+  const taken = findFittingTransitions(readChart('', washer), { from, to, eventType });
   expect(taken.map(({ trigger }) => trigger)).toEqual(triggers);
 });
 
@@ -213,7 +219,11 @@ test.each([
     const sessionId = `${program}/${name}`;
     const parentId = parent && `${program}/${parent}`;
     recorder.record(program, { type: '@xstate.actor', sessionId, name, parentId }, 0);
-    recorder.record(program, { type: '@xstate.event', sessionId }, 0);
+    recorder.record(
+      program,
+      { type: '@xstate.event', sessionId, event: { type: 'xstate.init' } },
+      0,
+    );
   };
   for (const change of changes) {
     if (change.startsWith('-')) recorder.recordDisconnection(change.slice(1), 0);
@@ -223,6 +233,42 @@ test.each([
       start(change, 'job', 'root');
     }
   }
-  const selection = { id: 'a/job', programs: new Set(programs) };
-  expect(findRestartedActor(recorder.log.toHistory(), selection)).toBe(expected);
+  const actors = computeActors(recorder.log.toHistory());
+  const known = new Map([...actors].filter(([, { program }]) => programs.includes(program)));
+  expect(findSuccessor(actors, createSelection(known, 'a/job'))).toBe(expected);
+});
+
+test.each([
+  ['an eventless transition', { always: { guard: 'isValid', target: 'accepted' } }, 'always'],
+  ['a raised event', { entry: 'check', on: { valid: 'accepted' } }, 'valid'],
+])('a route through %s fits beside the direct one', (_, checking, trigger) => {
+  const submit = [{ guard: 'isTrusted', target: 'accepted' }, 'checking', 'accepted'];
+  const states = { editing: { on: { submit } }, checking, accepted: {} };
+  const chart = readChart('', { config: { initial: 'editing', states } });
+  const change = { from: 'editing', to: 'accepted', eventType: 'submit' };
+  expect(findFittingTransitions(chart, change).map((one) => `${one.trigger} ${one.to}`)).toEqual([
+    'submit accepted',
+    'submit checking',
+    `${trigger} accepted`,
+  ]);
+});
+
+test('an actor that was never started is not running, and one of XState 6 has no state', async () => {
+  const { recorder, listStatuses } = record(createMachine({}));
+  await listStatuses();
+  const announce = (name: string, snapshot: object) =>
+    recorder.record('app', { type: '@xstate.actor', sessionId: name, name, snapshot }, 0);
+  announce('idle', { status: 'active', value: 'a' });
+  announce('six', { status: 'active', value: 'a', timers: {} });
+  expect(await listStatuses()).toEqual(['root running', 'idle not started', 'six unreadable']);
+});
+
+test('the data of all actors is bounded, and keeps its short fields', () => {
+  const recorder = new ActorRecorder(() => {});
+  const context = { rows: Array.from({ length: 900 }, () => 'x'.repeat(100)), outcome: 'won' };
+  for (let k = 0; k < 300; k += 1)
+    recorder.record('app', { type: '@xstate.actor', sessionId: `${k}`, snapshot: { context } }, 0);
+  const texts = [...recorder.log.actors.values()].map(({ state }) => state.data['context'] ?? '');
+  expect(texts.join('').length).toBeLessThan(1.1 * BASELINE_CHARS_MAX);
+  expect(texts.filter((text) => text.includes('"outcome":"won"'))).toHaveLength(300);
 });

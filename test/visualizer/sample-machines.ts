@@ -79,6 +79,59 @@ export const oddNames = createMachine({
   },
 });
 
+export const TANGLE_EVENTS = ['count', 'submit', 'both', 'leave', 'back', 'key.up', 'unknown'];
+
+/** It has eventless transitions, raised events, and regions whose transitions conflict. */
+export const createTangle = (xstate: typeof import('xstate')) =>
+  xstate
+    .setup({
+      types: {} as { context: { count: number } },
+      guards: {
+        isEven: ({ context }) => context.count % 2 === 0,
+        isThird: ({ context }) => context.count % 3 === 0,
+      },
+    })
+    .createMachine({
+      id: 'tangle',
+      context: { count: 0 },
+      on: { count: { actions: xstate.assign({ count: ({ context }) => context.count + 1 }) } },
+      initial: 'away',
+      states: {
+        away: {
+          always: { guard: 'isThird', target: 'work' },
+          on: { back: 'work.memory', both: { target: ['work.form.sent', 'work.lamp.on'] } },
+        },
+        work: {
+          type: 'parallel',
+          states: {
+            form: {
+              initial: 'editing',
+              states: {
+                editing: {
+                  on: {
+                    submit: [{ guard: 'isEven', target: 'sent' }, { target: 'checking' }],
+                    both: 'sent',
+                    leave: '#tangle.away',
+                  },
+                },
+                checking: { always: [{ guard: 'isThird', target: 'sent' }, { target: 'asking' }] },
+                asking: { entry: xstate.raise({ type: 'reply' }), on: { reply: 'sent' } },
+                sent: { on: { 'key.*': 'editing', back: {} } },
+              },
+            },
+            lamp: {
+              initial: 'off',
+              states: {
+                off: { on: { reply: 'on', leave: 'on', 'key.up': 'on' } },
+                on: { on: { both: '#tangle.away', back: 'off' } },
+              },
+            },
+            memory: { type: 'history', history: 'deep' },
+          },
+        },
+      },
+    });
+
 /** A machine with `depth` states, each inside the one before. */
 export const createNestedMachine = (depth: number) => {
   const nest = (level: number): object =>

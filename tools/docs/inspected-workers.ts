@@ -21,16 +21,17 @@ export const startWorkers = (options: Options): Map<string, ChildProcess> => {
   const { folder, inspectorUrl, discoveryPort } = options;
   const worker = readProgram('README.md')
     .replace(/^const actor = .*/ms, () => readProgram('docs/start/own-machines.md'))
-    .replace('ws://127.0.0.1:8080', inspectorUrl)
+    .replace('createInspector()', `createInspector({ url: '${inspectorUrl}' })`)
     .replace("cluster: 'workers'", `$&, discovery: { port: ${discoveryPort} }`);
   writeFileSync(join(folder, 'worker.ts'), worker);
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(resolvePackagePath('./'), join(folder, 'node_modules/greenwave'), 'junction');
-  for (const name of ['xstate', '@statelyai']) {
-    const installed = resolvePackagePath(`node_modules/${name}`);
-    symlinkSync(installed, join(folder, 'node_modules', name), 'junction');
-  }
+  symlinkSync(
+    resolvePackagePath('node_modules/xstate'),
+    join(folder, 'node_modules/xstate'),
+    'junction',
+  );
   const jiti = resolvePackagePath('node_modules/jiti/lib/jiti-cli.mjs');
   return new Map(
     WORKER_IDS.map((id) => [

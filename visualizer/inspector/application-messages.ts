@@ -1,7 +1,7 @@
 /**
- * Adapts the messages of an application that uses `createWebSocketInspector` from
- * `@statelyai/inspect`. XState numbers actors from `x:0` in every process, so each connection's ids
- * get a prefix. The prefix also keeps an application from describing the actors of a node.
+ * Adapts the messages of an application that uses `greenwave/inspect` or `@statelyai/inspect`. Actors
+ * are numbered from `x:0` in every process, so each connection's ids get a prefix. The prefix also
+ * keeps an application from describing the actors of a node.
  */
 
 /** Receives what applications send, with prefixed ids and in the order of arrival. */
@@ -12,15 +12,12 @@ export interface ApplicationListener {
 
 const ID_FIELDS = ['sessionId', 'rootId', 'parentId', 'sourceId'];
 
-/** Prefixes the actor ids in a message. An invalid message is returned for `History` to reject. */
-export const prefixActorIds = (bytes: Buffer, application: string): Buffer => {
-  try {
-    const message = JSON.parse(bytes.toString());
-    for (const field of ID_FIELDS) {
-      if (typeof message[field] === 'string') message[field] = `${application}/${message[field]}`;
-    }
-    return Buffer.from(JSON.stringify(message));
-  } catch {
-    return bytes;
-  }
+export const prefixActorIds = <Message extends object>(
+  message: Message,
+  application: string,
+): Message => {
+  const ids = Object.entries(message).flatMap(([field, id]) =>
+    ID_FIELDS.includes(field) && typeof id === 'string' ? [[field, `${application}/${id}`]] : [],
+  );
+  return { ...message, ...Object.fromEntries(ids) };
 };

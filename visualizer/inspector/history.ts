@@ -4,6 +4,7 @@
  * definition and the last evicted snapshot, which together describe the state before the oldest
  * retained message. These actor records may use at most half of the limit.
  */
+import { checkJsonSize } from './json-size.ts';
 
 /** The memory overhead of a message, in addition to its payload. */
 const OVERHEAD_BYTES = 192;
@@ -71,6 +72,8 @@ const toSnapshotMessage = (message: Message, eventType: string): Buffer => {
 
 /** Parses a message. Returns the reason as a string if the message is invalid. */
 export const parseMessage = (bytes: Buffer): Message | string => {
+  const excess = checkJsonSize(bytes);
+  if (excess !== undefined) return `message ${excess}`;
   let value: unknown;
   try {
     value = JSON.parse(bytes.toString());

@@ -2,8 +2,9 @@
  * The local inspector server. It gets messages from the live feeds of the nodes on this host, and
  * from nodes that connect with `--inspect`, whose full stream replaces their feed. Such a node
  * identifies itself with a header that browsers cannot set, and may send messages only about its own
- * actors. Applications that use `@statelyai/inspect` connect as viewers do. If they are accepted, a
- * viewer becomes one with its first message. The messages of all senders are merged by time.
+ * actors. `greenwave/inspect` connects to a path of its own. Applications that use
+ * `@statelyai/inspect` connect as viewers do. If they are accepted, a viewer becomes one with its
+ * first message. The messages of all senders are merged by time.
  *
  * `createInspectorServer` from `@statelyai/inspect` is not used because it listens on all
  * interfaces, forwards any client's messages to all other clients, and retains only 200 messages,
@@ -21,6 +22,7 @@ import {
   sendRejection,
 } from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
+import { CLIENT_PATH } from '../../xstate-tools/inspector-client/messages.ts';
 import { type ApplicationListener, prefixActorIds } from './application-messages.ts';
 import { History, parseMessage } from './history.ts';
 import { buildInspectorPage } from './page.ts';
@@ -47,6 +49,7 @@ const APPLICATION_PAYLOAD_BYTES_MAX = 64 * 2 ** 20;
  * milliseconds.
  */
 const PING_INTERVAL_MS = 15_000;
+const ACCEPT_HINT = 'to show your own actors, use --accept-actors';
 
 /** A server event that is reported to the operator. */
 export type InspectorEvent =
@@ -84,6 +87,7 @@ export class InspectorServer {
   /** The nodes whose live feeds are open. */
   readonly #feeds = new Set<string>();
   readonly #merger = new TimeMerger({ listSenders: () => [...this.#nodes.keys(), ...this.#feeds] });
+  readonly #applications = new WeakSet<WebSocket>();
   readonly #replaysHistory: boolean;
   readonly #viewers = new Map<WebSocket, Viewer>();
   /** Clients that have not responded to the last ping. */
@@ -168,10 +172,14 @@ export class InspectorServer {
     // A page from another local server may send actors, but must not read those of the nodes.
     const isLocalPage =
       this.#acceptsApplications && node === undefined && isOtherLocalPage(request);
-    const isViewer = node === undefined && !isLocalPage;
+    const isClient = node === undefined && request.url === CLIENT_PATH;
+    const isViewer = node === undefined && !isLocalPage && !isClient;
     const isFull = isViewer ? this.#viewers.size >= VIEWERS_MAX : this.#nodes.size >= NODES_MAX;
     const originRefusal = isLocalPage ? undefined : checkRequestOrigin(request);
-    const refusal = originRefusal ?? (isFull ? 'too many connections' : undefined);
+    const isUnwanted = isClient && !this.#acceptsApplications;
+    const refusal = isUnwanted
+      ? `a program uses greenwave/inspect; ${ACCEPT_HINT}`
+      : (originRefusal ?? (isFull ? 'too many connections' : undefined));
     if (refusal !== undefined) {
       this.#reportRefusal(refusal);
       rejectUpgrade(socket, `refused: ${refusal}`);
@@ -193,21 +201,26 @@ export class InspectorServer {
   }
 
   #refuseUnsupported(socket: WebSocket, firstMessage: RawData): void {
-    const reason = explainUnsupportedClient(String(firstMessage));
+    const reason = explainUnsupportedClient(firstMessage as Buffer);
     if (reason === undefined) return;
     this.#reportRefusal(reason);
     socket.close(1008, reason);
   }
 
   /** Registers a node or an application. Returns the listener for its messages. */
-  #acceptSender(socket: WebSocket, node: string, adapt: (bytes: Buffer) => Buffer): Listener {
+  #acceptSender(
+    socket: WebSocket,
+    node: string,
+    adapt: (bytes: Buffer) => Buffer | string,
+  ): Listener {
     // A restarted node may reconnect before its previous connection is detected as dead.
     this.#nodes.get(node)?.terminate();
     this.#nodes.set(node, socket);
     if (!this.#feeds.has(node)) this.#onEvent({ kind: 'nodeCame', node });
     const store = this.#createStore(node);
     const receive: Listener = (data, isBinary) => {
-      if (this.#nodes.get(node) === socket) store(isBinary ? undefined : adapt(data as Buffer));
+      if (this.#nodes.get(node) === socket)
+        store(isBinary ? 'binary messages are not supported' : adapt(data as Buffer));
     };
     socket.on('message', receive);
     socket.on('close', () => {
@@ -218,15 +231,15 @@ export class InspectorServer {
     return receive;
   }
 
-  /** Returns a function that stores and forwards a text message. Undefined is a binary message. */
-  #createStore(node: string): (bytes: Buffer | undefined) => void {
+  /** Returns a function that stores and forwards a message, or reports why it is invalid. */
+  #createStore(node: string): (bytes: Buffer | string) => void {
     let lastReason = '';
     const refuse = (reason: string) => {
       if (reason !== lastReason) this.#onEvent({ kind: 'refused', reason: `${node}: ${reason}` });
       lastReason = reason;
     };
     return (bytes) => {
-      if (!bytes) return refuse('binary messages are not supported');
+      if (typeof bytes === 'string') return refuse(bytes);
       if (bytes.length > PAYLOAD_BYTES_MAX)
         return refuse(`message is larger than ${PAYLOAD_BYTES_MAX / 2 ** 20} MB`);
       const message = parseMessage(bytes);
@@ -268,12 +281,13 @@ export class InspectorServer {
     const name = `app-${this.#lastApplicationId}`;
     socket.on('close', () => this.#applicationListener?.onClose(name));
     socket.on('error', ({ message }) => this.#reportRefusal(`${name}: ${message}`));
+    this.#applications.add(socket);
     return this.#acceptSender(socket, name, (received) => {
-      const bytes = prefixActorIds(received, name);
-      const message = parseMessage(bytes);
-      if (typeof message !== 'string' && message.sessionId.startsWith(`${name}/`))
-        this.#applicationListener?.onMessage(name, message);
-      return bytes;
+      const parsed = parseMessage(received);
+      if (typeof parsed === 'string') return parsed;
+      const message = prefixActorIds(parsed, name);
+      this.#applicationListener?.onMessage(name, message);
+      return Buffer.from(JSON.stringify(message));
     });
   }
 
@@ -297,7 +311,7 @@ export class InspectorServer {
       }
       reason = this.#acceptsApplications
         ? 'too many connections'
-        : 'viewers must not send messages; to show your own actors, use --accept-actors';
+        : `viewers must not send messages; ${ACCEPT_HINT}`;
       socket.close(1008, reason);
     });
     socket.on('error', ({ message }) => {
@@ -324,8 +338,14 @@ export class InspectorServer {
     return [...this.#nodes.values(), ...this.#viewers.keys()];
   }
 
+  /**
+   * An application cannot respond while it is at a breakpoint, and any viewer may be one that has not
+   * sent yet. They run on this host, so the kernel closes their connections when they end.
+   */
   #pingClients(): void {
     for (const socket of this.#allSockets()) {
+      const mayBeApplication = this.#acceptsApplications && this.#viewers.has(socket);
+      if (mayBeApplication || this.#applications.has(socket)) continue;
       if (this.#awaitingPong.has(socket)) socket.terminate();
       else {
         this.#awaitingPong.add(socket);

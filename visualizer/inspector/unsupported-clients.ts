@@ -5,6 +5,8 @@
  * `@statelyai/sdk` 0.20 answers that with an invalid close code, which ends a Node.js program.
  */
 
+import { checkJsonSize } from './json-size.ts';
+
 const PACKAGES: ReadonlyMap<unknown, string> = new Map([
   ['@statelyai.register', '@statelyai/sdk'],
   ['xstate.inspecting', '@xstate/inspect'],
@@ -12,10 +14,11 @@ const PACKAGES: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 /** Returns why the sender of a message is not supported, if it is one of those clients. */
-export const explainUnsupportedClient = (text: string): string | undefined => {
+export const explainUnsupportedClient = (bytes: Buffer): string | undefined => {
+  if (checkJsonSize(bytes) !== undefined) return undefined;
   try {
-    const name = PACKAGES.get(JSON.parse(text).type);
-    return name && `${name} is not supported; use @statelyai/inspect`;
+    const name = PACKAGES.get(JSON.parse(bytes.toString()).type);
+    return name && `${name} is not supported; use greenwave/inspect`;
   } catch {
     return undefined;
   }

@@ -1,11 +1,14 @@
 /**
- * Turns the messages of `@statelyai/inspect` into the changes of an `ActorLog`. Any local program
- * can send them, so every field is validated and limited in size.
+ * Turns the messages of `greenwave/inspect` and `@statelyai/inspect` into the changes of an `ActorLog`.
+ * Any local program can send them, so every field is validated and limited in size.
  *
  * XState reports an event when it is sent, and the snapshot when it has been processed. The two
- * become one step. If a transition throws, there is no snapshot, and only the parent's error event
- * reports the failure.
+ * become one step. If a transition throws, `@statelyai/inspect` sends no snapshot, and only the
+ * parent's error event reports the failure.
  */
+import { boundValue, truncateText } from '../../xstate-tools/inspector-client/bounded-value.ts';
+import { DATA_FIELDS } from '../../xstate-tools/inspector-client/messages.ts';
+import type { TransitionAddress } from '../../xstate-tools/inspector-client/microstep.ts';
 import {
   type Actor,
   type ActorChange,
@@ -13,22 +16,22 @@ import {
   ActorLog,
   type ActorSnapshot,
   computeActors,
+  hasEnded,
   type Step,
   statusOf,
 } from '../model/actor-log.ts';
-import { type Fields, toFields, toText } from '../views/statecharts/definition-values.ts';
+import { type Fields, toFields, toList, toText } from '../views/statecharts/definition-values.ts';
 
 export const ACTORS_MAX = 1_000;
 export const DEFINITION_CHARS_MAX = 1_000_000;
 const ALL_DEFINITIONS_CHARS_MAX = 16_000_000;
-/** A longer context or event is truncated, and a longer state value is dropped. */
+/** A longer context or event is reduced, and a longer state value is dropped. */
 export const DATA_CHARS_MAX = 100_000;
 const NAME_CHARS_MAX = 500;
 /** The maximum number of an actor's events that wait for their snapshots. */
 const PENDING_MAX = 100;
 /** Eviction computes the states of all actors, so it makes room for several at once. */
 const EVICTION_BATCH = 50;
-const DATA_FIELDS = ['context', 'input', 'output', 'error'];
 
 export class ActorRecorder {
   readonly log = new ActorLog();
@@ -54,7 +57,9 @@ export class ActorRecorder {
     // A program drops its oldest messages while it is not connected, including announcements.
     if (!this.log.actors.has(id)) {
       if (this.log.actors.size >= ACTORS_MAX) return;
-      this.#announce(readActor({}, { id, program, firstSequence: this.log.nextSequence }));
+      this.#announce(
+        readActor({ isStarted: true }, { id, program, firstSequence: this.log.nextSequence }),
+      );
     }
     const delivery = { actorId: id, event: readEvent(message) };
     const step = { sequence: this.log.nextSequence, atMs, program, delivery };
@@ -77,7 +82,11 @@ export class ActorRecorder {
     // The logic of `fromTransition` stays active when it is stopped.
     const isStopped = delivery.event.type === 'xstate.stop' && snapshot.status === 'active';
     const status = isStopped ? 'stopped' : snapshot.status;
-    this.#commit({ kind: 'step', step: { ...sent, snapshot: { ...snapshot, status } } });
+    const transitions = readTransitions(message['transitions']);
+    this.#commit({
+      kind: 'step',
+      step: { ...sent, snapshot: { ...snapshot, status }, ...(transitions && { transitions }) },
+    });
   }
 
   recordDisconnection(program: string, atMs: number): void {
@@ -119,7 +128,7 @@ export class ActorRecorder {
   #evict(keptId: string): boolean {
     const actors = [...computeActors(this.log.toHistory()).values()];
     const keptIds = new Set([keptId, ...actors.map(({ parentId }) => parentId)]);
-    const ended = actors.filter((one) => statusOf(one) !== 'active' && !keptIds.has(one.id));
+    const ended = actors.filter((one) => hasEnded(one) && !keptIds.has(one.id));
     const orderly = ended.filter((one) => statusOf(one) !== 'error');
     const evicted = (orderly.length > 0 ? orderly : ended).slice(0, EVICTION_BATCH);
     if (evicted.length === 0) return false;
@@ -134,13 +143,24 @@ export class ActorRecorder {
 
 const measureDefinition = (actor: Actor | undefined): number => actor?.definition?.length ?? 0;
 
-const truncate = (text: string, charsMax: number): string =>
-  text.length > charsMax ? `${text.slice(0, charsMax)}… (${text.length} characters)` : text;
-
+/** The result is a copy, because a slice of a string keeps the whole string in memory. */
 const readName = (value: unknown): string | undefined =>
-  typeof value === 'string' ? truncate(value, NAME_CHARS_MAX) : undefined;
+  typeof value === 'string' ? structuredClone(truncateText(value, NAME_CHARS_MAX)) : undefined;
 
-const serialise = (value: unknown): string => truncate(JSON.stringify(value), DATA_CHARS_MAX);
+const serialise = (value: unknown): string => {
+  const text = JSON.stringify(value);
+  return text.length <= DATA_CHARS_MAX ? text : JSON.stringify(boundValue(value));
+};
+
+const readTransitions = (received: unknown): TransitionAddress[] | undefined => {
+  if (!Array.isArray(received) || JSON.stringify(received).length > DATA_CHARS_MAX)
+    return undefined;
+  return received.map(toFields).map(({ source, eventType, index }) => ({
+    source: toList(source).map((key) => toText(key) ?? ''),
+    eventType: toText(eventType) ?? '',
+    index: typeof index === 'number' ? index : -1,
+  }));
+};
 
 const readActor = (
   message: Fields,
@@ -149,8 +169,14 @@ const readActor = (
   const [name, parentId] = [message['name'], message['parentId']].map(readName);
   const definition = toText(message['definition']);
   const isTooLong = definition !== undefined && definition.length > DEFINITION_CHARS_MAX;
-  const snapshot = readSnapshot(message['snapshot']);
-  // The announcement is sent one tick late, with the snapshot of that time. For a root actor that
+  const { revision, isStarted, isUnreadable } = message;
+  // `@statelyai/inspect` sends only the announcement of an XState 6 actor, whose snapshot has `timers`.
+  const snapshot: ActorSnapshot =
+    isUnreadable === true || 'timers' in toFields(message['snapshot'])
+      ? { status: 'unreadable', data: {} }
+      : readSnapshot(message['snapshot']);
+  const hasStarted = isStarted === true || snapshot.status !== 'active';
+  // `@statelyai/inspect` announces one tick late, with the snapshot of that time. For a root that
   // has thrown by then, no other message reports the failure.
   const hasFailed = parentId === undefined && snapshot.status === 'error';
   return {
@@ -158,10 +184,11 @@ const readActor = (
     ...(name !== undefined && { name }),
     ...(parentId !== undefined && { parentId }),
     ...(definition !== undefined && !isTooLong && { definition }),
+    ...(typeof revision === 'number' && { revision }),
     ...(isTooLong && {
       refusal: `Its definition has ${definition.length} characters, and the limit is ${DEFINITION_CHARS_MAX}.`,
     }),
-    state: { ...snapshot, hasFailed },
+    state: { ...snapshot, hasFailed, ...(hasStarted && { startSequence: identity.firstSequence }) },
   };
 };
 

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { createWebSocketInspector } from '@statelyai/inspect';
-import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import type WebSocket from 'ws';
 import { createActor, createMachine } from 'xstate';
 import { NODE_HEADER } from '../../../runtime/inspector-client.ts';
@@ -212,7 +212,7 @@ describe('an application that uses @statelyai/inspect', () => {
       const client = await openSocket(url);
       client.send(JSON.stringify({ type }));
       const [, closeReason] = await once(client, 'close');
-      const reason = `${name} is not supported; use @statelyai/inspect`;
+      const reason = `${name} is not supported; use greenwave/inspect`;
       expect(String(closeReason)).toBe(reason);
       expect(notices.filter((one) => 'reason' in one)).toEqual([{ kind: 'refused', reason }]);
     },
@@ -237,6 +237,41 @@ describe('an application that uses @statelyai/inspect', () => {
     );
     expect(lost.sessionId).toBe(sessionId);
   });
+
+  test('stays connected while it answers no ping, also before its first message', async () => {
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] });
+    onTestFinished(() => void vi.useRealTimers());
+    await acceptApplications();
+    const early = await openSocket(url, { autoPong: false });
+    const late = await openSocket(url, { autoPong: false });
+    const node = await openSocket(url, { autoPong: false, headers: { [NODE_HEADER]: 'd%2Fn' } });
+    const viewer = new Receiver(url);
+    early.send(event('a', 0));
+    await viewer.until('@xstate.event');
+    vi.advanceTimersByTime(60_000);
+    await once(node, 'close');
+    early.send(event('a', 1));
+    await viewer.until('@xstate.event', (one) => one.event['k'] === 1);
+    late.send(event('a', 2));
+    await viewer.until('@xstate.event', (one) => one.event['k'] === 2);
+  });
+
+  test.each([
+    ['nested more than', `${'['.repeat(50_000)}${']'.repeat(50_000)}`],
+    ['values', `[${'{},'.repeat(1_100_000)}0]`],
+  ])(
+    'has a message rejected that would exhaust the stack or the heap (%s)',
+    async (reason, json) => {
+      await acceptApplications();
+      const client = await openSocket(url);
+      client.send(
+        `{"type":"@xstate.event","sessionId":"a","event":{"type":"\\"]","data":${json}}}`,
+      );
+      expect(await waitForNotice('refused')).toMatchObject({
+        reason: expect.stringContaining(reason),
+      });
+    },
+  );
 
   test('may be a local web page, which receives nothing and cannot describe the actors of a node', async () => {
     await acceptApplications();

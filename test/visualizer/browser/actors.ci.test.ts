@@ -67,9 +67,9 @@ test('a machine is drawn with its children, and the user can step back through i
   await findRow('pump pumping').waitFor();
   await page.getByRole('button', { name: 'washer xstate.init' }).click();
   await waitForActiveState(page, 'idle');
-  await expectText('Context', '"loads": 0');
+  await expectText('Context', 'loads: 0');
   await page.getByRole('button', { name: 'Live' }).click();
-  await expectText('Context', '"loads": 2');
+  await expectText('Context', 'loads: 2');
 
   await page.reload();
   await findRow('pump failed').waitFor();

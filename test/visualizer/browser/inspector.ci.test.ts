@@ -67,7 +67,7 @@ test('without internet, the page goes on to the Statecharts view, where a node a
   const up = start('up', file, '--no-traffic', '--no-ui');
   await waitForActiveState(page, 'leader');
   await page.getByText('Context', { exact: true }).click();
-  await page.getByText('"leader": "n1"').waitFor();
+  await page.getByText('leader: "n1"').waitFor();
   up.signal('SIGINT');
   await hint.waitFor();
 });

@@ -116,7 +116,7 @@ const expectLiveCharts = async (page: Page) => {
 
   await page.locator('[data-machine=election]').click();
   await page.getByText('Context', { exact: true }).click();
-  await page.getByText(`"leader": "${leader}"`).waitFor();
+  await page.getByText(`leader: "${leader}"`).waitFor();
 };
 
 /** Runs the README's `inspect` with a frame that fails, as the hosted one does without internet. */

@@ -79,7 +79,7 @@ test('the keyboard selects a machine and zooms its statechart, and the context i
   await page.getByText('Context').click();
   await page.getByText('The context is available only in live mode').waitFor();
   await page.keyboard.press('l');
-  await page.getByText('"calls"').waitFor();
+  await page.locator('.value-tree').getByText('calls:').first().waitFor();
   expect(errors).toEqual([]);
 });
 

@@ -94,7 +94,7 @@ const measureLoad = async ({ table }: BenchRun, { page, actor }: Scene): Promise
       const [busyBeforeS, sentMs] = [await readMetric('ThreadTime'), performance.now()];
       await waitUntilPainted(
         page,
-        `JSON.parse(document.querySelector('[aria-label=Context] pre').textContent).count >= ${sentCount}`,
+        `/count: (\\d+)/.exec(document.querySelector('[aria-label=Context]').textContent)[1] >= ${sentCount}`,
       );
       lagsMs.push(performance.now() - sentMs);
       await wait(sentMs + 1000 - performance.now());

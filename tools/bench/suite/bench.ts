@@ -14,6 +14,7 @@ import { benchCommits, benchFailover } from './consensus.ts';
 import { benchGuards } from './guards.ts';
 import { benchIdle } from './idle.ts';
 import { benchInspection } from './inspection.ts';
+import { benchInspectorClients } from './inspector-clients.ts';
 import { benchKeys } from './keys.ts';
 import { benchAdmission, benchSteps } from './microbenchmarks.ts';
 import { benchLamps, benchPreemption } from './response-times.ts';
@@ -33,6 +34,7 @@ const PARTS: Readonly<Record<string, (run: BenchRun) => void | Promise<void>>> =
   simulation: benchSimulation,
   inspect: benchInspection,
   actors: benchActorsView,
+  client: benchInspectorClients,
   preemption: benchPreemption,
   lamps: benchLamps,
   centre: benchCentre,

@@ -2,7 +2,7 @@
 import { signal } from '@preact/signals';
 import { useErrorBoundary, useMemo, useState } from 'preact/hooks';
 import { EmptyState } from '../../elements/empty-state.tsx';
-import type { Actor } from '../../model/actor-log.ts';
+import { type Actor, statusOf } from '../../model/actor-log.ts';
 import { listActiveStates } from '../statecharts/activity.ts';
 import { Canvas } from '../statecharts/canvas.tsx';
 import type { Chart } from '../statecharts/chart.ts';
@@ -12,7 +12,7 @@ import { LayoutLoader } from '../statecharts/layout-loader.tsx';
 import { useCompleteChart } from '../statecharts/use-complete-chart.ts';
 import { checkChartSize, findChart, isCutChart, omitActions } from './actor-chart.ts';
 import { labelStatus } from './actor-text.ts';
-import { findTakenTransitions } from './taken-transitions.ts';
+import { listTakenTransitions } from './taken-transitions.ts';
 
 /** Off at first, because actions make a chart much larger. */
 const showsActions = signal(false);
@@ -29,6 +29,12 @@ export const ActorCanvas = ({ actor, title }: Props) => {
   // A definition or a state value that is nested thousands of times overflows the stack.
   const [error] = useErrorBoundary();
   const chart = error ? String(error) : findChart(actor);
+  if (statusOf(actor) === 'unreadable')
+    return (
+      <EmptyState title={`${title} uses a version of XState that this inspector cannot read`}>
+        The inspector reads XState 5. It shows no state, because that state could be wrong.
+      </EmptyState>
+    );
   if (typeof chart === 'string') return <Refusal title={title} reason={chart} />;
   if (chart) return <MachineCanvas actor={actor} title={title} defined={chart} />;
   return (
@@ -46,7 +52,8 @@ const Refusal = ({ title, reason }: { title: string; reason: string }) => (
 const MachineCanvas = ({ actor, title, defined }: Props & { readonly defined: Chart }) => {
   const [folded, setFolded] = useState<readonly string[]>([]);
   const [selectedPath, selectPath] = useState<string>();
-  const { value, lastChange } = actor.state;
+  const isUnstarted = statusOf(actor) === 'created';
+  const value = isUnstarted ? undefined : actor.state.value;
   const active = listActiveStates(value);
   const { chart } = useCompleteChart(showsActions.value ? defined : omitActions(defined), active);
   const { refusal, isCut } = useMemo(
@@ -62,15 +69,21 @@ const MachineCanvas = ({ actor, title, defined }: Props & { readonly defined: Ch
         <div class="chart-notices">
           {isCut && (
             <p class="chart-notice" role="status">
-              <strong>The definition is cut, so this chart is incomplete.</strong> Raise{' '}
-              <code>serializationDepthLimit</code>, which is 10 by default, in the options of{' '}
-              <code>createWebSocketInspector</code>.
+              <strong>The definition is cut, so this chart is incomplete.</strong>{' '}
+              <code>@statelyai/inspect</code> cuts it at its <code>serializationDepthLimit</code>.
+              Use <code>greenwave/inspect</code>, which sends it whole.
             </p>
           )}
           {actor.definition === undefined && (
             <p class="chart-notice" role="status">
               <strong>No definition has arrived, so only the reported states are shown.</strong>{' '}
-              Start the inspector before the program, or raise <code>maxDeferredEvents</code>.
+              Start the inspector before the program, or use <code>greenwave/inspect</code>.
+            </p>
+          )}
+          {isUnstarted && (
+            <p class="chart-notice" role="status">
+              <strong>This actor has not reported a start.</strong> Either <code>start()</code> was
+              not called, or the program uses XState 6, which this inspector cannot read.
             </p>
           )}
         </div>
@@ -82,7 +95,7 @@ const MachineCanvas = ({ actor, title, defined }: Props & { readonly defined: Ch
               layout={layout}
               fitScaleMin={FIT_SCALE_MIN}
               active={active}
-              taken={lastChange ? findTakenTransitions(chart, { ...lastChange, to: value }) : []}
+              taken={listTakenTransitions(chart, actor.state)}
               hasSpotlight={false}
               coverage={undefined}
               selectedNode=""

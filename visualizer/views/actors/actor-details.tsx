@@ -1,9 +1,14 @@
-/** Shows what the chart of an actor does not: its status, its last event and its context. */
+/** Shows what the chart of an actor does not: its status, its last event, its data and its options. */
+import { useErrorBoundary } from 'preact/hooks';
+import { SKIPPED_EVENT } from '../../../xstate-tools/inspector-client/messages.ts';
+import { ValueTree } from '../../elements/value-tree.tsx';
 import { type Actor, statusOf } from '../../model/actor-log.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
+import type { Chart } from '../statecharts/chart.ts';
 import { formatStateValue } from '../statecharts/implementation-names.ts';
-import { nameActor } from './actor-chart.ts';
-import { indentJson, labelStatus } from './actor-text.ts';
+import { checkChartSize, findChart, nameActor } from './actor-chart.ts';
+import { isIgnored, labelStatus } from './actor-text.ts';
+import { ActiveTransitions, TakenTransitions } from './transition-lists.tsx';
 
 const DATA_HEADINGS = { error: 'Error', output: 'Output', context: 'Context', input: 'Input' };
 
@@ -13,9 +18,13 @@ interface Props {
 }
 
 export const ActorDetails = ({ actor, actors }: Props) => {
+  // The canvas reports a definition that overflows the stack.
+  const [error] = useErrorBoundary();
   const { value, data, lastEvent } = actor.state;
   const status = statusOf(actor);
-  const state = formatStateValue(value);
+  const state = status === 'created' ? '' : formatStateValue(value);
+  const found = error ? undefined : findChart(actor);
+  const chart = typeof found === 'object' ? found : undefined;
   return (
     <>
       <section aria-label="Status">
@@ -26,35 +35,57 @@ export const ActorDetails = ({ actor, actors }: Props) => {
           <strong>{state}</strong>
         </p>
       </section>
-      <section aria-label="Last event">
-        <h2>Last event</h2>
-        {lastEvent ? (
-          <>
-            <p>
-              <strong>{lastEvent.type}</strong>
-              {lastEvent.senderId && ` from ${nameActor(lastEvent.senderId, actors)}`}{' '}
-              <time class="faint">{formatTimestamp(lastEvent.atMs)}</time>
-            </p>
-            {lastEvent.payload && <pre>{indentJson(lastEvent.payload)}</pre>}
-            {!lastEvent.hasSnapshot && <p class="faint">No snapshot has followed this event.</p>}
-          </>
-        ) : (
-          <p class="faint">None yet.</p>
-        )}
-      </section>
+      <LastEvent actor={actor} actors={actors} chart={chart} />
       {Object.entries(DATA_HEADINGS).map(([field, heading]) => {
-        const text = data[field];
-        if (text === undefined) return null;
+        const json = data[field];
+        if (json === undefined || status === 'created') return null;
+        const previousJson = field === 'context' ? lastEvent?.before?.context : undefined;
         return (
           <section key={field} aria-label={heading}>
             <h2>{heading}</h2>
-            <pre>{indentJson(text)}</pre>
-            {field === 'error' && text === '{}' && (
-              <p class="faint">@statelyai/inspect does not send the message of an Error.</p>
+            <ValueTree json={json} previousJson={previousJson} />
+            {field === 'error' && json === '{}' && (
+              <p class="faint">
+                @statelyai/inspect does not send the message of an Error, but greenwave/inspect
+                does.
+              </p>
             )}
           </section>
         );
       })}
+      {chart && status === 'active' && <ActiveTransitions chart={chart} value={value} />}
     </>
+  );
+};
+
+const LastEvent = ({ actor, actors, chart }: Props & { readonly chart: Chart | undefined }) => {
+  const { lastEvent } = actor.state;
+  // Inference takes too long in a chart that is too large to draw.
+  const isListed = chart && (lastEvent?.transitions || checkChartSize(chart) === undefined);
+  return (
+    <section aria-label="Last event">
+      <h2>Last event</h2>
+      {lastEvent ? (
+        <>
+          <p>
+            <strong>{lastEvent.type}</strong>
+            {lastEvent.senderId && ` from ${nameActor(lastEvent.senderId, actors)}`}{' '}
+            <time class="faint">{formatTimestamp(lastEvent.atMs)}</time>
+          </p>
+          {lastEvent.payload && <ValueTree json={lastEvent.payload} />}
+          {!lastEvent.hasSnapshot && <p class="faint">No snapshot has followed this event.</p>}
+          {lastEvent.type === SKIPPED_EVENT && (
+            <p class="warn">The program has skipped events, because the inspector was behind.</p>
+          )}
+          {isIgnored(lastEvent.type, {
+            transitions: lastEvent.transitions,
+            status: statusOf(actor),
+          }) && <p class="warn">This event took no transition.</p>}
+          {isListed && <TakenTransitions chart={chart} state={actor.state} />}
+        </>
+      ) : (
+        <p class="faint">None is known.</p>
+      )}
+    </section>
   );
 };

@@ -1,5 +1,6 @@
-/** Words the status of an actor, and formats the JSON of its context and events. */
-import { type Actor, type ActorStatus, statusOf } from '../../model/actor-log.ts';
+/** Words the status of an actor, and the result of an event. */
+import { SKIPPED_EVENT } from '../../../xstate-tools/inspector-client/messages.ts';
+import { type Actor, type ActorStatus, type Step, statusOf } from '../../model/actor-log.ts';
 
 const STATUS_LABELS: Readonly<Record<ActorStatus, string>> = {
   active: 'running',
@@ -7,15 +8,17 @@ const STATUS_LABELS: Readonly<Record<ActorStatus, string>> = {
   error: 'failed',
   stopped: 'stopped',
   disconnected: 'disconnected',
+  created: 'not started',
+  unreadable: 'unreadable',
 };
 
 export const labelStatus = (actor: Actor): string => STATUS_LABELS[statusOf(actor)];
 
-/** Indents JSON. A truncated text is no longer JSON, and is returned as it is. */
-export const indentJson = (text: string): string => {
-  try {
-    return JSON.stringify(JSON.parse(text), null, 1);
-  } catch {
-    return text;
-  }
-};
+/** A machine handles these without a transition. */
+const LIFECYCLE_EVENTS = ['xstate.init', 'xstate.stop', SKIPPED_EVENT];
+
+/** True if a machine is known to have ignored an event. */
+export const isIgnored = (
+  type: string,
+  { transitions, status }: { transitions: Step['transitions']; status: ActorStatus | undefined },
+): boolean => transitions?.length === 0 && status !== 'error' && !LIFECYCLE_EVENTS.includes(type);

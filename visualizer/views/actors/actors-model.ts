@@ -10,24 +10,30 @@ import {
   type Step,
   statusOf,
 } from '../../model/actor-log.ts';
-import { findRestartedActor, type Selection } from './restarted-actor.ts';
+import { createSelection, findSuccessor, type Selection } from './selection.ts';
 
 const RECONNECT_DELAY_MS = 1_000;
+
+/** A restarted inspector uses the same ids for other actors, so a history names its connection. */
+type History = ActorHistory & { readonly connection: number };
+type Choice = Selection & { readonly connection: number; readonly isByUser: boolean };
+
+const hasStarted = (actor: Actor | undefined): boolean => actor?.state.startSequence !== undefined;
 
 export class ActorsModel {
   readonly acceptsActors = signal(false);
   readonly refusedCount = signal(0);
   /** True to list and step through only the events of the selected actor. */
   readonly isFiltered = signal(false);
-  readonly #latest = signal<ActorHistory>({ actors: [], steps: [] });
+  readonly #latest = signal<History>({ actors: [], steps: [], connection: 0 });
   /** A pause keeps its own history, from which new events evict nothing. */
-  readonly #pause = signal<{ history: ActorHistory; sequence: number } | undefined>(undefined);
-  readonly #selection = signal<Selection | undefined>(undefined);
+  readonly #pause = signal<{ history: History; sequence: number } | undefined>(undefined);
+  readonly #selection = signal<Choice | undefined>(undefined);
   /** Undefined until the user chooses between the actors and the nodes. */
   readonly #isChosen = signal<boolean | undefined>(undefined);
   #socket: WebSocket | undefined;
 
-  readonly isShown = computed(() => this.#isChosen.value ?? this.#latest.value.actors.length > 0);
+  readonly isShown = computed(() => this.#isChosen.value ?? this.#selection.value !== undefined);
   readonly isPaused = computed(() => this.#pause.value !== undefined);
   readonly #history = computed(() => this.#pause.value?.history ?? this.#latest.value);
   /** Includes the actors that are created after the displayed step. */
@@ -37,19 +43,26 @@ export class ActorsModel {
   /** The actors at the displayed step. */
   readonly actors = computed(() => computeActors(this.#history.value, this.#pause.value?.sequence));
 
+  readonly #selectedId = computed(() => {
+    const selection = this.#selection.value;
+    return selection?.connection === this.#history.value.connection ? selection.id : undefined;
+  });
+
   /** The actor that the user has selected, or else a root actor, preferably a running one. */
   readonly selected = computed((): Actor | undefined => {
     const actors = this.actors.value;
+    const chosen = actors.get(this.#selectedId.value ?? '');
+    if (chosen && (this.#selection.value?.isByUser || statusOf(chosen) === 'active')) return chosen;
     const roots = [...actors.values()].filter(({ parentId }) => !actors.has(parentId ?? ''));
-    const running = roots.find((root) => statusOf(root) === 'active');
-    return actors.get(this.#selection.value?.id ?? '') ?? running ?? roots.at(-1);
+    const started = roots.filter((root) => statusOf(root) !== 'created');
+    return roots.find((root) => statusOf(root) === 'active') ?? started.at(-1) ?? roots.at(-1);
   });
 
   /** The steps that are listed, oldest first. */
   readonly steps = computed((): readonly Step[] => {
     const { steps } = this.#history.value;
     if (!this.isFiltered.value) return steps;
-    const id = this.#selection.value?.id;
+    const id = this.#selectedId.value;
     return steps.filter(({ delivery }) => delivery?.actorId === id);
   });
 
@@ -64,6 +77,7 @@ export class ActorsModel {
     const socket = new WebSocket(`ws://${host}${ACTORS_PATH}`);
     this.#socket = socket;
     const log = new ActorLog();
+    const connection = this.#latest.value.connection + 1;
     let frame = 0;
     socket.addEventListener('message', ({ data }) => {
       const { acceptsActors, refusedCount, changes }: ActorBatch = JSON.parse(String(data));
@@ -74,7 +88,7 @@ export class ActorsModel {
         batch(() => {
           this.acceptsActors.value = acceptsActors;
           this.refusedCount.value = refusedCount;
-          this.#latest.value = log.toHistory();
+          this.#latest.value = { ...log.toHistory(), connection };
           this.#followRestart();
         }),
       );
@@ -93,9 +107,11 @@ export class ActorsModel {
     this.#isChosen.value = showsActors;
   }
 
-  select(id: string | undefined): void {
-    const programs = new Set(this.#history.value.actors.map(({ program }) => program));
-    this.#selection.value = id === undefined ? undefined : { id, programs };
+  select(id: string | undefined, { isByUser = true } = {}): void {
+    if (id === undefined) return;
+    const history = this.#history.value;
+    const selection = createSelection(computeActors(history), id);
+    this.#selection.value = { ...selection, connection: history.connection, isByUser };
   }
 
   filter({ isFiltered }: { readonly isFiltered: boolean }): void {
@@ -125,9 +141,16 @@ export class ActorsModel {
   }
 
   #followRestart(): void {
+    if (this.isPaused.value) return;
     const selection = this.#selection.value;
-    const id = selection && findRestartedActor(this.#history.value, selection);
-    if (id !== undefined) this.select(id);
+    const [actors, id] = [this.actors.value, this.#selectedId.value];
+    if (!selection || (!selection.isByUser && id !== undefined && !hasStarted(actors.get(id)))) {
+      this.select(this.selected.value?.id, { isByUser: false });
+      return;
+    }
+    const current =
+      id === undefined ? { ...selection, id, knownIds: new Set<string>() } : selection;
+    this.select(findSuccessor(actors, current), selection);
   }
 
   #pauseAfter(sequence: number): void {
@@ -137,6 +160,7 @@ export class ActorsModel {
 
   /** The default selection depends on the time, and must not change while the user steps. */
   #keepSelection(): void {
-    if (!this.#selection.value) this.select(this.selected.value?.id);
+    if (!this.#selection.value?.isByUser || this.#selectedId.value === undefined)
+      this.select(this.selected.value?.id);
   }
 }

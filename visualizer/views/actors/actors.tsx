@@ -1,6 +1,6 @@
 /**
- * The Actors view of an inspector. It shows the actors that users' programs send with
- * `@statelyai/inspect`: their tree, and the chart and the details of one of them.
+ * The Actors view of an inspector. It shows the actors that users' programs send: their
+ * tree, and the chart and the details of one of them.
  */
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { statusOf } from '../../model/actor-log.ts';
@@ -14,8 +14,9 @@ import './actors.css';
 
 export const ConnectionHint = () => (
   <>
-    To see the actors of your own program, give <code>createActor</code> the <code>inspect</code> of{' '}
-    <code>{`createWebSocketInspector({ url: 'ws://${location.host}' })`}</code>.
+    To see the actors of your own program, give <code>createActor</code> the option{' '}
+    <code>{`inspect: createInspector({ url: 'ws://${location.host}' })`}</code>, from{' '}
+    <code>greenwave/inspect</code>.
   </>
 );
 
@@ -38,8 +39,7 @@ export const ActorsPane = ({ model }: { model: ActorsModel }) => {
       <div class="actor-side">
         {refusedCount > 0 && (
           <p class="chart-notice warn">
-            Too many actors are running, so {refusedCount} were refused. Use the option{' '}
-            <code>filter</code> to send fewer.
+            Too many actors are running, so {refusedCount} were refused. Inspect fewer root actors.
           </p>
         )}
         <ActorTree model={model} />
@@ -49,7 +49,7 @@ export const ActorsPane = ({ model }: { model: ActorsModel }) => {
         <ActorCanvas key={actor.id} actor={actor} title={nameActor(actor.id, actors)} />
       </div>
       <section class="chart-facts" aria-label="Selected actor" ref={makeFocusable}>
-        <ActorDetails actor={actor} actors={actors} />
+        <ActorDetails key={actor.id} actor={actor} actors={actors} />
       </section>
     </div>
   );

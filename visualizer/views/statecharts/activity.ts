@@ -88,7 +88,7 @@ const filterByTrigger = (
 };
 
 /** Returns the path of a target state and of the descendants that are entered with it. */
-const listEnteredStates = ({ root }: Chart, target: string): string[] => {
+export const listEnteredStates = ({ root }: Chart, target: string): string[] => {
   const entered = new Set([target]);
   for (const { path, kind, initial, states } of flattenStates(root)) {
     if (!entered.has(path)) continue;

@@ -46,6 +46,8 @@ export interface ChartTransition {
   readonly trigger: string;
   /** The type of the event that XState itself sends for the trigger. */
   readonly eventType?: string;
+  /** The position among the source's transitions with this trigger, if it is not the first. */
+  readonly alternative?: number;
   /** The trigger in the project's terms, such as `election.poll (PreVote)`. */
   readonly term?: string;
   /** When the transition is taken, in words, if its trigger does not say so. */

@@ -40,6 +40,7 @@ export const Drawing = (props: DrawingProps) => {
   const { layout, selectedNode, occupancy, active, taken, hasSpotlight, coverage } = props;
   const isTaken = ({ content }: PositionedEdge) =>
     content.transitions.some((transition) => taken.includes(transition));
+  const moved = taken.find(({ from, to = from }) => to !== from);
   // Draw the last transition on top of the others.
   const edges = layout.edges.toSorted((a, b) => Number(isTaken(a)) - Number(isTaken(b)));
   // Preact skips an element that it has already rendered. So a transition in a large chart renders
@@ -58,8 +59,12 @@ export const Drawing = (props: DrawingProps) => {
       {layout.nodes.map((node) =>
         reuse(
           `node ${node.id}`,
-          node.content.kind === 'state' && active.has(node.content.state.path),
-          () => <Node key={node.id} node={node} active={active} coverage={coverage} />,
+          node.content.kind === 'state' &&
+            (active.has(node.content.state.path) ||
+              node.content.transitionByLine.some((one) => one && taken.includes(one))),
+          () => (
+            <Node key={node.id} taken={taken} node={node} active={active} coverage={coverage} />
+          ),
         ),
       )}
       {edges.map((edge) =>
@@ -86,7 +91,7 @@ export const Drawing = (props: DrawingProps) => {
           <Label key={edge.id} edge={edge} taken={taken} />
         )),
       )}
-      {!edges.some(isTaken) && taken[0] && <FoldedEdge layout={layout} transition={taken[0]} />}
+      {!edges.some(isTaken) && moved && <FoldedEdge layout={layout} transition={moved} />}
     </g>
   );
 };
@@ -128,9 +133,10 @@ interface NodeProps {
   readonly active: ReadonlySet<string>;
   readonly coverage: ChartCoverage | undefined;
   readonly node: PositionedNode;
+  readonly taken: readonly ChartTransition[];
 }
 
-const Node = ({ node, active, coverage }: NodeProps) => {
+const Node = ({ node, active, taken, coverage }: NodeProps) => {
   const { content, x, y, width, height } = node;
   if (content.kind === 'initial') {
     return <circle class="initial" cx={x + width / 2} cy={y + height / 2} r={width / 2} />;
@@ -145,7 +151,8 @@ const Node = ({ node, active, coverage }: NodeProps) => {
       </g>
     );
   }
-  const { state, lines, isFolded } = content;
+  const { state, lines, transitionByLine, isFolded } = content;
+  const isLineTaken = (index: number) => taken.some((one) => one === transitionByLine[index]);
   const middle = findNameMiddle(node);
   const isActive = active.has(state.path);
   const status = coverage?.states.get(state.path);
@@ -183,7 +190,7 @@ const Node = ({ node, active, coverage }: NodeProps) => {
           {count}
         </text>
       )}
-      <Text lines={lines} x={12} y={hasName(state) ? HEADER_HEIGHT_PX : 4} />
+      <Text lines={lines} x={12} y={hasName(state) ? HEADER_HEIGHT_PX : 4} isTaken={isLineTaken} />
     </g>
   );
 };

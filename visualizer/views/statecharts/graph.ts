@@ -41,6 +41,8 @@ export type NodeContent =
       readonly kind: 'state';
       readonly state: ChartState;
       readonly lines: readonly TextLine[];
+      /** The transition that each line stands for, if any. */
+      readonly transitionByLine: readonly (ChartTransition | undefined)[];
       readonly isFolded?: boolean;
     }
   | { readonly kind: 'initial'; readonly of: string }
@@ -152,8 +154,16 @@ export const buildChartGraph = (chart: Chart, options: GraphOptions): ChartGraph
     const { path, initial, states } = state;
     const id = idOf(path);
     const isFolded = folded.includes(path);
-    const lines = buildStateLines(state, selfTransitions, showsDetails);
-    nodes.set(id, { kind: 'state', state, lines, isFolded });
+    const own = selfTransitions.filter(({ from }) => from === path);
+    const rows = [
+      ...buildStateLines(state, own, showsDetails).map((line) => ({ line, transition: undefined })),
+      ...(showsDetails ? own : []).flatMap((transition) =>
+        wrapBoxText(formatSelfTransition(transition), 'note').map((line) => ({ line, transition })),
+      ),
+    ];
+    const lines = rows.map(({ line }) => line);
+    const transitionByLine = rows.map(({ transition }) => transition);
+    nodes.set(id, { kind: 'state', state, lines, transitionByLine, isFolded });
     const text = estimateTextSize(lines.map(joinSpans));
     const width = Math.max(text.width + 2 * PAD_PX, estimateHeaderWidth(state));
     const height = measureTextHeight(state, lines);
@@ -236,27 +246,27 @@ const groupStateChanges = (chart: Chart, folded: readonly string[]): TransitionG
   return [...groups.values()];
 };
 
-/** Returns the lines of text in a state's box. */
+const wrapBoxText = (text: string, kind: Span['kind']) =>
+  wrapSpans([{ text, kind }], MAX_BOX_CHARS);
+
+/** Returns the lines of text in a state's box, above those of its own transitions. */
 const buildStateLines = (
-  { path, kind, isDeep, isCut, entry, exit, invokes }: ChartState,
-  selfTransitions: readonly ChartTransition[],
+  { kind, isDeep, isCut, entry, exit, invokes }: ChartState,
+  own: readonly ChartTransition[],
   showsDetails: boolean,
 ): TextLine[] => {
-  const lines = (text: string, kind: Span['kind']) => wrapSpans([{ text, kind }], MAX_BOX_CHARS);
   const actionLines = (keyword: string, actions: readonly string[]) =>
     actions.length > 0 && showsDetails
-      ? lines(`${keyword} / ${actions.join(', ')}`, 'actions')
+      ? wrapBoxText(`${keyword} / ${actions.join(', ')}`, 'actions')
       : [];
-  const own = selfTransitions.filter(({ from }) => from === path);
   const names = invokes.map(({ name }) => name);
   return [
-    ...(kind === 'parallel' && showsDetails ? lines('parallel', 'note') : []),
-    ...(kind === 'history' ? lines(isDeep ? 'deep history' : 'shallow history', 'note') : []),
-    ...(isCut || own.some((one) => one.isCut) ? lines('definition cut', 'guard') : []),
+    ...(kind === 'parallel' && showsDetails ? wrapBoxText('parallel', 'note') : []),
+    ...(kind === 'history' ? wrapBoxText(isDeep ? 'deep history' : 'shallow history', 'note') : []),
+    ...(isCut || own.some((one) => one.isCut) ? wrapBoxText('definition cut', 'guard') : []),
     ...actionLines('entry', entry),
     ...actionLines('exit', exit),
-    ...(names.length > 0 ? lines(`invokes ${names.join(', ')}`, 'note') : []),
-    ...(showsDetails ? own : []).flatMap((one) => lines(formatSelfTransition(one), 'note')),
+    ...(names.length > 0 ? wrapBoxText(`invokes ${names.join(', ')}`, 'note') : []),
   ];
 };
 

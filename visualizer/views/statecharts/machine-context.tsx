@@ -1,7 +1,7 @@
 /** Shows the current context of a machine. Journals do not record it, so the source is polled. */
 import { useEffect, useState } from 'preact/hooks';
+import { ValueTree } from '../../elements/value-tree.tsx';
 import type { PlaybackFrame, ViewModel } from '../../view-model/view-model.ts';
-import { formatContext } from './context-text.ts';
 
 interface Props {
   readonly model: ViewModel;
@@ -33,19 +33,25 @@ export const MachineContext = ({ model, playback, node, machine }: Props) => {
 };
 
 const Reading = ({ model: { source }, node, machine }: Omit<Props, 'playback'>) => {
-  const [text, setText] = useState('Reading …');
+  const [notice, setNotice] = useState<string | undefined>('Reading …');
+  const [readings, setReadings] = useState<{ json: string; previousJson?: string | undefined }>();
   useEffect(() => {
     let timer: ReturnType<typeof setTimeout> | undefined;
     let isCurrent = true;
     const poll = async () => {
       const startMs = performance.now();
-      const next = await source.contextOf?.(node, machine).then(
+      const result = await source.contextOf?.(node, machine).then(
         (context) =>
-          context === undefined ? 'The machine is not running.' : formatContext(context),
+          context === undefined ? 'The machine is not running.' : { json: JSON.stringify(context) },
         ({ message }: Error) => `Cannot read the context: ${message}.`,
       );
       if (!isCurrent) return;
-      setText(next ?? '');
+      setNotice(typeof result === 'string' ? result : undefined);
+      // The marks of a change stay until the next change.
+      if (typeof result === 'object')
+        setReadings((last) =>
+          last?.json === result.json ? last : { ...result, previousJson: last?.json },
+        );
       // A node that responds slowly is busy, so it is read less often.
       const intervalMs = POLL_INTERVAL_MS[source.clock ? 'simulated' : 'real'];
       timer = setTimeout(poll, Math.max(intervalMs, 2 * (performance.now() - startMs)));
@@ -56,5 +62,5 @@ const Reading = ({ model: { source }, node, machine }: Omit<Props, 'playback'>) 
       clearTimeout(timer);
     };
   }, [source]);
-  return <pre>{text}</pre>;
+  return notice === undefined && readings ? <ValueTree {...readings} /> : <pre>{notice}</pre>;
 };

@@ -101,7 +101,7 @@ const listFoldedRows = ({ content, x, y, width }: PositionedNode): PositionedNod
   const top = y + measureTextHeight(content.state, content.lines);
   return content.state.states.map((state, index) => ({
     id: state.path,
-    content: { kind: 'state', state, lines: [] },
+    content: { kind: 'state', state, lines: [], transitionByLine: [] },
     x: x + ROW_MARGIN_PX,
     y: top + index * ROW_PX,
     width: width - 2 * ROW_MARGIN_PX,

@@ -28,7 +28,7 @@ interface StateNode {
   readonly children: Map<string, StateNode>;
 }
 
-type Trigger = Pick<ChartTransition, 'kind' | 'trigger' | 'eventType'>;
+type Trigger = Pick<ChartTransition, 'kind' | 'trigger' | 'eventType' | 'alternative'>;
 
 /** Transitions as the config declares them: a target, an object, or a list of those. */
 type Declaration = readonly [trigger: Trigger, transitions: unknown];
@@ -37,12 +37,20 @@ export const readChart = (name: string, { config, implementations }: MachineDefi
   const root = buildNode(config, [toText(toFields(config)['id']) || '(machine)'], undefined);
   const nodes = listNodes(root);
   const nodesById = new Map(nodes.map((node) => [node.id, node]));
-  const routes = nodes.flatMap(listRoutes);
+  const routes: Declaration = [
+    { kind: 'event', trigger: 'xstate.route' },
+    nodes.flatMap(listRoutes),
+  ];
   const transitions = nodes.flatMap((node) =>
-    [...listDeclarations(node), ...(node === root ? routes : [])].flatMap(([trigger, declared]) =>
+    [...listDeclarations(node), ...(node === root ? [routes] : [])].flatMap(([trigger, declared]) =>
       // `EVENT: undefined` is a transition that keeps the event from the state's ancestors.
-      toList(declared ?? {}).flatMap((one) =>
-        readTransition(one, { node, trigger, nodesById, guards: implementations?.guards ?? {} }),
+      toList(declared ?? {}).flatMap((one, alternative) =>
+        readTransition(one, {
+          node,
+          trigger: { ...trigger, ...(alternative > 0 && { alternative }) },
+          nodesById,
+          guards: implementations?.guards ?? {},
+        }),
       ),
     ),
   );
@@ -157,11 +165,8 @@ const listDeclarations = (node: StateNode): Declaration[] => {
 };
 
 /** A state with an id and a `route` is the target of a transition of the root. */
-const listRoutes = ({ id, config }: StateNode): Declaration[] => {
-  if (!config['route'] || !config['id']) return [];
-  const transition = { ...toFields(config['route']), target: `#${id}` };
-  return [[{ kind: 'event', trigger: 'xstate.route' }, transition]];
-};
+const listRoutes = ({ id, config }: StateNode): object[] =>
+  config['route'] && config['id'] ? [{ ...toFields(config['route']), target: `#${id}` }] : [];
 
 interface Scope {
   readonly node: StateNode;

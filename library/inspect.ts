@@ -1,0 +1,31 @@
+/** The entry point `greenwave/inspect` for Node.js and Bun. Its types also serve a browser. */
+import { SendingWebSocket } from '../runtime/http/sending-websocket.ts';
+import {
+  connectInspector,
+  type Inspect,
+  type InspectorOptions,
+} from '../xstate-tools/inspector-client/client.ts';
+
+export type { Inspect, InspectorOptions };
+
+/**
+ * Sends actors to `greenwave inspect --accept-actors`. The inspector may start later, or restart.
+ * All calls with the same `url` share one connection, which needs no closing: it keeps a program
+ * alive for at most 1 s.
+ *
+ * @param options - The address of the inspector, if it is not `ws://127.0.0.1:8080`.
+ * @returns The `inspect` option for `createActor`, `useMachine` or `useActorRef`.
+ * @throws TypeError if `url` is not a `ws://` address.
+ * @example
+ * ```ts
+ * import { createInspector } from 'greenwave/inspect';
+ * import { createActor, createMachine } from 'xstate';
+ *
+ * createActor(createMachine({ id: 'door' }), { inspect: createInspector() }).start();
+ * ```
+ */
+export const createInspector = (options: InspectorOptions = {}): Inspect =>
+  connectInspector(options, {
+    connect: (url, listeners) => new SendingWebSocket(url, listeners),
+    schedule: (callback, delayMs) => void setTimeout(callback, delayMs).unref(),
+  });

@@ -1,0 +1,237 @@
+/** Tests what the Actors view reads from `greenwave/inspect`, with the oldest and the newest XState. */
+import { describe, expect, test } from 'vitest';
+import * as newest from 'xstate';
+import * as oldest from 'xstate-oldest';
+import { createRandom } from '../../tools/fuzz/byte-mutator.ts';
+import { prefixActorIds } from '../../visualizer/inspector/application-messages.ts';
+import { computeActors } from '../../visualizer/model/actor-log.ts';
+import { ActorRecorder } from '../../visualizer/server/actor-recorder.ts';
+import { findChart, nameActor } from '../../visualizer/views/actors/actor-chart.ts';
+import { isIgnored, labelStatus } from '../../visualizer/views/actors/actor-text.ts';
+import { createSelection, findSuccessor } from '../../visualizer/views/actors/selection.ts';
+import {
+  findFittingTransitions,
+  listTakenTransitions,
+} from '../../visualizer/views/actors/taken-transitions.ts';
+import { formatPath } from '../../visualizer/views/statecharts/chart.ts';
+import { ActorReporter } from '../../xstate-tools/inspector-client/actor-reporter.ts';
+import { createBusEvents } from '../../xstate-tools/test-generator/bus-events.ts';
+import { listTransitions, pathOf } from '../../xstate-tools/test-generator/chart-elements.ts';
+import { allMachines } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
+import { MachineRun, nextTimer } from '../../xstate-tools/test-generator/machine-run.ts';
+import { createTangle, TANGLE_EVENTS } from './sample-machines.ts';
+
+const connect = () => {
+  const link = { recorder: new ActorRecorder(() => {}), hasRoom: true };
+  const reporter = new ActorReporter({
+    hasRoom: () => link.hasRoom,
+    send: (text) => link.recorder.record('app', prefixActorIds(JSON.parse(text), 'app'), 0),
+  });
+  const readActors = () => computeActors(link.recorder.log.toHistory());
+  const listStatuses = async () => {
+    await Promise.resolve();
+    for (let k = 0; k < 100 && reporter.catchUp(); k += 1);
+    const actors = readActors();
+    return [...actors.values()].map((one) => `${nameActor(one.id, actors)} ${labelStatus(one)}`);
+  };
+  const inspect = (event: newest.InspectionEvent) => reporter.report(event);
+  return { link, reporter, inspect, readActors, listStatuses };
+};
+
+/** Starts a machine in which every transition has an action that records that it was taken. */
+const startWalk = (xstate: typeof newest, original: newest.AnyStateMachine, input?: unknown) => {
+  const machine = original.provide({});
+  const executed: string[] = [];
+  for (const { definition, from, branch } of listTransitions(machine)) {
+    const names = (definition.target ?? [undefined]).map(
+      (to) => `${from} #${branch} > ${to && pathOf(to)}`,
+    );
+    definition.actions = [() => executed.push(...names), ...definition.actions];
+  }
+  const { inspect, link } = connect();
+  const clock = new xstate.SimulatedClock();
+  const actor = xstate.createActor(machine, { input, inspect, clock });
+  actor.subscribe({ error: () => {} });
+  let checkedCount = 0;
+  /** A machine's children can send it further events, so this reads all new steps. */
+  const check = (): number => {
+    const history = link.recorder.log.toHistory();
+    const steps = history.steps
+      .slice(checkedCount)
+      .filter(({ delivery }) => delivery?.actorId === 'app/x:0');
+    checkedCount = history.steps.length;
+    const shown = steps.flatMap(({ sequence }) => {
+      const [root] = computeActors(history, sequence).values();
+      const chart = root && findChart(root);
+      if (!root || typeof chart !== 'object') throw new Error('no chart');
+      return listTakenTransitions(chart, root.state).map(
+        ({ from, to, alternative = 0 }) =>
+          `${formatPath(from)} #${alternative} > ${to && formatPath(to)}`,
+      );
+    });
+    expect(shown).toEqual(executed.splice(0));
+    return shown.length;
+  };
+  actor.start();
+  check();
+  /** Returns the number of transitions that were taken. */
+  return (event: newest.AnyEventObject): number => {
+    if (actor.getSnapshot().status !== 'active') return 0;
+    actor.send(event);
+    return actor.getSnapshot().status === 'error' ? 0 : check();
+  };
+};
+
+test.each(allMachines.map((one) => [one.name, one] as const))(
+  'on random walks through %s, exactly the transitions that were taken are highlighted',
+  (name, { machine, eventDomain }) => {
+    const run = new MachineRun(machine, { format: 3, bus: true });
+    const listMoves = createBusEvents(name, machine, eventDomain);
+    const random = createRandom(1);
+    let takenCount = 0;
+    for (const input of Object.values(eventDomain.starts).slice(0, 3)) {
+      const send = startWalk(
+        newest,
+        newest.createMachine(machine.config, machine.implementations),
+        input,
+      );
+      let state = run.start(input);
+      for (let k = 0; k < 60 && state.snapshot.status === 'active'; k += 1) {
+        const moves = [...listMoves(state), ...Array(5).fill({ type: 'wait' })];
+        const move = moves[Math.floor(random() * moves.length)];
+        const event = move.type === 'receive' ? move.event : nextTimer(state)?.event;
+        if (!event) continue;
+        state = run.apply(state, move.type === 'receive' ? move : { type: 'wait' });
+        takenCount += send({ ...event, at: state.nowMs });
+      }
+    }
+    expect(takenCount).toBeGreaterThan(0);
+  },
+);
+
+test('the transitions that are inferred for @statelyai/inspect include those that were taken', () => {
+  const { inspect, readActors } = connect();
+  const actor = newest.createActor(createTangle(newest), { inspect }).start();
+  const random = createRandom(4);
+  for (let k = 0; k < 300; k += 1) {
+    const eventType = TANGLE_EVENTS[Math.floor(random() * TANGLE_EVENTS.length)] ?? '';
+    const from = actor.getSnapshot().value;
+    actor.send({ type: eventType });
+    const [root] = readActors().values();
+    const chart = root && findChart(root);
+    if (!root || typeof chart !== 'object') throw new Error('no chart');
+    const change = { from, to: root.state.value, eventType };
+    const fitting = findFittingTransitions(chart, change);
+    const missing = listTakenTransitions(chart, root.state).filter((one) => !fitting.includes(one));
+    expect(missing, JSON.stringify(change)).toEqual([]);
+  }
+});
+
+const fail = () => {
+  throw new Error('broken');
+};
+
+describe.each([
+  ['newest', newest],
+  // The versions differ only in their types.
+  ['oldest', oldest as unknown as typeof newest],
+])('with the %s XState', (_, xstate) => {
+  const { createActor, createMachine, fromCallback, fromPromise } = xstate;
+
+  test('eventless, raised and conflicting transitions are highlighted exactly', () => {
+    const random = createRandom(2);
+    const send = startWalk(xstate, createTangle(xstate));
+    const counts = Array.from({ length: 500 }, () =>
+      send({ type: TANGLE_EVENTS[Math.floor(random() * TANGLE_EVENTS.length)] ?? '' }),
+    );
+    expect([...new Set(counts)]).toEqual(expect.arrayContaining([0, 1, 2, 3]));
+  });
+
+  test.each<[string, newest.AnyStateMachine, boolean]>([
+    ['an entry action', createMachine({ entry: fail }), false],
+    ['the context', createMachine({ context: fail }), false],
+    ['a guard', createMachine({ on: { go: { guard: fail } } }), true],
+    ['an action', createMachine({ on: { go: { actions: fail } } }), true],
+    ['an unhandled child', createMachine({ invoke: { src: fromCallback(fail) } }), false],
+  ])('a root fails with its message if %s throws', async (_, machine, needsEvent) => {
+    const { inspect, listStatuses, readActors } = connect();
+    const actor = createActor(machine, { id: 'root', inspect });
+    actor.subscribe({ error: () => {} });
+    actor.start();
+    if (needsEvent) actor.send({ type: 'go' });
+    expect(await listStatuses()).toContain('root failed');
+    expect([...readActors().values()][0]?.state.data['error']).toMatch(/"message":"[^"]*broken"/);
+  });
+
+  test('an event that a guard refuses is marked, and the start is not', () => {
+    const { inspect, link } = connect();
+    createActor(createMachine({ on: { go: { guard: () => false } } }), { inspect })
+      .start()
+      .send({ type: 'go' });
+    const marks = link.recorder.log
+      .toHistory()
+      .steps.map(({ delivery, transitions, snapshot }) =>
+        isIgnored(delivery?.event.type ?? '', { transitions, status: snapshot?.status }),
+      );
+    expect(marks).toEqual([false, true]);
+  });
+
+  const door = createMachine({
+    id: 'door',
+    initial: 'closed',
+    states: {
+      closed: { invoke: { id: 'lock', src: fromCallback(() => {}) }, on: { open: 'open' } },
+      open: { invoke: { id: 'alarm', src: fromPromise(() => new Promise(() => {})) } },
+    },
+  });
+
+  test('an inspector that was behind gets the current states, and a new one the running actors', async () => {
+    const { inspect, link, reporter, listStatuses, readActors } = connect();
+    createActor(door, { inspect });
+    const actor = createActor(door, { inspect }).start();
+    link.hasRoom = false;
+    actor.send({ type: 'open' });
+    link.hasRoom = true;
+    expect(await listStatuses()).toEqual(['door running', 'lock stopped', 'alarm running']);
+    expect([...readActors().values()][0]?.state.value).toBe('open');
+    link.recorder = new ActorRecorder(() => {});
+    reporter.reset();
+    expect(await listStatuses()).toEqual(['door running', 'alarm running']);
+  });
+
+  const run = {
+    id: 'run',
+    initial: 'a',
+    states: { a: { on: { end: 'b' } }, b: { type: 'final' } },
+  } as const;
+  test.each([
+    ['follows a hot reload that stops the actor', 'stop', {}, true],
+    ['follows a hot reload that leaves it running', 'nothing', { description: 'edited' }, true],
+    ['follows a hot reload after it has finished', 'end', {}, true],
+    ['stays on one of two running instances', 'nothing', undefined, false],
+    ['stays on a result while the same machine runs again', 'end', undefined, false],
+  ])('the selection %s', (_, action, edit, follows) => {
+    const { inspect, readActors } = connect();
+    const machine = createMachine(run);
+    const first = createActor(machine, { inspect }).start();
+    const selection = createSelection(readActors(), 'app/x:0');
+    if (action === 'stop') first.stop();
+    else first.send({ type: action });
+    createActor(edit ? createMachine({ ...run, ...edit }) : machine, { inspect }).start();
+    expect(findSuccessor(readActors(), selection)).toBe(follows ? 'app/x:1' : undefined);
+  });
+});
+
+test('an actor that reports as XState 6 does is unreadable', async () => {
+  const { inspect, listStatuses, readActors } = connect();
+  const actorRef = newest.createActor(newest.createMachine({ id: 'six' }));
+  inspect({
+    type: '@xstate.transition',
+    actorRef,
+    event: { type: 'go' },
+    snapshot: actorRef.getSnapshot(),
+    rootId: '',
+  });
+  expect(await listStatuses()).toEqual(['six unreadable']);
+  expect([...readActors().values()][0]?.state.value).toBeUndefined();
+});

@@ -1,0 +1,98 @@
+/**
+ * Reads a context or an event as a tree, and compares it with an earlier one. The values are JSON,
+ * with the labels and omissions of `bounded-value.ts`. A part that either side omits is not compared.
+ */
+import {
+  countOmittedFields,
+  countOmittedItems,
+  LABEL,
+  OMITTED,
+  TRUNCATION,
+} from '../../xstate-tools/inspector-client/bounded-value.ts';
+
+export interface ValueNode {
+  readonly key: string;
+  /** A primitive as JSON, or the label of a value. Empty for a plain object. */
+  readonly text: string;
+  /** Undefined for a value that cannot be unfolded. */
+  readonly children: readonly ValueNode[] | undefined;
+  readonly omittedCount: number;
+  /** `inside` means that only a descendant differs. */
+  readonly change: 'added' | 'removed' | 'replaced' | 'inside' | undefined;
+  /** The summary of the earlier value, if it was replaced. */
+  readonly previousText?: string;
+}
+
+const SUMMARY_CHARS_MAX = 80;
+
+const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
+  typeof value === 'object' && value !== null;
+
+export const readValue = (value: unknown, key = ''): ValueNode => {
+  const leaf = { key, children: undefined, omittedCount: 0, change: undefined };
+  if (!isObject(value)) return { ...leaf, text: JSON.stringify(value) };
+  if (Array.isArray(value)) {
+    const omittedCount = countOmittedItems(value);
+    const items = omittedCount > 0 ? value.slice(0, -1) : value;
+    const children = items.map((item, index) => readValue(item, String(index)));
+    return { ...leaf, text: `Array(${items.length + omittedCount})`, children, omittedCount };
+  }
+  const label = value[LABEL];
+  const text = typeof label === 'string' ? label : '';
+  const omittedCount = countOmittedFields(value);
+  const children = Object.entries(value)
+    .filter(([name]) => name !== LABEL && name !== OMITTED)
+    .map(([name, child]) => readValue(child, name));
+  const isLeaf = text !== '' && children.length + omittedCount === 0;
+  return isLeaf ? { ...leaf, text } : { ...leaf, text, children, omittedCount };
+};
+
+/** Returns one line for a folded value. */
+export const summarise = ({ text, children, omittedCount }: ValueNode): string => {
+  if (text !== '' || !children) return text;
+  const fields = children
+    .slice(0, 10)
+    .map((child) => `${child.key}: ${child.text.slice(0, SUMMARY_CHARS_MAX) || '{…}'}`);
+  const all = [...fields, ...(omittedCount + children.length > fields.length ? ['…'] : [])].join(
+    ', ',
+  );
+  return `{${all.length > SUMMARY_CHARS_MAX ? `${all.slice(0, SUMMARY_CHARS_MAX)}…` : all}}`;
+};
+
+/** The same string can be truncated at two lengths. */
+const isSameText = (a: string, b: string): boolean => {
+  if (a === b) return true;
+  const [first = '', second = ''] = [a, b]
+    .map((text) => text.slice(0, -1))
+    .sort((x, y) => x.length - y.length);
+  const [suffix] = TRUNCATION.exec(first) ?? [];
+  if (suffix === undefined || !second.startsWith(first.slice(0, -suffix.length))) return false;
+  const wholeLength = TRUNCATION.test(second)
+    ? undefined
+    : second.startsWith('"') && JSON.parse(`${second}"`).length;
+  return second.endsWith(suffix) || suffix.includes(`(${wholeLength} `);
+};
+
+/** Returns the current tree with the changes marked. It includes the entries that were removed. */
+export const markChanges = (current: ValueNode, previous: ValueNode): ValueNode => {
+  const isReplaced =
+    !isSameText(current.text, previous.text) || !current.children !== !previous.children;
+  const own = isReplaced
+    ? ({ change: 'replaced', previousText: summarise(previous) } as const)
+    : {};
+  if (!current.children || !previous.children) return { ...current, ...own };
+  const earlier = new Map(previous.children.map((child) => [child.key, child]));
+  const kept = current.children.map((child): ValueNode => {
+    const before = earlier.get(child.key);
+    earlier.delete(child.key);
+    if (before) return markChanges(child, before);
+    return previous.omittedCount > 0 ? child : { ...child, change: 'added' };
+  });
+  const removed = current.omittedCount > 0 ? [] : [...earlier.values()];
+  const children = [
+    ...kept,
+    ...removed.map((child): ValueNode => ({ ...child, change: 'removed' })),
+  ];
+  const change = children.some((child) => child.change) ? 'inside' : undefined;
+  return { ...current, children, change, ...own };
+};

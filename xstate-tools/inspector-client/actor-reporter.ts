@@ -1,0 +1,264 @@
+/**
+ * Turns XState's inspection events into messages, and remembers the running actors for an inspector
+ * that connects later.
+ *
+ * It never subscribes to an actor, because an observer changes which errors XState rethrows. XState
+ * reports no snapshot after an action or a guard has thrown, so the reporter reads the status in a
+ * microtask, which runs before the timer from which XState rethrows.
+ *
+ * An actor is announced with its first event, and not when it is created. React creates actors that
+ * it never starts.
+ */
+import type {
+  ActorRefLike,
+  AnyActorRef,
+  AnyEventObject,
+  AnyMachineSnapshot,
+  AnyStateMachine,
+  InspectionEvent,
+} from 'xstate';
+import { readDefinition } from './definition.ts';
+import {
+  convertEvent,
+  convertSnapshot,
+  FORMAT_VERSION,
+  type Message,
+  SKIPPED_EVENT,
+} from './messages.ts';
+import { listTakenTransitions, type TransitionAddress } from './microstep.ts';
+
+/** The inspector shows no more. An actor that was forgotten returns with its next event. */
+const REMEMBERED_ACTORS_MAX = 1_000;
+/** The limits of an actor's unprocessed events, and of the transitions of one event. */
+const WAITING_EVENTS_MAX = 100;
+const TRANSITIONS_MAX = 1_000;
+
+export interface Outlet {
+  /** False while messages would be dropped, so that they are not serialised. */
+  hasRoom(): boolean;
+  send(text: string): void;
+}
+
+/** The public fields of XState's class `Actor`. */
+type Actor = AnyActorRef & { readonly logic?: object };
+
+interface Tracked {
+  readonly actor: Actor;
+  /** Not the session id, which two copies of XState in one program would both use. */
+  readonly id: string;
+  readonly parent: Tracked | undefined;
+  readonly machine: AnyStateMachine | undefined;
+  isStarted: boolean;
+  isUnreadable: boolean;
+  /** The number of the connection on which the actor was announced. */
+  announcedOn: number;
+  /** The events that no snapshot has followed yet. */
+  waiting: AnyEventObject[];
+  transitions: TransitionAddress[];
+  history: AnyMachineSnapshot['historyValue'];
+}
+
+const isMachine = (logic: object | undefined): logic is AnyStateMachine =>
+  logic !== undefined && 'root' in logic && 'config' in logic;
+
+const findRoot = (tracked: Tracked): Tracked =>
+  tracked.parent ? findRoot(tracked.parent) : tracked;
+
+const remember = (actors: Set<Tracked>, tracked: Tracked): void => {
+  actors.add(tracked);
+  const [oldest] = actors;
+  if (oldest && actors.size > REMEMBERED_ACTORS_MAX) actors.delete(oldest);
+};
+
+export class ActorReporter {
+  readonly #outlet: Outlet;
+  readonly #tracked = new WeakMap<object, Tracked>();
+  readonly #running = new Set<Tracked>();
+  /** The actors whose current state the inspector lacks. */
+  #outdated = new Set<Tracked>();
+  /** The actors that may have failed since the last microtask. */
+  readonly #unchecked = new Set<Tracked>();
+  #isCheckQueued = false;
+  #connection = 0;
+  #actorCount = 0;
+
+  constructor(outlet: Outlet) {
+    this.#outlet = outlet;
+  }
+
+  /** Never throws, because XState would take that for a failure of the actor. */
+  report(inspection: InspectionEvent): void {
+    try {
+      this.#handle(inspection);
+    } catch (error) {
+      console.warn('greenwave/inspect has skipped an event:', error);
+    }
+  }
+
+  /** Call this for a new connection, whose inspector knows no actor. */
+  reset(): void {
+    this.#connection += 1;
+    this.#outdated = new Set(this.#running);
+  }
+
+  /** Sends the current state of one outdated actor. Returns false if there is none, or no room. */
+  catchUp(): boolean {
+    const [tracked] = this.#outdated;
+    if (!tracked || !this.#outlet.hasRoom()) return false;
+    try {
+      this.#update(tracked);
+    } catch (error) {
+      console.warn('greenwave/inspect has skipped an actor:', error);
+    }
+    return true;
+  }
+
+  #handle(inspection: InspectionEvent): void {
+    const tracked = this.#track(inspection.actorRef);
+    switch (inspection.type) {
+      case '@xstate.event':
+        this.#reportEvent(tracked, inspection.event, inspection.sourceRef);
+        break;
+      case '@xstate.microstep':
+        if (tracked.transitions.length < TRANSITIONS_MAX)
+          tracked.transitions.push(
+            ...listTakenTransitions(inspection._transitions, tracked.history),
+          );
+        tracked.history = (inspection.snapshot as AnyMachineSnapshot).historyValue;
+        break;
+      case '@xstate.snapshot':
+        this.#reportSnapshot(tracked, inspection.event);
+        break;
+      // XState 5 declares this event but never sends it. XState 6 sends it instead of the others.
+      case '@xstate.transition':
+        if (tracked.isStarted || tracked.isUnreadable) break;
+        tracked.isUnreadable = true;
+        remember(this.#running, tracked);
+        this.#send(tracked, undefined);
+        break;
+    }
+  }
+
+  #track(reference: ActorRefLike): Tracked {
+    const known = this.#tracked.get(reference);
+    if (known) return known;
+    const actor = reference as Actor;
+    const parent = actor._parent && this.#track(actor._parent);
+    const tracked: Tracked = {
+      actor,
+      id: `x:${this.#actorCount++}`,
+      parent,
+      machine: isMachine(actor.logic) ? actor.logic : undefined,
+      isStarted: false,
+      isUnreadable: false,
+      announcedOn: -1,
+      waiting: [],
+      transitions: [],
+      history: {},
+    };
+    this.#tracked.set(reference, tracked);
+    return tracked;
+  }
+
+  #reportEvent(tracked: Tracked, event: AnyEventObject, source: ActorRefLike | undefined): void {
+    // `sendTo` also accepts an object that is no actor of an inspected system.
+    if (typeof tracked.actor.getSnapshot !== 'function') return;
+    const sourceId = source && this.#track(source).id;
+    this.#send(tracked, () => ({ type: '@xstate.event', event: convertEvent(event), sourceId }));
+    if (event.type === 'xstate.init') {
+      tracked.isStarted = true;
+      // It is processed before any event that was sent earlier.
+      tracked.waiting.unshift(event);
+      remember(this.#running, tracked);
+    } else if (tracked.waiting.length < WAITING_EVENTS_MAX) tracked.waiting.push(event);
+    this.#unchecked.add(tracked);
+    if (!this.#isCheckQueued) queueMicrotask(() => this.#reportFailures());
+    this.#isCheckQueued = true;
+  }
+
+  #reportSnapshot(tracked: Tracked, event: AnyEventObject): void {
+    // The snapshot in the inspection event is still active if a deferred action has thrown.
+    const snapshot = tracked.actor.getSnapshot();
+    const { transitions, machine } = tracked;
+    this.#send(tracked, () => ({
+      type: '@xstate.snapshot',
+      event: convertEvent(event),
+      snapshot: convertSnapshot(snapshot, { isMachine: machine !== undefined }),
+      transitions: machine && transitions,
+    }));
+    tracked.transitions = [];
+    tracked.history = snapshot.historyValue ?? {};
+    if (snapshot.status !== 'active' || event.type === 'xstate.stop') {
+      this.#running.delete(tracked);
+      tracked.waiting = [];
+    } else if (tracked.waiting[0] === event) tracked.waiting.shift();
+    if (tracked.waiting.length === 0) this.#unchecked.delete(tracked);
+  }
+
+  #reportFailures(): void {
+    for (const { actor, waiting, isStarted } of this.#unchecked) {
+      const [event] = waiting;
+      if (!event || !isStarted || actor.getSnapshot().status !== 'error') continue;
+      const snapshot = actor.getSnapshot();
+      this.report({ type: '@xstate.snapshot', actorRef: actor, event, snapshot, rootId: '' });
+    }
+    this.#unchecked.clear();
+    this.#isCheckQueued = false;
+  }
+
+  /** Without a message, only announces the actor. */
+  #send(tracked: Tracked, createMessage: (() => Message) | undefined): void {
+    if (!this.#outlet.hasRoom()) {
+      remember(this.#outdated, tracked);
+      return;
+    }
+    this.#update(tracked);
+    if (createMessage) this.#write(tracked, createMessage());
+  }
+
+  /** Sends what the inspector lacks of an actor: its announcement, or its current snapshot. */
+  #update(tracked: Tracked): void {
+    const isOutdated = this.#outdated.delete(tracked);
+    if (tracked.announcedOn !== this.#connection) this.#announce(tracked);
+    else if (isOutdated && !tracked.isUnreadable) {
+      const [event, snapshot] = [{ type: SKIPPED_EVENT }, readSnapshot(tracked)];
+      this.#write(tracked, { type: '@xstate.snapshot', event, snapshot, transitions: [] });
+    }
+  }
+
+  #announce(tracked: Tracked): void {
+    const { actor, parent, machine, isStarted, isUnreadable } = tracked;
+    if (parent) this.#update(parent);
+    tracked.announcedOn = this.#connection;
+    const name = machine && actor.id === actor.sessionId ? machine.id : actor.id;
+    const identity = { type: '@xstate.actor', name, parentId: parent?.id } as const;
+    if (isUnreadable) {
+      this.#write(tracked, { ...identity, isUnreadable });
+      return;
+    }
+    const definition = machine
+      ? readDefinition(machine.config)
+      : { definition: JSON.stringify({ id: name }) };
+    this.#write(tracked, {
+      ...identity,
+      ...definition,
+      snapshot: readSnapshot(tracked),
+      isStarted,
+    });
+  }
+
+  #write(tracked: Tracked, message: Message): void {
+    const ids = { sessionId: tracked.id, rootId: findRoot(tracked).id, id: null };
+    const createdAt = String(Date.now());
+    this.#outlet.send(JSON.stringify({ ...message, ...ids, createdAt, _version: FORMAT_VERSION }));
+  }
+}
+
+const readSnapshot = ({ actor, machine }: Tracked): object => {
+  try {
+    return convertSnapshot(actor.getSnapshot(), { isMachine: machine !== undefined });
+  } catch {
+    // An actor has no snapshot while it computes its first one.
+    return { status: 'active' };
+  }
+};

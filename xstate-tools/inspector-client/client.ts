@@ -1,0 +1,127 @@
+/**
+ * The connection of a program to `greenwave inspect`. It works on any platform that can open a
+ * WebSocket.
+ *
+ * Messages are queued during the first attempt to connect, so that a program's first events arrive.
+ * After that, a program without an inspector serialises nothing. Whenever messages were dropped, the
+ * inspector gets the current state of the affected actors instead.
+ */
+import type { InspectionEvent } from 'xstate';
+import { ActorReporter } from './actor-reporter.ts';
+import { CLIENT_PATH } from './messages.ts';
+
+const DEFAULT_URL = 'ws://127.0.0.1:8080';
+const RETRY_DELAY_MS = { first: 250, max: 4_000 };
+/** Above this amount of unsent data, messages are dropped. */
+const BACKLOG_BYTES_MAX = 8 * 2 ** 20;
+/** The current actors are sent in slices of this duration, so that the program stays responsive. */
+const CATCH_UP_SLICE_MS = 10;
+const CATCH_UP_INTERVAL_MS = 20;
+
+export interface InspectorOptions {
+  /** The address that `greenwave inspect` prints. The default is `ws://127.0.0.1:8080`. */
+  readonly url?: string | undefined;
+}
+
+/** A value for the `inspect` option of `createActor`. */
+export type Inspect = (event: InspectionEvent) => void;
+
+/** A WebSocket that only sends. */
+export interface Socket {
+  readonly bufferedAmount: number;
+  send(text: string): void;
+}
+
+export interface Platform {
+  /** Calls `onClose` once, also if the connection fails. */
+  connect(url: URL, listeners: { onOpen(): void; onClose(): void }): Socket;
+  /** Starts a timer that does not keep the program alive. */
+  schedule(callback: () => void, delayMs: number): void;
+}
+
+class Client {
+  readonly #url: URL;
+  readonly #platform: Platform;
+  readonly reporter = new ActorReporter({
+    hasRoom: () => this.#hasRoom(),
+    send: (text) => this.#send(text),
+  });
+  /** Undefined unless it is open. */
+  #socket: Socket | undefined;
+  /** The messages during the first attempt to connect. */
+  #early: { texts: string[]; chars: number } | undefined = { texts: [], chars: 0 };
+  #retryDelayMs = RETRY_DELAY_MS.first;
+  #isCatchingUp = false;
+
+  constructor(url: URL, platform: Platform) {
+    this.#url = url;
+    this.#platform = platform;
+    this.#connect();
+  }
+
+  #connect(): void {
+    const socket = this.#platform.connect(this.#url, {
+      onOpen: () => {
+        this.#socket = socket;
+        this.#retryDelayMs = RETRY_DELAY_MS.first;
+        if (!this.#early) this.reporter.reset();
+        for (const text of this.#early?.texts ?? []) socket.send(text);
+        this.#early = undefined;
+        this.#catchUp();
+      },
+      onClose: () => {
+        this.#socket = undefined;
+        this.#early = undefined;
+        this.#platform.schedule(() => this.#connect(), this.#retryDelayMs);
+        this.#retryDelayMs = Math.min(2 * this.#retryDelayMs, RETRY_DELAY_MS.max);
+      },
+    });
+  }
+
+  #hasRoom(): boolean {
+    const backlog = this.#socket?.bufferedAmount ?? this.#early?.chars;
+    if (backlog !== undefined && backlog < BACKLOG_BYTES_MAX) return true;
+    this.#scheduleCatchUp();
+    return false;
+  }
+
+  #send(text: string): void {
+    this.#socket?.send(text);
+    if (!this.#early) return;
+    this.#early.texts.push(text);
+    this.#early.chars += text.length;
+  }
+
+  #catchUp(): void {
+    const endMs = performance.now() + CATCH_UP_SLICE_MS;
+    while (performance.now() < endMs) if (!this.reporter.catchUp()) return;
+    this.#scheduleCatchUp();
+  }
+
+  #scheduleCatchUp(): void {
+    if (this.#isCatchingUp || !this.#socket) return;
+    this.#isCatchingUp = true;
+    this.#platform.schedule(() => {
+      this.#isCatchingUp = false;
+      this.#catchUp();
+    }, CATCH_UP_INTERVAL_MS);
+  }
+}
+
+/** A hot reload or a component may ask for a client again and again, so each address has one. */
+const clients = new Map<string, Inspect>();
+
+export const connectInspector = (options: InspectorOptions, platform: Platform): Inspect => {
+  const url = parseAddress(options.url ?? DEFAULT_URL);
+  const known = clients.get(url.href);
+  if (known) return known;
+  const { reporter } = new Client(url, platform);
+  const inspect: Inspect = (event) => reporter.report(event);
+  clients.set(url.href, inspect);
+  return inspect;
+};
+
+const parseAddress = (text: string): URL => {
+  if (/^ws:\/\/[^/]/.test(text)) return new URL(CLIENT_PATH, text);
+  throw new TypeError(`the inspector's url is "${text}"; give an address such as ${DEFAULT_URL}`);
+};
