@@ -15,6 +15,9 @@ import {
   isWithin,
 } from '../statecharts/chart.ts';
 
+/** With more candidates, a highlight says nothing, and the search would slow down the page. */
+const CANDIDATES_MAX = 100;
+
 interface Change {
   readonly from: unknown;
   readonly to: unknown;
@@ -144,7 +147,7 @@ export const findFittingTransitions = (chart: Chart, change: Change): ChartTrans
   // A set also visits the elements that are added during the iteration.
   for (const transition of reachable)
     for (const next of listNext(transition)) {
-      reachable.add(next);
+      if (reachable.add(next).size > CANDIDATES_MAX) return [];
       predecessors.set(next, [...(predecessors.get(next) ?? []), transition]);
     }
   const fitting = new Set([...reachable].filter(hasArrived));
