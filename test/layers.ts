@@ -58,8 +58,9 @@ export const SIBLING_IMPORTS: Record<string, readonly string[]> = {
   'gateways/ntcip': ['gateways/event-recorder/'],
 };
 
-/** The parts of `xstate-tools/` that also run in a browser. */
-export const PORTABLE_XSTATE_TOOLS = /^xstate-tools\/(?!test-generator\/command\/)/;
+/** The parts of `xstate-tools/` that run in a browser and in virtual time. */
+export const PORTABLE_XSTATE_TOOLS =
+  /^xstate-tools\/(?!test-generator\/command\/|inspector-client\/)/;
 
 /** The machines of the cluster layer, which must not depend on the traffic application. */
 export const CLUSTER_MACHINES = [

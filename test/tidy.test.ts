@@ -178,6 +178,14 @@ describe('the layers', () => {
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([]);
   });
 
+  test('give a page nothing but the client with `greenwave/inspect`', () => {
+    const isClient = (path: string) =>
+      /^(library\/inspect-browser|xstate-tools\/inspector-client\/)/.test(path);
+    const loaded = imports.filter(({ from, isType }) => isClient(from) && !isType);
+    expect(loaded.length).toBeGreaterThan(5);
+    expect(loaded.map(({ to }) => to).filter((to) => !isClient(to))).toEqual([]);
+  });
+
   test('that run in a browser import only their listed packages and no Node.js modules', () => {
     const forbidden = imports.filter(
       ({ folder, to, isLocal }) => !isLocal && LAYERS[folder]?.packages?.test(to) === false,

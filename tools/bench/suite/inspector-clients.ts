@@ -25,7 +25,12 @@ import { assign, createActor, createMachine } from 'xstate';
 const createElement = () => {
   const nodes = Array.from({ length: 40 }, (_, index) => ({ index }));
   for (const [k, node] of nodes.entries())
-    Object.assign(node, { parent: nodes[Math.floor((k - 1) / 3)], child: nodes[3 * k + 1], sibling: nodes[k + 1], owner: nodes[0] });
+    Object.assign(node, {
+      parent: nodes[Math.floor((k - 1) / 3)],
+      child: nodes[3 * k + 1],
+      sibling: nodes[k + 1],
+      owner: nodes[0],
+    });
   for (const node of nodes) node.alternate = { ...node, alternate: node };
   return Object.assign(document.createElement('button'), { fiber: nodes[20] });
 };
@@ -34,10 +39,16 @@ globalThis.measure = async (client, load, url) => {
   const callbacks = [];
   globalThis.requestIdleCallback = (callback) => callbacks.push(callback);
   const runCallbacks = () => { for (const callback of callbacks.splice(0)) callback(); };
-  const inspect = client === '${CLIENTS[0]}' ? createInspector({ url }) : createWebSocketInspector({ url }).inspect;
-  const rows = Array.from({ length: load === '${LOADS[1]}' ? 50000 : 3 }, (_, id) => ({ id, title: 'x'.repeat(60), tags: ['new', 'sale'] }));
+  const inspect = client === '${CLIENTS[0]}'
+    ? createInspector({ url })
+    : createWebSocketInspector({ url }).inspect;
+  const createRow = (_, id) => ({ id, title: 'x'.repeat(60), tags: ['new', 'sale'] });
+  const rows = Array.from({ length: load === '${LOADS[1]}' ? 50000 : 3 }, createRow);
   const count = assign({ count: ({ context }) => context.count + 1 });
-  const machine = createMachine({ context: () => ({ rows, count: 0 }), on: { next: { actions: count } } });
+  const machine = createMachine({
+    context: () => ({ rows, count: 0 }),
+    on: { next: { actions: count } },
+  });
   const actor = createActor(machine, { inspect }).start();
   const payload = load === '${LOADS[2]}' ? { element: createElement() } : {};
   runCallbacks();

@@ -30,7 +30,10 @@ const COLUMNS: readonly (readonly [string, string])[] = [
   ['Term', 'The latest election term known to the node'],
   ['Commit', 'The highest log index that the node knows to be committed'],
   ['View', 'Number of peers that the node lists as members, out of all other running nodes'],
-  ['Leader’s suspicion', 'How strongly the leader suspects this node, or how many peers suspect it'],
+  [
+    'Leader’s suspicion',
+    'How strongly the leader suspects this node, or how many peers suspect it',
+  ],
   ['Stage', 'The stage that is currently green, the control mode, and why it is not adaptive'],
 ];
 const DETAIL_COLUMNS: typeof COLUMNS = [
