@@ -30,7 +30,7 @@ try {
   await tree.getByRole('button', { name: /app-3/ }).waitFor();
   await page.waitForTimeout(SETTLE_MS);
   workers.get(await working.locator('.actor-name').innerText())?.kill('SIGINT');
-  await tree.getByText('disconnected').first().waitFor();
+  await tree.getByText('stopped').first().waitFor();
   await working.click();
   await page.locator('[data-state=working][data-active=true]').waitFor();
   await page.mouse.move(0, 0);
