@@ -86,9 +86,14 @@ const indexTravelTimes = (network: SumoNetwork): Map<string, number> => {
   );
 };
 
+/** From when until when a vehicle was overdue. */
+interface Wait {
+  readonly fromS: number;
+  readonly toS: number;
+}
+
 interface Tally {
-  /** From when until when each measured vehicle was overdue. */
-  readonly waits: { readonly fromS: number; readonly toS: number; isMeasured: boolean }[];
+  readonly waits: (Wait & { readonly isMeasured: boolean })[];
   unserved: number;
 }
 
@@ -139,16 +144,40 @@ export const computeMovementDelays = (
   });
 };
 
+/**
+ * Returns the number of overdue vehicles at every `QUEUE_PERIOD_S` of the measured period. It sweeps
+ * once over the sorted starts and ends of the waits.
+ */
+export const sampleQueues = (
+  waits: readonly Wait[],
+  { measuredFromS, endS }: Pick<MeasuredRun, 'measuredFromS' | 'endS'>,
+): number[] => {
+  // A vehicle that is faster than the speed limit passes before it is due, and is never overdue.
+  const changes = waits
+    .filter(({ fromS, toS }) => fromS < toS)
+    .flatMap(({ fromS, toS }) => [
+      { atS: fromS, step: 1 },
+      { atS: toS, step: -1 },
+    ])
+    .sort((a, b) => b.atS - a.atS);
+  let queue = 0;
+  return Array.from({ length: (endS - measuredFromS) / QUEUE_PERIOD_S }, (_, k) => {
+    const atS = measuredFromS + k * QUEUE_PERIOD_S;
+    for (let next = changes.at(-1); next && next.atS <= atS; next = changes.at(-1)) {
+      queue += next.step;
+      changes.pop();
+    }
+    return queue;
+  });
+};
+
 const summarise = (
   { node, movement, from, lanes, countedVph }: Movement,
   { waits, unserved }: Tally,
-  { measuredFromS, endS }: MeasuredRun,
+  run: MeasuredRun,
 ): MovementDelay => {
   const delaysS = waits.flatMap(({ fromS, toS, isMeasured }) => (isMeasured ? toS - fromS : []));
-  const queues = Array.from({ length: (endS - measuredFromS) / QUEUE_PERIOD_S }, (_, k) => {
-    const atS = measuredFromS + k * QUEUE_PERIOD_S;
-    return waits.reduce((sum, { fromS, toS }) => sum + Number(fromS <= atS && atS < toS), 0);
-  }).sort((a, b) => b - a);
+  const queues = sampleQueues(waits, run).sort((a, b) => b - a);
   return {
     node,
     movement,
