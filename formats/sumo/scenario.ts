@@ -3,6 +3,7 @@
  * references, because a scenario is untrusted (see `file-scope.ts`).
  */
 
+import { existsSync } from 'node:fs';
 import { FLEET_MARKERS, Fleet } from './fleet.ts';
 import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './io/config.ts';
 import { DEVICE_MARKERS, isDeviceParameter } from './io/device-parameters.ts';
@@ -11,7 +12,11 @@ import { SumoError, UnreadableFileError } from './io/error.ts';
 import type { Environment } from './io/executables.ts';
 import { FileScope } from './io/file-scope.ts';
 import { mayContainAny, streamNetworkText as plainText, readConfigText } from './io/files.ts';
-import { parseStreetRecord, type StreetRecord } from './io/street-record.ts';
+import {
+  MISSING_RECORD_MESSAGE,
+  parseStreetRecord,
+  type StreetRecord,
+} from './io/street-record.ts';
 import { createXmlReader, type XmlHandler } from './io/xml.ts';
 import { rejectStreetMap } from './map-commands.ts';
 import { createNetworkReader, NetworkError, type SumoNetwork } from './network/sumo-network.ts';
@@ -137,7 +142,10 @@ export const readNetworkFile = async (
 };
 
 const readStreet = (file: string): Promise<StreetRecord> =>
-  withFileContext(file, async () => parseStreetRecord(await readConfigText(file)));
+  withFileContext(file, async () => {
+    if (!existsSync(file)) throw new SumoError(MISSING_RECORD_MESSAGE);
+    return parseStreetRecord(await readConfigText(file));
+  });
 
 const readState = (file: string, { scope, fleet }: FileContext): Promise<SavedState> =>
   withFileContext(file, async () => {

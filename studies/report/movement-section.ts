@@ -71,6 +71,6 @@ export const renderMovements = (pair: Pair, unit: LengthUnit): Content => {
     return html`<tbody><tr class="total"><th scope="row" colspan="${headings.length}">${withStreet(node, joinStreets(streets))}</th></tr>${sortTurns(own).map((one) => renderMovement(pair, one, unit))}</tbody>`;
   });
   return html`<h3>Movements</h3>
-<p class="note lead">A movement’s delay is its travel time from the previous signal to the far side of the junction, less that at the speed limit. Its queue is the length per lane that is exceeded 5 % of the time. Both include vehicles that wait to enter the network.</p>
+<p class="note lead">A movement’s delay is its travel time from the previous signal to the far side of the junction, less that at the speed limit. Its queue is the length per lane that is exceeded 5 % of the time. Both include vehicles that wait to enter the network. Where movements share a lane, each queue has only its own vehicles, so the lane’s queue is longer. A row uses only the seeds in which the movement had traffic both before and after, and has no interval if that is one seed.</p>
 <table><thead><tr>${headings.map((text) => html`<th scope="col">${text}</th>`)}</tr></thead>${groups}</table>`;
 };

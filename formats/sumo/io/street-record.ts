@@ -54,6 +54,9 @@ const REMEDY = 'build the scenario again with greenwave scenario';
 
 export const STREET_INSTRUCTION_TARGET = 'greenwave-street';
 
+/** SUMO runs without the record, so users may copy a scenario without it. */
+export const MISSING_RECORD_MESSAGE = `the file does not exist; copy it with the scenario, or delete the line <?${STREET_INSTRUCTION_TARGET} …?> from the .sumocfg file to run without the street’s detectors and counts`;
+
 export const formatStreetInstruction = (file: string): string =>
   `<?${STREET_INSTRUCTION_TARGET} file="${file}"?>`;
 
