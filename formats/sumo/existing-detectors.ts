@@ -23,8 +23,10 @@ const TOLERANCE_M = 0.5;
 
 export interface LaidLane {
   readonly recorded: RecordedLane;
-  /** What was laid for the recorded detectors. An added advance loop is not listed. */
-  readonly laid: readonly RecordedDetector[];
+  /** The nearest layout to the recorded one that a cabinet can use. */
+  readonly fitted: readonly RecordedDetector[];
+  /** True if the lane gets an added advance loop, which replaces any among `fitted`. */
+  readonly getsLoop: boolean;
 }
 
 export const farEndOf = ({ positionM, lengthM }: RecordedDetector): number => positionM + lengthM;
@@ -117,7 +119,7 @@ export const layExistingDetectors = (
     const addedM = offered.find((site) => site.lanes.includes(approach.id))?.distanceM ?? 0;
     const last = fitted.at(-1);
     const getsLoop = last !== undefined && addedM > farEndOf(last);
-    return { approach, recorded, getsLoop, laid: getsLoop ? fitted.slice(0, 1) : fitted };
+    return { approach, recorded, fitted, getsLoop };
   });
   const added = offered.flatMap((site) => {
     const served = lanes.flatMap(({ approach, getsLoop }) =>
@@ -126,8 +128,10 @@ export const layExistingDetectors = (
     const groups = [...new Set(served.flatMap((one) => one.groups))];
     return served.length > 0 ? { ...site, lanes: served.map(({ id }) => id), groups } : [];
   });
-  const own = lanes.flatMap(({ approach, laid }) =>
-    laid.flatMap((detector) => placeDetector(approach, detector)),
+  const own = lanes.flatMap(({ approach, fitted, getsLoop }) =>
+    (getsLoop ? fitted.slice(0, 1) : fitted).flatMap((detector) =>
+      placeDetector(approach, detector),
+    ),
   );
   return { sites: [...own, ...added], lanes };
 };

@@ -67,24 +67,41 @@ export const selectExistingDetectors = ({ scenario, intersections, detection }: 
       'add numDetects, DetectPos1 and DetectSize1 to its [Lanes] and run greenwave scenario again',
     );
   }
-  return { sites: layout.sites, warnings: describeChanges(layout.lanes, street.lengthUnit) };
+  return {
+    ...layout,
+    warnings: describeChanges(layout.lanes, street.lengthUnit, detection.rangeM),
+  };
 };
 
+const roundLength = (lengthM: number, unit: LengthUnit): number =>
+  +convertLength(lengthM, unit).toFixed(unit === 'm' ? 1 : 0);
+
 const formatLayout = (detectors: readonly RecordedDetector[], unit: LengthUnit): string => {
-  const format = (lengthM: number) => +convertLength(lengthM, unit).toFixed(unit === 'm' ? 1 : 0);
+  const format = (lengthM: number) => roundLength(lengthM, unit);
   const ranges = detectors.map((one) => `${format(one.positionM)} to ${format(farEndOf(one))}`);
   return `${ranges.join(' and ')} ${unit}`;
 };
 
-const describeChanges = (lanes: readonly LaidLane[], unit: LengthUnit): Warning[] => {
-  const changes = lanes.flatMap(({ recorded, laid }) => {
+const describeOutcome = ({ fitted, getsLoop }: LaidLane, unit: LengthUnit): string => {
+  if (fitted.length === 0) return 'none of them was laid, and the lane is on recall';
+  return getsLoop
+    ? `the study lays ${formatLayout(fitted.slice(0, 1), unit)} and the added advance loop`
+    : `the study lays ${formatLayout(fitted, unit)}`;
+};
+
+/** An added advance loop is no reason for a warning, because the user has asked for it. */
+const describeChanges = (
+  lanes: readonly LaidLane[],
+  unit: LengthUnit,
+  rangeM: number | undefined,
+): Warning[] => {
+  const range =
+    rangeM === undefined ? '' : ` and the range of ${roundLength(rangeM, unit)} ${unit}`;
+  const changes = lanes.flatMap((lane) => {
+    const { recorded, fitted } = lane;
     const { detectors = [] } = recorded;
-    if (isSameLayout(detectors, laid)) return [];
-    const outcome =
-      laid.length === 0
-        ? 'none of them was laid, and the lane is on recall'
-        : `the study lays ${formatLayout(laid, unit)}`;
-    const change = `detectors from ${formatLayout(detectors, unit)}, but a cabinet takes one zone from the stop line and one advance loop within the lane; ${outcome}`;
+    if (isSameLayout(detectors, fitted)) return [];
+    const change = `detectors from ${formatLayout(detectors, unit)}, but a cabinet takes one zone from the stop line and one advance loop within the lane${range}; ${describeOutcome(lane, unit)}`;
     return { ...recorded, change };
   });
   return [...groupBy(changes, ({ node }) => node)].flatMap(([place, own]) =>

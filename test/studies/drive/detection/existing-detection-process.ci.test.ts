@@ -1,5 +1,7 @@
 /** `--detection existing` on scenarios from Synchro files, with real netconvert and SUMO processes. */
+import { rmSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { readScenario } from '../../../../formats/sumo/scenario.ts';
 import { readTables } from '../../../../formats/synchro/utdf/tables.ts';
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { DetectionSpec } from '../../../../studies/drive/detection/detection-spec.ts';
@@ -70,10 +72,41 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
       loops.flatMap((one) => (one.place === place ? one.lanes : [])).sort();
     expect(lanesAt('stopLine')).toHaveLength(8);
     expect(lanesAt('advance')).toEqual(lanesAt('stopLine'));
-    expect(warnings.join('\n')).toMatch(/NBL has detectors from 40 to 90 ft.*lays 0 to 90 ft/);
+    expect(warnings.join('\n')).toMatch(
+      /NBL has detectors from 40 to 90 ft.*lays 0 to 90 ft and the added advance loop/,
+    );
     expect(warnings.join('\n')).toMatch(/WBL has detectors from 100 to 150 ft.*on recall/);
     expect(codes).toContain('moreThanFile');
   });
+
+  test('an added loop that replaces a nearer one is in the note, and is no warning', async () => {
+    const text = editCorridor(
+      'numDetects,1,1,1,,1,1,,1,2,,1,1',
+      'DetectSize1,1,50,50,,50,50,,20,6,,50,50\nDetectPos2,1,,,,,,,,94\nDetectSize2,1,,,,,,,,6',
+    );
+    const { loops, warnings, outcome } = await study(text, 'existing+advance');
+    expect(loops.map(({ distanceM }) => distanceM)).not.toContain(28.65);
+    expect(warnings.join()).not.toContain('cabinet');
+    expect(outcome.detectionNotes?.[0]?.message).toContain(
+      'an added advance loop on 10 lanes, on 2 of them instead of a nearer one',
+    );
+  });
+
+  test('a range that shortens the zones is named, and leaves no room for an added loop', async () => {
+    const { warnings, codes } = await study(editCorridor(), 'existing+advance,range=10');
+    expect(warnings.join('\n')).toMatch(/the range of 33 ft; the study lays 0 to 33 ft$/m);
+    expect(codes).toEqual(['possibleDefaults']);
+  });
+
+  test('a scenario that was copied without its street record is refused with the remedy', () =>
+    inTemporaryFolder(async (folder) => {
+      const built = await buildScenario(readTables(editCorridor()), { ids: ['1'] });
+      const { scenario, street } = writeScenario(folder, built);
+      rmSync(street);
+      await expect(readScenario(scenario)).rejects.toThrow(
+        /corridor.street.json: .*copy it with the scenario, or delete the line/,
+      );
+    }));
 
   test('a result with `loops` says that it assumes more than the file has', async () => {
     const { outcome } = await study(editCorridor(), 'loops');
