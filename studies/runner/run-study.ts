@@ -4,6 +4,7 @@
  */
 import { basename } from 'node:path';
 import { formatImportWarnings } from '../../formats/import/import-warnings.ts';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { formatSumoWarning } from '../../formats/sumo/warnings.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
@@ -12,6 +13,10 @@ import { runInParallel } from '../comparison/parallel-runs.ts';
 import { roundNumbers } from '../comparison/rounded-figures.ts';
 import type { StudyOptions, StudyResult } from '../comparison/study-run.ts';
 import { findTimedLights } from '../comparison/timed-lights.ts';
+import { parseDetection } from '../drive/detection/detection-spec.ts';
+import { prepareDrive } from '../drive/drive-setup.ts';
+import { isBaselineControl } from '../drive/simulator/baseline-programs.ts';
+import { isExistingLevel } from '../drive/simulator/detection-levels.ts';
 import type { RecordedResult, RecordedRun } from '../report/recorded-run.ts';
 import { runActuatedBaseline } from './actuated-baseline.ts';
 import { planPeriod } from './study-period.ts';
@@ -52,6 +57,14 @@ const nameScenario = (file: string, files: readonly string[]): string => {
   return isUnique ? basename(file, '.sumocfg') : file;
 };
 
+/** Refuses a scenario without the street's detectors before hours are spent on the other runs. */
+const assertKnownDetectors = async (file: string, options: StudyOptions): Promise<void> => {
+  const { control, sensing } = options;
+  if (control !== undefined && isBaselineControl(control)) return;
+  if (sensing === undefined || !isExistingLevel(parseDetection(sensing).level)) return;
+  await asOperatorError(() => prepareDrive(file, { ...options, control }, () => {}));
+};
+
 /** Throws `OperatorError`. */
 export const runStudy = async (study: Study): Promise<StudyRows> => {
   const { files, seeds, jobs } = study;
@@ -63,6 +76,7 @@ export const runStudy = async (study: Study): Promise<StudyRows> => {
     const timedLights = await findTimedLights(file, configurations);
     for (const configuration of configurations) {
       const options = { ...configuration.options, timedLights };
+      await assertKnownDetectors(file, options);
       runs.push(...seeds.map((seed) => ({ file, seed, warmUpS, ...configuration, options })));
     }
   }

@@ -96,6 +96,18 @@ export const formatStudyTables = (
   ].join('\n');
 };
 
+/** A note names its rows, unless it applies to all rows that have notes. */
+const listDetectionNotes = (runs: readonly StudyRow[]): string[] => {
+  const notes = runs.flatMap((run) =>
+    (run.detectionNotes ?? []).map(({ message }) => ({ message, row: formatConfiguration(run) })),
+  );
+  const rowCount = new Set(notes.map(({ row }) => row)).size;
+  return [...groupBy(notes, ({ message }) => message)].map(([message, own]) => {
+    const rows = [...new Set(own.map(({ row }) => row))];
+    return rows.length < rowCount ? `${rows.join(', ')}: ${message}` : message;
+  });
+};
+
 const formatScenario = (
   scenario: string,
   means: readonly StudyMean[],
@@ -120,15 +132,12 @@ const formatScenario = (
   const hints = runs.some(({ keptPrograms = [] }) => keptPrograms.length > 0)
     ? ['drive --lights all also tries the lights that kept their program']
     : [];
-  const detection = runs.flatMap(({ detectionNotes = [] }) =>
-    detectionNotes.map(({ message }) => message),
-  );
   const table = formatTable(head, rows, { align: 'right' });
   return [
     table,
     ...describeUnservedCounts(means.find((mean) => mean.unservedCounts)?.unservedCounts),
     ...refusals,
-    ...new Set(detection),
+    ...listDetectionNotes(runs),
     ...fallbacks,
     ...notes,
     ...hints,

@@ -103,6 +103,21 @@ it('a baseline that cannot run is reported, and throws nothing', async () => {
   expect(comparison).toEqual({ notCompared: expect.stringMatching(/could not be run.*missing/) });
 });
 
+it('a note on detection names its row, unless it applies to all', () => {
+  const defaults = { code: 'possibleDefaults', message: 'Defaults.' } as const;
+  const more = { code: 'moreThanFile', message: 'More.' } as const;
+  const control = 'adaptive';
+  const runs = [
+    ...createRows('a', { control: 'filed' }, [1, 2]),
+    ...createRows('a', { control, sense: 'existing', detectionNotes: [defaults] }, [1, 2]),
+    ...createRows('a', { control, sense: 'loops', detectionNotes: [more, defaults] }, [1, 2]),
+  ];
+  expect(formatStudyTables(computeMeans(runs), runs).split('\n').slice(-2)).toEqual([
+    'Defaults.',
+    'adaptive (loops): More.',
+  ]);
+});
+
 it('the table gives the reason for a fallback, and names only a few of 300 intersections', () => {
   const intersections = Array.from({ length: 300 }, (_, k) => `x${k}`);
   const fallbackReasons = [{ reason: 'lowDetectionRate', intersections }];

@@ -8,6 +8,7 @@ import type { DetectionSpec } from '../../../../studies/drive/detection/detectio
 import { drive } from '../../../../studies/drive/drive-run.ts';
 import { prepareDrive } from '../../../../studies/drive/drive-setup.ts';
 import { inTemporaryFolder } from '../../../../studies/retime-sumo/plain-run.ts';
+import { runStudy } from '../../../../studies/runner/run-study.ts';
 import { buildScenario, writeScenario } from '../../../../studies/scenario/scenario.ts';
 import { isInstalled, warnIfSumoMissing } from '../../../simulation/traffic/small-town.ts';
 import { editCorridor } from '../../scenario/corridor-fixture.ts';
@@ -106,6 +107,25 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
       await expect(readScenario(scenario)).rejects.toThrow(
         /corridor.street.json: .*copy it with the scenario, or delete the line/,
       );
+    }));
+
+  test('a study is refused for unknown detectors before its first run', () =>
+    inTemporaryFolder(async (folder) => {
+      const tables = readTables(editCorridor('DetectSize1,1,#REF!'));
+      const { scenario } = writeScenario(folder, await buildScenario(tables, { ids: ['1'] }));
+      const startedRuns: string[] = [];
+      const running = runStudy({
+        files: [scenario],
+        configurationsOf: () => [
+          { control: 'filed', options: { control: 'filed', endS: 2 } },
+          { control: 'actuated', options: { control: 'actuated', sensing: 'existing', endS: 2 } },
+        ],
+        seeds: [1],
+        jobs: 1,
+        viewOf: (file) => void startedRuns.push(file),
+      });
+      await expect(running).rejects.toThrow(/needs the street’s own detectors/);
+      expect(startedRuns).toEqual([]);
     }));
 
   test('a result with `loops` says that it assumes more than the file has', async () => {
