@@ -120,6 +120,10 @@ class CutOffPort implements Port {
     this.#port?.sendAll(bytes, isDroppable);
   }
 
+  countUnacknowledged(to: Address): number {
+    return this.#port?.countUnacknowledged?.(to) ?? 0;
+  }
+
   sendOne(to: Address, bytes: Uint8Array, isDroppable?: boolean): void {
     if (this.#port) this.#port.sendOne(to, bytes, isDroppable);
     else setImmediate(() => this.isClosed || this.#handlers.lost(to, 'unreachable'));

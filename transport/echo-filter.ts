@@ -38,6 +38,7 @@ export const withoutEchoes = (transport: Transport): Transport => ({
         port.sendAll(bytes, isDroppable);
       },
       sendOne: (to, bytes, isDroppable) => port.sendOne(to, bytes, isDroppable),
+      countUnacknowledged: (to) => port.countUnacknowledged?.(to) ?? 0,
       close: () => port.close(),
     };
   },

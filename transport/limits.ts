@@ -49,6 +49,13 @@ export const HANDSHAKE_TIMEOUT_MS = 3000;
  */
 export const ACK_TIMEOUT_MS = 3000;
 
+/** The bytes that a frame is expected to advance each second, even on a narrow link that is shared. */
+const TRANSFER_BYTES_PER_S_MIN = 4096;
+
+/** Returns the time, in whole seconds, by which a long frame extends its acknowledgement timeout. */
+export const computeTransferMs = (frameBytes: number): number =>
+  1000 * Math.floor(frameBytes / TRANSFER_BYTES_PER_S_MIN);
+
 /**
  * Timeout for the first frame on a new connection. Nodes connect only when they have something to
  * send.

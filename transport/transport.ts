@@ -110,6 +110,13 @@ export interface Port {
    * messages.
    */
   sendOne(to: Address, bytes: Uint8Array, isDroppable?: boolean): void;
+  /**
+   * Returns how many of the latest messages to one node are neither acknowledged nor lost. With this
+   * method, a node does not repeat a message that is still in flight, which a narrow link needs.
+   *
+   * @param to - The peer's address.
+   */
+  countUnacknowledged?(to: Address): number;
   /** Flushes the queued messages, subject to a short timeout, and then closes all sockets. */
   close(): Promise<void>;
 }

@@ -16,7 +16,7 @@ import type { MessageAuthenticator } from '../../protocol/cluster/message-authen
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type Faults, MemoryNetwork } from '../../transport/simulated/memory.ts';
+import { type Bandwidth, type Faults, MemoryNetwork } from '../../transport/simulated/memory.ts';
 import { compiledNodeMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
 import { Invariants } from '../checks/invariants.ts';
 import { createViolationLine } from '../checks/violation-line.ts';
@@ -401,6 +401,18 @@ export class Simulation {
   }
 
   /**
+   * Limits the bandwidth of the access link of a node or an observer, in each direction.
+   *
+   * @param id The node or observer.
+   * @param bandwidth The rate and the buffer of the link. Omit it to remove the limit.
+   */
+  limit(id: string, bandwidth?: Bandwidth): void {
+    const rate = bandwidth ? `${bandwidth.kbitPerS} kbit/s` : 'no limit';
+    this.#recordFault(`link of ${id} has ${rate}`);
+    this.network.limit(id, bandwidth);
+  }
+
+  /**
    * Partitions the network, so that each node can reach only the nodes on its own side. Nodes that
    * are not listed form one additional side.
    *
@@ -425,7 +437,7 @@ export class Simulation {
     this.#applyPartition();
   }
 
-  /** Restores all disconnected links, and removes all link delays and network partitions. */
+  /** Restores all disconnected links, and removes all delays, bandwidth limits and partitions. */
   heal(): void {
     this.#recordFault(faultNotes.heal());
     this.network.heal();

@@ -1,7 +1,7 @@
 /**
  * Generates a fault schedule from a seed. Faults include message loss, duplication, reordering and
  * latency; link cuts and arbitrary partitions; crashes with or without loss of the last writes;
- * lost disks, graceful stops, stalls, host suspensions, slow disks and clock drift.
+ * lost disks, graceful stops, stalls, host suspensions, slow disks, clock drift and narrow links.
  */
 import type { Faults as NetworkConditions } from '../../transport/simulated/memory.ts';
 import { createRandom, type Random } from '../district/random.ts';
@@ -113,6 +113,34 @@ export const generateSchedule = ({ seed, nodes, level, untilMs }: ScheduleOption
     const fault = generateFault(rng, { nodes, severity });
     const forMs = Math.min(Math.round(fault.forMs), untilMs - Math.round(atMs));
     faults.push({ ...fault, atMs: Math.round(atMs), forMs });
+  }
+};
+
+const NARROW_KBIT_PER_S = [64, 128, 256, 512];
+const NARROW_BUFFER_BYTES = [16_000, 64_000];
+/** A narrow link begins once in this many of the other faults, on average. */
+const FAULTS_PER_NARROW_LINK = 10;
+
+/**
+ * Generates periods in which one node has a narrow link. They have a random stream of their own, so
+ * the other faults of a seed do not depend on them.
+ */
+export const generateNarrowLinks = ({ seed, nodes, level, untilMs }: ScheduleOptions): Fault[] => {
+  if (level === 'none') return [];
+  const { meanIntervalMs, forMsMax } = severities[level];
+  const rng = createRandom(seed, 'narrow links');
+  const faults: Fault[] = [];
+  for (let atMs = 0; ; ) {
+    atMs += Math.round(-Math.log(1 - rng.next()) * meanIntervalMs * FAULTS_PER_NARROW_LINK);
+    if (atMs >= untilMs) return faults;
+    faults.push({
+      kind: 'narrow',
+      node: rng.pick(nodes),
+      kbitPerS: rng.pick(NARROW_KBIT_PER_S),
+      bufferBytes: rng.pick(NARROW_BUFFER_BYTES),
+      atMs,
+      forMs: Math.min(Math.round(rng.between(0, forMsMax)), untilMs - atMs),
+    });
   }
 };
 

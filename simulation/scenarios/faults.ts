@@ -3,13 +3,15 @@
  * Every fault has a start time, and most end automatically after a duration.
  */
 
-import type { Faults as NetworkConditions } from '../../transport/simulated/memory.ts';
+import type { Bandwidth, Faults as NetworkConditions } from '../../transport/simulated/memory.ts';
 import type { Simulation } from '../district/simulation.ts';
 import { changeIntersection, type Replacement, replaceBoard, retire } from './maintenance.ts';
 import { canLoseDisk } from './survivable-losses.ts';
 
 /** A fault without its start time and duration. */
-export type FaultAction = BasicFault | MaintenanceFault;
+export type FaultAction = BasicFault | NarrowLink | MaintenanceFault;
+
+type NarrowLink = { readonly kind: 'narrow'; readonly node: string } & Bandwidth;
 
 /** The faults that only runs with the option `maintenance` have. */
 type MaintenanceFault =
@@ -112,6 +114,11 @@ const startFault = (simulation: Simulation, fault: Fault): (() => void) => {
     case 'weather':
       simulation.weather(fault.weather);
       return () => simulation.weather(noNetworkFaults);
+    case 'narrow': {
+      const { node, kbitPerS, bufferBytes } = fault;
+      simulation.limit(node, { kbitPerS, bufferBytes });
+      return () => simulation.limit(node);
+    }
     case 'replace':
       return replaceBoard(simulation, fault);
     case 'change':

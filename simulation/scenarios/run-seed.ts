@@ -20,6 +20,7 @@ import {
   clockErrorsOf,
   type FaultLevel,
   generateInitialPartition,
+  generateNarrowLinks,
   generateSchedule,
 } from './fault-schedule.ts';
 import { type Fault, injectFaults } from './faults.ts';
@@ -185,6 +186,7 @@ export const generateFaults = (options: SimulateOptions): Fault[] => {
     ...first,
     ...generateSchedule({ ...scheduleOptions, level: faults }),
     ...(options.maintenance ? generateMaintenance(scheduleOptions) : []),
+    ...generateNarrowLinks({ ...scheduleOptions, level: faults }),
   ];
   return only ? schedule.filter((_, index) => only.includes(index)) : schedule;
 };

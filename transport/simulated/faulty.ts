@@ -131,6 +131,10 @@ class FaultyPort implements Port {
     this.#port.sendAll(bytes, isDroppable);
   }
 
+  countUnacknowledged(to: Address): number {
+    return this.#port.countUnacknowledged?.(to) ?? 0;
+  }
+
   sendOne(to: Address, bytes: Uint8Array, isDroppable = false): void {
     if (this.#isFaultless && this.#queues.size === 0) {
       this.#port.sendOne(to, bytes, isDroppable);

@@ -4,9 +4,9 @@
  * resets it, and a cut link delays all frames until the link is restored or a timeout expires.
  *
  * Ordering needs no clock: each frame has a timer, and whichever timer fires delivers the frame at
- * the head of the queue.
+ * the head of the queue. Acknowledgements take time only on a narrow link.
  */
-import { DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from '../limits.ts';
+import { computeTransferMs, DROPPABLE_QUEUE_BYTES_MAX, QUEUE_BYTES_MAX } from '../limits.ts';
 import type { Address, Loss } from '../transport.ts';
 import type { Host, MemoryLinks, Receiver } from './memory-links.ts';
 
@@ -46,6 +46,9 @@ export class MemoryConnection {
    */
   #repairs = 0;
   #hasTimeout = false;
+  /** The number of delivered frames whose acknowledgement is still crossing a narrow link. */
+  #acksInFlight = 0;
+  #acksReceived = 0;
 
   constructor(options: MemoryConnectionOptions) {
     this.#options = options;
@@ -58,7 +61,11 @@ export class MemoryConnection {
     if (this.#framesBytes + bytes.length >= QUEUE_BYTES_MAX) return this.#end('overflow');
     this.#frames.push(bytes);
     this.#framesBytes += bytes.length;
-    if (this.#state === 'established') this.#sendFrame();
+    if (this.#state === 'established') this.#sendFrame(bytes);
+  }
+
+  get unacknowledged(): number {
+    return this.#frames.length + this.#acksInFlight;
   }
 
   /**
@@ -103,12 +110,44 @@ export class MemoryConnection {
     this.#receiver = peer?.address.port === to.port ? peer.receiver : undefined;
     if (!this.#receiver) return this.#end('refused');
     this.#state = 'established';
-    for (let count = this.#frames.length; count > 0; count -= 1) this.#sendFrame();
+    for (const frame of this.#frames) this.#sendFrame(frame);
   };
 
-  #sendFrame() {
+  #sendFrame(frame: Uint8Array) {
     const { links, from, peer } = this.#options;
-    links.later(this.#arrive, links.latencyMs() + links.delayMs(from, peer));
+    const propagate = () =>
+      links.later(this.#arrive, links.latencyMs() + links.delayMs(from, peer));
+    if (!peer || !links.isNarrow(from, peer)) return void propagate();
+    links.transmit(from, peer, frame.length, propagate);
+    if (this.#acksInFlight === 0 && frame === this.#frames[0]) this.#startAckTimeout();
+  }
+
+  #acknowledge() {
+    const { links, from, peer } = this.#options;
+    if (!peer || !links.isNarrow(from, peer)) {
+      this.#acksReceived += 1;
+      return;
+    }
+    const receive = () => {
+      this.#acksInFlight -= 1;
+      this.#acksReceived += 1;
+      if (this.unacknowledged > 0) this.#startAckTimeout();
+    };
+    this.#acksInFlight += 1;
+    links.transmit(peer, from, 1, () =>
+      links.later(receive, links.latencyMs() + links.delayMs(peer, from)),
+    );
+  }
+
+  /** Like a real connection, this one fails if a queue delays its next acknowledgement too long. */
+  #startAckTimeout() {
+    const { links } = this.#options;
+    const acksAtStart = this.#acksReceived;
+    const onTimeout = () => {
+      if (acksAtStart === this.#acksReceived) this.#end('unreachable');
+    };
+    const transferMs = computeTransferMs(this.#frames[0]?.length ?? 0);
+    links.later(onTimeout, links.faults.unreachableMs + transferMs);
   }
 
   readonly #arrive = () => {
@@ -138,6 +177,7 @@ export class MemoryConnection {
       this.#dueCount -= 1;
       const frame = this.#frames.shift()!;
       this.#framesBytes -= frame.length;
+      this.#acknowledge();
       this.#receiver?.heard(frame, from.unicastOrigin);
       // The frame was delivered, but the return link is cut, so its acknowledgement is lost.
       if (!this.#canPeerReply()) this.#startTimeout();

@@ -3,6 +3,7 @@
  * randomness is sampled here, from one seeded generator, and only for faults that are enabled.
  */
 import type { Address, Handlers, Origin } from '../transport.ts';
+import { type Bandwidth, Bottleneck, type Transmission } from './bottleneck.ts';
 
 /** The conditions of a simulated network. All values except the ratios are in milliseconds. */
 export interface Faults {
@@ -97,6 +98,8 @@ export class MemoryLinks {
   readonly #rejecting = new Set<number>();
   /** The additional latency of each directed link, in milliseconds. */
   readonly #delays = new Map<number, number>();
+  /** The access links of the hosts whose bandwidth is limited. */
+  readonly #narrow = new Map<Host, { readonly up: Bottleneck; readonly down: Bottleneck }>();
 
   constructor({ random, later, faults }: MemoryOptions) {
     this.#random = random;
@@ -111,6 +114,30 @@ export class MemoryLinks {
   delay(from: Host, to: Host, ms: number) {
     if (ms > 0) this.#delays.set(linkKey(from, to), ms);
     else this.#delays.delete(linkKey(from, to));
+  }
+
+  limit(host: Host, bandwidth: Bandwidth | undefined) {
+    if (!bandwidth) this.#narrow.delete(host);
+    else {
+      const create = () => new Bottleneck(bandwidth, this.later);
+      this.#narrow.set(host, { up: create(), down: create() });
+    }
+  }
+
+  isNarrow(from: Host, to: Host): boolean {
+    return this.#narrow.has(from) || this.#narrow.has(to);
+  }
+
+  /** Passes a frame or its acknowledgement through the access links of both hosts. */
+  transmit(from: Host, to: Host, bytes: number, onPassed: () => void) {
+    const frame = { bytes, isDatagram: false };
+    this.#pass(from, 'up', frame, () => this.#pass(to, 'down', frame, onPassed));
+  }
+
+  #pass(host: Host, direction: 'up' | 'down', transmission: Transmission, onPassed: () => void) {
+    const bottleneck = this.#narrow.get(host)?.[direction];
+    if (bottleneck) bottleneck.enqueue(transmission, onPassed);
+    else onPassed();
   }
 
   restore(from: Host, to: Host) {
@@ -146,6 +173,7 @@ export class MemoryLinks {
     this.#rejecting.clear();
     this.#cuts.clear();
     this.#delays.clear();
+    this.#narrow.clear();
   }
 
   /**
@@ -178,6 +206,11 @@ export class MemoryLinks {
    * only a few timers.
    */
   multicast(bytes: Uint8Array, from: Host, hosts: readonly Host[]) {
+    const datagram = { bytes: bytes.length, isDatagram: true };
+    this.#pass(from, 'up', datagram, () => this.#distribute(bytes, from, hosts));
+  }
+
+  #distribute(bytes: Uint8Array, from: Host, hosts: readonly Host[]) {
     const { lossRatio, duplicationRatio } = this.faults;
     const batches: (Host[] | undefined)[] = [];
     for (const host of hosts) {
@@ -195,7 +228,11 @@ export class MemoryLinks {
     from: Host,
     { batch, afterMs }: { batch: readonly Host[]; afterMs: number },
   ) {
-    const deliverTo = (host: Host) => host.receiver?.heard(bytes, from.multicastOrigin);
+    const receive = (host: Host) => host.receiver?.heard(bytes, from.multicastOrigin);
+    const deliverTo = (host: Host) =>
+      host === from || !this.#narrow.has(host)
+        ? receive(host)
+        : this.#pass(host, 'down', { bytes: bytes.length, isDatagram: true }, () => receive(host));
     const slow = this.#delays.size === 0 ? [] : batch.filter((to) => this.delayMs(from, to) > 0);
     for (const host of slow) this.later(() => deliverTo(host), afterMs + this.delayMs(from, host));
     const rest = slow.length === 0 ? batch : batch.filter((host) => !slow.includes(host));

@@ -46,6 +46,10 @@ export class MemoryPort implements Port {
     connection?.send(bytes, isDroppable);
   }
 
+  countUnacknowledged(to: Address): number {
+    return this.#connections.get(keyOf(to))?.unacknowledged ?? 0;
+  }
+
   /** Closes the port. Messages that are already in flight are still delivered. */
   async close(): Promise<void> {
     this.#markClosed();

@@ -9,6 +9,7 @@
 import { assert } from '../../protocol/assert.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import type { Handlers, Port, Transport } from '../transport.ts';
+import type { Bandwidth } from './bottleneck.ts';
 import {
   type Faults,
   HOSTS_MAX,
@@ -19,6 +20,7 @@ import {
 } from './memory-links.ts';
 import { MemoryPort } from './memory-port.ts';
 
+export type { Bandwidth } from './bottleneck.ts';
 export type { Faults, MemoryOptions } from './memory-links.ts';
 
 export class MemoryNetwork {
@@ -73,6 +75,14 @@ export class MemoryNetwork {
   }
 
   /**
+   * Limits the bandwidth of the access link of host `name`, in each direction. Without `bandwidth`,
+   * removes the limit. Messages that are already queued keep their former rate.
+   */
+  limit(name: string, bandwidth?: Bandwidth): void {
+    this.#links.limit(this.#getOrCreateHost(name), bandwidth);
+  }
+
+  /**
    * Restores a link that was disconnected with the `cut` method. Any additional latency remains.
    */
   mend(from: string, to: string): void {
@@ -116,8 +126,8 @@ export class MemoryNetwork {
   }
 
   /**
-   * Removes all injected network faults: disconnected links, added latency, isolated hosts and
-   * partitions.
+   * Removes all injected network faults: disconnected links, added latency, bandwidth limits,
+   * isolated hosts and partitions.
    */
   heal(): void {
     this.#links.restoreAll();

@@ -12,6 +12,7 @@ import { encodeFrame } from '../frames.ts';
 import {
   ACK_TIMEOUT_MS,
   CONNECT_TIMEOUT_MS,
+  computeTransferMs,
   DROPPABLE_QUEUE_BYTES_MAX,
   HANDSHAKE_TIMEOUT_MS,
   KEEP_ALIVE_MS,
@@ -47,8 +48,8 @@ export class Connection {
   #isPeerValid: PeerCheck | undefined;
   #isFinishing = false;
   readonly #onClose: (reason: Loss, wasAcknowledged: boolean) => void;
-  /** Number of frames that have been sent but not yet acknowledged. */
-  #unacknowledged = 0;
+  /** The lengths of the frames that have been sent but not yet acknowledged, oldest first. */
+  readonly #frameLengths: number[] = [];
   #timeout: NodeJS.Timeout | undefined;
   #wasAcknowledged = false;
   #isCorked = false;
@@ -91,8 +92,11 @@ export class Connection {
     if (socket.writableLength + bytes.length >= QUEUE_BYTES_MAX) return this.#fail('overflow');
     this.#cork();
     socket.write(encodeFrame(bytes));
-    if (this.#unacknowledged === 0 && this.#isPeerValid) this.#restartTimeout(ACK_TIMEOUT_MS);
-    this.#unacknowledged += 1;
+    if (this.#frameLengths.push(bytes.length) === 1 && this.#isPeerValid) this.#awaitAck();
+  }
+
+  get unacknowledged(): number {
+    return this.#frameLengths.length;
   }
 
   /**
@@ -130,7 +134,7 @@ export class Connection {
     // Node.js 20 crashes if the TCP socket is reset from within the handshake's callback.
     if (!isPeerValid) return void setImmediate(() => this.#fail('unreachable'));
     this.#isPeerValid = isPeerValid;
-    this.#restartTimeout(ACK_TIMEOUT_MS);
+    this.#awaitAck();
     this.#socket.uncork();
     if (this.#isFinishing) this.#socket.end();
   }
@@ -152,9 +156,13 @@ export class Connection {
   #handleAcks(count: number) {
     if (!this.#isPeerValid) return;
     this.#wasAcknowledged = true;
-    this.#unacknowledged = Math.max(0, this.#unacknowledged - count);
-    if (this.#unacknowledged > 0) this.#restartTimeout(ACK_TIMEOUT_MS);
+    this.#frameLengths.splice(0, count);
+    if (this.unacknowledged > 0) this.#awaitAck();
     else clearTimeout(this.#timeout);
+  }
+
+  #awaitAck() {
+    this.#restartTimeout(ACK_TIMEOUT_MS + computeTransferMs(this.#frameLengths[0] ?? 0));
   }
 
   /**
@@ -166,7 +174,7 @@ export class Connection {
     clearTimeout(this.#timeout);
     const timer = setTimeout(() => {
       setImmediate(() => {
-        if (this.#timeout === timer && this.#unacknowledged > 0) this.#fail('unreachable');
+        if (this.#timeout === timer && this.unacknowledged > 0) this.#fail('unreachable');
       });
     }, ms);
     this.#timeout = timer;

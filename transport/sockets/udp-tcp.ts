@@ -150,6 +150,10 @@ class UdpTcpPort implements Port {
     connection?.send(bytes, isDroppable);
   }
 
+  countUnacknowledged({ host, port }: Address): number {
+    return this.#connections.get(`${host}:${port}`)?.unacknowledged ?? 0;
+  }
+
   async close(): Promise<void> {
     if (!this.#handlers.isOpen) return;
     this.#handlers.isOpen = false;
