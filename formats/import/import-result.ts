@@ -19,6 +19,8 @@ export interface ImportWarning {
   readonly location: string;
   /** A human-readable description. The wording may change between releases. */
   readonly message: string;
+  /** Identifies the kind of some warnings, such as `implausible-volume`, whatever their wording. */
+  readonly code?: string;
 }
 
 /** The result of importing a file: a district and the warnings about it. */
@@ -39,9 +41,10 @@ export const defaultDistrictName = (file: string): string => toDistrictName(base
 export const isCity = ({ intersections }: DistrictFile): boolean =>
   intersections.length > INTERSECTIONS_MAX;
 
-export const toImportWarning = ({ place, message }: Warning): ImportWarning => ({
+export const toImportWarning = ({ place, message, code }: Warning): ImportWarning => ({
   location: place,
   message,
+  ...(code !== undefined && { code }),
 });
 
 /** Validates the district imported from `file`. Throws an `OperatorError` that lists the problems. */

@@ -11,6 +11,7 @@ import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 export interface Warning {
   readonly place: string;
   readonly message: string;
+  readonly code?: string;
 }
 
 export interface ImportedDistrict {

@@ -135,8 +135,8 @@ export const retimeUtdf = (
         ...assessQueues(one, traffic),
       }));
     const performance = { before: assess(before), after: assess(after) };
-    for (const message of missingCounts ? [] : checkVolumes(signal, performance.before))
-      warn({ place: controller.id, message });
+    for (const warning of missingCounts ? [] : checkVolumes(signal, performance.before))
+      warn({ place: controller.id, ...warning });
     const timing = { before: controller, after: retimed.get(controller.id) ?? controller };
     const running = {
       before: study.existing.running,

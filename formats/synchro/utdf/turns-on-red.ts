@@ -29,6 +29,7 @@ export const restrictTurnsOnRed = (
     if (!column.isFree) {
       warn({
         place: column.node,
+        code: 'no-turn-on-red',
         message: `${name} ${verb} ${others.join(', ')}${TURN_ON_RED_REMARK}`,
       });
     }

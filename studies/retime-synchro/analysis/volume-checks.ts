@@ -38,34 +38,51 @@ export const findUncountedGroups = ({ groups, feeder }: Approach): readonly Lane
   );
 };
 
+interface VolumeWarning {
+  readonly code: 'implausible-volume' | 'no-volume';
+  readonly message: string;
+}
+
+const implausible = (text: string): VolumeWarning => ({
+  code: 'implausible-volume',
+  message: `${IMPLAUSIBLE_VOLUME}${text}`,
+});
+
 /** `existing` is the signal's performance under the timing with which it was counted. */
-export const checkVolumes = (signal: Signal, existing: readonly GroupPerformance[]): string[] => [
+export const checkVolumes = (
+  signal: Signal,
+  existing: readonly GroupPerformance[],
+): VolumeWarning[] => [
   ...signal.approaches.flatMap((approach) =>
     approach.groups.flatMap((group) => {
       const degree = existing.find((one) => one.group === group)?.volumeToCapacity ?? 0;
-      const subject = `${IMPLAUSIBLE_VOLUME}${nameLanes(approach, group)} has a flow of ${group.flowVph} veh/h`;
+      const subject = `${nameLanes(approach, group)} has a flow of ${group.flowVph} veh/h`;
       if (isImpossible(group))
-        return `${subject}, but its lanes carry ${Math.round(group.saturationVph)} in an hour of green`;
+        return implausible(
+          `${subject}, but its lanes carry ${Math.round(group.saturationVph)} in an hour of green`,
+        );
       return degree > PLAUSIBLE_DEGREE_MAX
-        ? `${subject}, ${degree.toFixed(1)} times what the existing timing serves`
+        ? implausible(`${subject}, ${degree.toFixed(1)} times what the existing timing serves`)
         : [];
     }),
   ),
   ...signal.approaches.flatMap(checkApproach),
 ];
 
-const checkApproach = (approach: Approach): string[] => {
+const checkApproach = (approach: Approach): VolumeWarning[] => {
   const { feeder, groups } = approach;
   const uncounted = findUncountedGroups(approach);
   if (uncounted.length > 0) {
     const name = nameLanes(approach, uncounted.length < groups.length ? uncounted[0] : undefined);
-    return [`${name}${NO_VOLUME}`];
+    return [{ code: 'no-volume', message: `${name}${NO_VOLUME}` }];
   }
   if (!feeder || feeder.signal.missingCounts) return [];
   const [leavingVph, arrivingVph] = [sumFlows(feeder.sources), sumFlows(groups)];
   const [low, high] = [Math.min(leavingVph, arrivingVph), Math.max(leavingVph, arrivingVph)];
   if (high <= IMBALANCE_MAX.factor * low || high - low <= IMBALANCE_MAX.vph) return [];
   return [
-    `${IMPLAUSIBLE_VOLUME}${arrivingVph} veh/h arrive on ${nameLanes(approach)}, but ${leavingVph} leave signal ${feeder.signal.controller.id} towards it`,
+    implausible(
+      `${arrivingVph} veh/h arrive on ${nameLanes(approach)}, but ${leavingVph} leave signal ${feeder.signal.controller.id} towards it`,
+    ),
   ];
 };

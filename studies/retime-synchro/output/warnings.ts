@@ -232,9 +232,14 @@ const listInputKinds = (summary: UtdfSummary): Kind[] => {
   });
   const belongsTo = ({ id, nodes }: SignalSummary, place: string) =>
     id === place || nodes.includes(place);
-  /** Takes the warnings that contain `phrase`, and omits that phrase, which the topic replaces. */
-  const takeWith = (phrase: string) => {
-    const own = take(({ message }) => message.includes(phrase)).map(({ location, message }) => ({
+  /**
+   * Takes the warnings with a code, and omits `phrase`, which the topic replaces. One without a
+   * code, as in a summary of an earlier release, is recognised by that phrase.
+   */
+  const takeWith = (phrase: string, wanted?: string) => {
+    const own = take(({ code, message }) =>
+      code && wanted ? code === wanted : message.includes(phrase),
+    ).map(({ location, message }) => ({
       location,
       message: message.replace(phrase, ''),
     }));
@@ -264,16 +269,20 @@ const listInputKinds = (summary: UtdfSummary): Kind[] => {
       ),
       list: ({ id }) => listLeftOut(summary, id),
     },
-    { topic: 'Implausible volumes', note: 'Check these counts.', ...takeWith(IMPLAUSIBLE_VOLUME) },
+    {
+      topic: 'Implausible volumes',
+      note: 'Check these counts.',
+      ...takeWith(IMPLAUSIBLE_VOLUME, 'implausible-volume'),
+    },
     {
       topic: 'Lanes without a volume',
       note: 'Their counts may be missing, so their splits were not shortened.',
-      ...takeWith(NO_VOLUME),
+      ...takeWith(NO_VOLUME, 'no-volume'),
     },
     {
       topic: 'Right turns that cross other traffic',
       note: 'They are modelled without turns on red, although the file has Allow RTOR.',
-      ...takeWith(TURN_ON_RED_REMARK),
+      ...takeWith(TURN_ON_RED_REMARK, 'no-turn-on-red'),
     },
     { topic: 'Other warnings about the input', ...takeWith('') },
     { topic: 'Defects at signals outside this study', ...otherSignals },
