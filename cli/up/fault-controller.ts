@@ -14,7 +14,7 @@
 import type { ChildProcess } from 'node:child_process';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { InjectedFaults } from '../../runtime/fault-injection.ts';
-import { faultNotes } from '../../simulation/district/fault-notes.ts';
+import { type FaultLine, faultNotes } from '../../simulation/district/fault-notes.ts';
 import type { Address } from '../../transport/transport.ts';
 import type { Action, ActionKind } from '../../visualizer/model/actions.ts';
 
@@ -70,14 +70,14 @@ export class FaultController {
   /** Injects or removes a fault. Throws if the action refers to invalid nodes. */
   act(action: NetworkAction): void {
     this.#validateNodes(action);
-    for (const message of this.#apply(action)) {
-      this.#options.onJournalLine({ t: Date.now(), node: 'city', kind: 'error', message });
+    for (const note of this.#apply(action)) {
+      this.#options.onJournalLine({ t: Date.now(), node: 'city', kind: 'error', ...note });
     }
     this.#sendAll();
   }
 
   /** Updates the set of active faults, and returns log messages that describe the change. */
-  #apply(action: NetworkAction): string[] {
+  #apply(action: NetworkAction): FaultLine[] {
     switch (action.kind) {
       case 'cut':
         this.#cuts.add(linkKey(action.from, action.to));
@@ -158,5 +158,5 @@ export class FaultController {
 
 const formatBothDirections = (
   { from, to }: { from: string; to: string },
-  format: (from: string, to: string) => string,
-): string[] => [format(from, to), format(to, from)];
+  format: (from: string, to: string) => FaultLine,
+): FaultLine[] => [format(from, to), format(to, from)];

@@ -12,6 +12,7 @@ import { type ModeReport, modeReportSchema } from '../control-mode.ts';
 import { type Plan, planSchema } from '../district/plan.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { type ActivityRecord, activityFields } from './activity-lines.ts';
+import { type InjectedFault, injectedFaultSchema } from './injected-fault.ts';
 import {
   type RoadsRecord,
   roadsFields,
@@ -241,6 +242,7 @@ export const journalTable = {
     ...common,
     kind: Type.Literal('error'),
     message: text,
+    fault: Type.Optional(injectedFaultSchema),
     violation: Type.Optional(
       Type.Object(
         { invariant: text, nodes: Type.Array(text) },
@@ -377,7 +379,12 @@ export type JournalLine = CommonFields &
     | ({ kind: 'state'; machine: string; value: unknown } & CauseField)
     | ({ kind: 'log' } & LogTail)
     | { kind: 'refused'; reason: string; code?: string; peer?: string }
-    | { kind: 'error'; message: string; violation?: { invariant: string; nodes: string[] } }
+    | {
+        kind: 'error';
+        message: string;
+        fault?: InjectedFault;
+        violation?: { invariant: string; nodes: string[] };
+      }
     | ({ kind: 'alarm' } & Omit<AlarmChange, 'node'>)
     | {
         kind: 'process';

@@ -20,7 +20,7 @@ import { type Bandwidth, type Faults, MemoryNetwork } from '../../transport/simu
 import { compiledNodeMachines } from '../../xstate-tools/compiler/compiled-copies.ts';
 import { Invariants } from '../checks/invariants.ts';
 import { createViolationLine } from '../checks/violation-line.ts';
-import { faultNotes } from './fault-notes.ts';
+import { type FaultLine, faultNotes } from './fault-notes.ts';
 import { createDistrict } from './generated-district.ts';
 import { createRandom, type Random } from './random.ts';
 import type { DiskLoss } from './simulated-disk.ts';
@@ -523,7 +523,8 @@ export class Simulation {
   #wall = (): number => Math.floor(this.now());
 
   /** Records an injected fault in the journal. */
-  #recordFault(message: string): void {
-    this.#journal?.({ t: this.#wall(), node: 'city', kind: 'error', message });
+  #recordFault(note: FaultLine | string): void {
+    const fields = typeof note === 'string' ? { message: note } : note;
+    this.#journal?.({ t: this.#wall(), node: 'city', kind: 'error', ...fields });
   }
 }

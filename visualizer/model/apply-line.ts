@@ -456,8 +456,8 @@ const applyProcessEvent = (
   });
 };
 
-const applyFaultNote = (district: DistrictView, { message }: LineOf<'error'>): void => {
-  const note = parseFaultNote(message);
+const applyFaultNote = (district: DistrictView, { message, fault }: LineOf<'error'>): void => {
+  const note = parseFaultNote(message, fault);
   if (!note) return;
   if (note.kind === 'network') {
     district.network = note.change(district.network);

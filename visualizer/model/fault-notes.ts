@@ -1,8 +1,9 @@
 /**
- * Parses the log messages about injected faults that a simulation or `greenwave up` writes to its
- * journal. The messages are human-readable text, such as `kill n3`. A test generates every kind of
- * message in a simulation and checks that this parser handles it.
+ * Reads the journal lines about faults that a simulation or `greenwave up` has injected. A line has
+ * a code and values in its field `fault`. In a journal of an earlier release it has only a message,
+ * such as `kill n3`, which is parsed into the same form.
  */
+import type { InjectedFault } from '../../protocol/journal/injected-fault.ts';
 import type { NetworkView } from './network-view.ts';
 
 export type FaultNote =
@@ -11,77 +12,82 @@ export type FaultNote =
   | { readonly kind: 'drifting'; readonly node: string; readonly ppm: number }
   | { readonly kind: 'network'; readonly change: (network: NetworkView) => NetworkView };
 
-type NoteParser = (...captures: string[]) => FaultNote;
-
-const network = (change: (network: NetworkView) => NetworkView): FaultNote => ({
-  kind: 'network',
-  change,
-});
-
-const removeCut = ({ cuts }: NetworkView, from: string, to: string) =>
-  cuts.filter(([a, b]) => a !== from || b !== to);
-
-const NOTE_PARSERS: readonly (readonly [RegExp, NoteParser])[] = [
-  [/^kill (\S+?)(?:, host and all)?$/, (node = '') => ({ kind: 'killed', node })],
-  [/^start (\S+)(?: with an empty disk)?$/, (node = '') => ({ kind: 'started', node })],
-  [/^stop (\S+)$/, (node = '') => ({ kind: 'stopping', node })],
+const MESSAGE_PARSERS: readonly (readonly [RegExp, (...captures: string[]) => InjectedFault])[] = [
+  [/^kill (\S+?)(?:, host and all)?$/, (node = '') => ({ code: 'kill', node })],
+  [/^start (\S+)(?: with an empty disk)?$/, (node = '') => ({ code: 'start', node })],
+  [/^stop (\S+)$/, (node = '') => ({ code: 'stop', node })],
   [
     /^(?:stall|suspend the host of) (\S+) for (\S+) ms$/,
-    (node = '', ms = '0') => ({ kind: 'stalled', node, forMs: Number(ms) }),
+    (node = '', ms = '0') => ({ code: 'stall', node, durationMs: Number(ms) }),
   ],
   [
     /^clock of (\S+) drifts by (\S+) ppm$/,
-    (node = '', ppm = '0') => ({ kind: 'drifting', node, ppm: Number(ppm) }),
+    (node = '', ppm = '0') => ({ code: 'drift', node, ppm: Number(ppm) }),
   ],
-  [
-    /^cut (\S+) → (\S+)$/,
-    (from = '', to = '') =>
-      network((current) => ({ ...current, cuts: [...removeCut(current, from, to), [from, to]] })),
-  ],
-  [
-    /^mend (\S+) → (\S+)$/,
-    (from = '', to = '') =>
-      network((current) => ({ ...current, cuts: removeCut(current, from, to) })),
-  ],
+  [/^(cut|mend) (\S+) → (\S+)$/, (code = '', from = '', to = '') => ({ code, from, to })],
   [
     /^slow (\S+) → (\S+) by (\S+) ms$/,
-    (from = '', to = '', ms = '0') =>
-      network((current) => {
-        const others = current.slow.filter(([a, b]) => a !== from || b !== to);
-        const byMs = Number(ms);
-        return { ...current, slow: byMs > 0 ? [...others, [from, to, byMs] as const] : others };
-      }),
+    (from = '', to = '', ms = '0') => ({ code: 'slow', from, to, durationMs: Number(ms) }),
   ],
   [
     /^partition (.+)$/,
-    (text = '') => {
-      const sides = text.split(' | ').map((side) => side.split('+'));
-      return network((current) => ({ ...current, sides }));
-    },
+    (text = '') => ({ code: 'partition', sides: text.split(' | ').map((side) => side.split('+')) }),
   ],
-  [/^reunite$/, () => network((current) => ({ ...current, sides: [] }))],
-  [/^heal$/, () => network((current) => ({ ...current, sides: [], cuts: [], slow: [] }))],
-  [
-    /^network (\{.*\})$/,
-    (text = '{}') => {
-      const { lossRatio, latencyMsMax } = JSON.parse(text) as Partial<NetworkView>;
-      return network((current) => ({
-        ...current,
-        lossRatio: lossRatio ?? current.lossRatio,
-        latencyMsMax: latencyMsMax ?? current.latencyMsMax,
-      }));
-    },
-  ],
+  [/^reunite$/, () => ({ code: 'partition', sides: [] })],
+  [/^heal$/, () => ({ code: 'heal' })],
+  [/^network (\{.*\})$/, (text = '{}') => ({ ...JSON.parse(text), code: 'weather' })],
 ];
 
-/**
- * Parses a log message about an injected fault. Returns undefined if the message does not affect
- * the displayed state.
- */
-export const parseFaultNote = (message: string): FaultNote | undefined => {
-  for (const [pattern, parse] of NOTE_PARSERS) {
+const parseMessage = (message: string): InjectedFault | undefined => {
+  for (const [pattern, parse] of MESSAGE_PARSERS) {
     const match = pattern.exec(message);
     if (match) return parse(...match.slice(1));
   }
   return undefined;
+};
+
+const network = (change: (network: NetworkView) => Partial<NetworkView>): FaultNote => ({
+  kind: 'network',
+  change: (current) => ({ ...current, ...change(current) }),
+});
+
+/** Returns the effect of an injected fault, or undefined if it does not affect the displayed state. */
+export const parseFaultNote = (
+  message: string,
+  fault = parseMessage(message),
+): FaultNote | undefined => {
+  if (!fault) return undefined;
+  const { node = '', from = '', to = '', durationMs = 0, ppm = 0, sides = [] } = fault;
+  const isOtherLink = ([a, b]: readonly [string, string, ...unknown[]]) => a !== from || b !== to;
+  switch (fault.code) {
+    case 'kill':
+      return { kind: 'killed', node };
+    case 'start':
+      return { kind: 'started', node };
+    case 'stop':
+      return { kind: 'stopping', node };
+    case 'stall':
+      return { kind: 'stalled', node, forMs: durationMs };
+    case 'drift':
+      return { kind: 'drifting', node, ppm };
+    case 'cut':
+      return network(({ cuts }) => ({ cuts: [...cuts.filter(isOtherLink), [from, to]] }));
+    case 'mend':
+      return network(({ cuts }) => ({ cuts: cuts.filter(isOtherLink) }));
+    case 'slow': {
+      const added = durationMs > 0 ? [[from, to, durationMs] as const] : [];
+      return network(({ slow }) => ({ slow: [...slow.filter(isOtherLink), ...added] }));
+    }
+    case 'partition':
+      return network(() => ({ sides }));
+    case 'heal':
+      return network(() => ({ sides: [], cuts: [], slow: [] }));
+    case 'weather':
+      return network((current) => ({
+        lossRatio: fault.lossRatio ?? current.lossRatio,
+        latencyMsMax: fault.latencyMsMax ?? current.latencyMsMax,
+      }));
+    default:
+      return undefined;
+  }
 };

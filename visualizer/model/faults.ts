@@ -4,7 +4,7 @@
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { DistrictView } from './district-view.ts';
-import { parseFaultNote } from './fault-notes.ts';
+import { type FaultNote, parseFaultNote } from './fault-notes.ts';
 import { isBlocked, type NetworkView } from './network-view.ts';
 
 export type Fault =
@@ -63,7 +63,9 @@ const parseFault = (line: JournalLine, before: DistrictView): Fault | undefined 
     case 'fact':
       return line.event.type === 'node.stopping' ? { kind: 'stopping', node } : undefined;
     case 'error':
-      return node === 'city' ? parseInjectedFault(line.message, before) : undefined;
+      return node === 'city'
+        ? parseInjectedFault(parseFaultNote(line.message, line.fault), before)
+        : undefined;
     default:
       return undefined;
   }
@@ -72,8 +74,10 @@ const parseFault = (line: JournalLine, before: DistrictView): Fault | undefined 
 const hasFurtherCuts = ({ sides, cuts }: NetworkView, other: NetworkView): boolean =>
   (sides.length > 0 && sides !== other.sides) || cuts.some(([a, b]) => !isBlocked(other, a, b));
 
-const parseInjectedFault = (message: string, before: DistrictView): Fault | undefined => {
-  const note = parseFaultNote(message);
+const parseInjectedFault = (
+  note: FaultNote | undefined,
+  before: DistrictView,
+): Fault | undefined => {
   switch (note?.kind) {
     case 'killed':
       return { kind: 'killed', node: note.node };

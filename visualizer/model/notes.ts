@@ -75,7 +75,7 @@ const describeLine = (before: DistrictView, line: JournalLine): Description => {
   if (line.kind === 'process') return describeProcessEvent(line);
   if (line.kind === 'error') {
     if (line.node !== 'city') return ['trouble', `${line.node}: ${line.message}`];
-    const kind = parseFaultNote(line.message)?.kind;
+    const kind = parseFaultNote(line.message, line.fault)?.kind;
     const isFault = kind === undefined || kind === 'network' || kind === 'drifting';
     return [isFault ? 'fault' : 'process', line.message];
   }

@@ -54,7 +54,9 @@ export const describeOutcome = (action: GuidedAction, evidence: Evidence): strin
 };
 
 const faultOf = (line: JournalLine) =>
-  line.kind === 'error' && line.node === 'city' ? parseFaultNote(line.message) : undefined;
+  line.kind === 'error' && line.node === 'city'
+    ? parseFaultNote(line.message, line.fault)
+    : undefined;
 
 /** Returns the time at which a node's process started or ended, live or in a simulation. */
 const findProcessChangeMs = ({ lines }: Evidence, node: string, change: 'started' | 'ended') =>

@@ -68,7 +68,7 @@ const readPresence = (line: JournalLine): Omit<PresenceChange, 'line'> | undefin
   if (line.kind === 'process') return { node, isRunning: line.standing !== 'ended' };
   if (line.kind === 'seen') return { node, isRunning: line.standing === 'there' };
   if (line.kind !== 'error' || node !== 'city') return undefined;
-  const note = parseFaultNote(line.message);
+  const note = parseFaultNote(line.message, line.fault);
   if (note?.kind === 'killed') return { node: note.node, isRunning: false };
   return note?.kind === 'started' ? { node: note.node, isRunning: true } : undefined;
 };
