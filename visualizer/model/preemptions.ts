@@ -2,6 +2,7 @@
  * Lists the preemptions at the displayed time. The committed calls say what is due and what is still
  * to come, and each node's own report says whether its intersection obeys.
  */
+import { computeCallPeriod, isSameTarget } from '../../machines/district/orders/active-calls.ts';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictView, NodeView } from './district-view.ts';
 
@@ -33,11 +34,19 @@ const listCalls = ({ log }: DistrictView): Call[] => {
   const calls = new Map<string, Call>();
   for (const { command, index, atMs, cluster } of log) {
     if (command.kind === 'preempt.call') {
-      const { id, intersection, group, afterS = 0, forS } = command;
-      const fromMs = atMs + afterS * 1000;
-      const times = { calledMs: atMs, fromMs, untilMs: fromMs + forS * 1000 };
-      calls.delete(`${cluster} ${id}`);
-      calls.set(`${cluster} ${id}`, { intersection, group, index, ...times });
+      const { id, intersection, group } = command;
+      const known = calls.get(`${cluster} ${id}`);
+      const former = known && isSameTarget(known, command) ? known : undefined;
+      const period = computeCallPeriod(command, { sinceMs: atMs }, former);
+      // A call that keeps its start is being served since its first entry.
+      const served = former?.fromMs === period.fromMs ? former.index : index;
+      calls.set(`${cluster} ${id}`, {
+        intersection,
+        group,
+        index: served,
+        calledMs: atMs,
+        ...period,
+      });
     } else if (command.kind === 'preempt.clear') {
       const call = calls.get(`${cluster} ${command.id}`);
       if (call)

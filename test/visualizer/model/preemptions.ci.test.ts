@@ -44,3 +44,15 @@ test('each intersection has one approach, the one from which the vehicle comes',
     expect(arms.map(({ out }) => Math.round(out.x))).toEqual([-1]);
   }
 });
+
+test('a renewed call stays active, although its new entry has a delay', async () => {
+  const renewed = new SimulationRun({ seed: 5, district: createDemoDistrict('arterial') });
+  const log = new History(renewed.snapshot);
+  for (const t of [20_000, 48_000, 52_000]) {
+    await renewed.run(t);
+    log.append(renewed.takeLines());
+    renewed.act(planFireEngine(log.at(t), findCorridors(streets)[0])!);
+  }
+  const atA3 = listPreemptions(log.at(52_000), 52_000).filter((one) => one.intersection === 'a3');
+  expect(atA3.map(({ status }) => status)).toEqual(['active']);
+});
