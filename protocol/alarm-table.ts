@@ -232,6 +232,19 @@ export const alarmTable = {
     meaning: 'The node cannot store grants and revocations, so a restart would forget them.',
     see: '[Keys](../operate/security.md)',
   },
+  lampsFlashing: {
+    severity: 'urgent',
+    subject: 'intersection',
+    lifetime: 'incarnation',
+    owner: 'flashing',
+    causes: ['clockError', 'unexplained'],
+    rsmp: 'A0009',
+    alert: 'GreenwaveFlashingWithoutOrder',
+    text: 'flashes without an order',
+    meaning:
+      'The signals of the node have flashed or been dark for 60 s, and neither an order nor another alarm explains it.',
+    see: '[Flashing](#flashing-without-an-order)',
+  },
   lampsLatched: {
     severity: 'urgent',
     subject: 'intersection',

@@ -12,6 +12,7 @@ export interface Obstacle {
     | 'nodeLost'
     | 'driverLost'
     | 'latched'
+    | 'flashing'
     | 'order'
     | 'preemption'
     | 'startUp';

@@ -3,7 +3,7 @@
 import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import type { NodeView } from '../../machines/district/alarms/watcher.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { intersectionOf } from '../../protocol/district/queries.ts';
+import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
 import { AlarmRunner } from '../alarms/alarm-runner.ts';
 import type { AlarmTracker } from '../alarms/alarm-tracker.ts';
 import { readPeerAddress, readQuorumStatus, readRosterView } from '../observability/roster-view.ts';
@@ -16,9 +16,16 @@ export const connectWatchers = (
 ): AlarmRunner => {
   const { stateOf } = wiring;
   let { timing } = district;
+  const intersection = intersectionOf(district, id);
   const node: NodeView = {
     id,
-    intersection: intersectionOf(district, id)?.id,
+    intersection: intersection?.id,
+    sharedGroups:
+      intersection && isShared(intersection)
+        ? intersection.groups.flatMap((group) =>
+            intersection.nodes?.[group.id] === id ? group.id : [],
+          )
+        : undefined,
     district,
     store: { id: store.id, isRetired: store.recovered.isRetired === true },
     get timing() {

@@ -68,6 +68,12 @@ groups:
         annotations:
           summary: "The lamp driver of {{ $labels.intersection }} cannot carry out the active flash or dark override"
           action: "Warn any crew at the intersection, and upgrade the lamp driver"
+      - alert: GreenwaveFlashingWithoutOrder
+        expr: max without (acknowledged) (greenwave_alarm{alarm="lampsFlashing"}) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Signals of {{ $labels.intersection }} flash although nobody has ordered it"
+          action: "Run greenwave status, which names the remedy"
       - alert: GreenwaveOrdersUnknown
         expr: max without (acknowledged) (greenwave_alarm{alarm="ordersUnknown"}) == 1
         for: 1m

@@ -108,7 +108,8 @@ const describeLamps = (obstacle: Obstacle, site: Site): Pick<Obstacle, 'lamps'> 
 
 /** The fault of one node of a shared intersection precedes what the other nodes are busy with. */
 const isFault = (obstacle: Obstacle): boolean =>
-  ['nodeLost', 'driverLost', 'latched'].includes(obstacle.kind) || isStartUpWait(obstacle);
+  ['nodeLost', 'driverLost', 'latched', 'flashing'].includes(obstacle.kind) ||
+  isStartUpWait(obstacle);
 
 /** Returns an obstacle that is named, but ends no wait, because the command may succeed despite it. */
 export const tolerate = (obstacle: Obstacle | undefined): Obstacle | undefined =>
@@ -301,6 +302,11 @@ const findDriverFaults = ({ alarms }: Report, id: string, wallMs: number): Obsta
       const { remedy, commands } = alarmAdvice.lampsLatched(id);
       const cause = `${id} is latched to flashing${detail}`;
       return { kind: 'latched', cause, remedy, needsPerson: true, alarm, commands };
+    }
+    if (alarm === 'lampsFlashing') {
+      const cause = `${id} flashes without an order${detail}`;
+      const remedy = 'Secure the intersection until that is done';
+      return { kind: 'flashing', cause, remedy, needsPerson: true, alarm };
     }
     if (alarm !== 'lampsLost' && alarm !== 'lampsMismatched') return [];
     const isLost = alarm === 'lampsLost';

@@ -39,6 +39,8 @@ export interface NodeView {
   readonly id: string;
   /** Undefined for a member of an application's cluster. */
   readonly intersection: string | undefined;
+  /** The signal groups of this node, if it shares its intersection with others. */
+  readonly sharedGroups?: readonly string[] | undefined;
   readonly district: Pick<District, 'expect' | 'fallbackCycle'>;
   readonly store: { readonly id: string; readonly isRetired: boolean };
   /** The cluster's current timing, which may differ from that of the district file. */

@@ -3,6 +3,7 @@
 import type { AlarmOwner } from '../../../protocol/alarm-table.ts';
 import { clocksWatcher } from './clocks.ts';
 import { descriptionWatcher } from './description.ts';
+import { flashingWatcher } from './flashing.ts';
 import { keysWatcher } from './keys.ts';
 import { lampsWatcher } from './lamps.ts';
 import { leaderContactWatcher } from './leader-contact.ts';
@@ -33,6 +34,7 @@ export const memberWatchers: Readonly<
   roster: rosterWatcher,
   store: storeWatcher,
   lamps: lampsWatcher,
+  flashing: flashingWatcher,
   sensors: sensorsWatcher,
   description: descriptionWatcher,
   verification: verificationWatcher,

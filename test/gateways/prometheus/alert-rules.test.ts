@@ -110,6 +110,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   DescriptionDiffers: [`greenwave_alarm{${node}, alarm="descriptionDiffers"}`],
   PlanUnusable: [`greenwave_alarm{${node}, alarm="planUnusable"}`],
   DriverTooOld: [`greenwave_alarm{${node}, alarm="driverTooOld"}`],
+  FlashingWithoutOrder: [`greenwave_alarm{${node}, alarm="lampsFlashing"}`],
   StoreFailed: [`greenwave_alarm{${node}, alarm="storeFailed"}`],
   EntriesLost: [`greenwave_alarm{${node}, alarm="entriesLost"}`],
   NodeDown: [`greenwave_node_up{${node}}`],

@@ -78,6 +78,7 @@ const failed: Input = { type: 'membership.left', peer: 'n2', how: 'failed', reas
 const joined: Input = { type: 'membership.joined', peer: 'n2' };
 const ready: Input = { type: 'lamps.ready' };
 const latched: Input = { type: 'lamps.refused', reason: 'latched to flashing: r' };
+const flashing: Input = { type: 'lamps.shown', lamps: { NS: 'flashingRed', walk: 'dark' } };
 const silent: Input = { type: 'arrivals.lost', reason };
 const held: Input = { type: 'startup.held' };
 const outsider = { peer: 'n2', group: 'b', phase: 'member', host: 'h', port: 6 } as const;
@@ -342,6 +343,41 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
     [
       'does not take a reason for a code',
       [{ type: 'replica.refused', peer: 'n2', reason: 'the leader lacks entries up to index 7' }],
+      '',
+    ],
+  ],
+  flashing: [
+    [
+      'reports a flash that nobody has ordered after 60 s, until it ends',
+      [flashing, 70_000, { type: 'lamps.shown', lamps: { NS: 'red', walk: 'red' } }],
+      '60 +lampsFlashing x1, 70 -lampsFlashing x1',
+    ],
+    [
+      'does not count the time under an order',
+      [
+        ...[{ type: 'orders.changed', orders: [flash] } as const, flashing, 100_000],
+        ...[{ type: 'orders.changed', orders: [] } as const, 61_000],
+      ],
+      '160 +lampsFlashing x1',
+    ],
+    [
+      'judges only its own groups at a shared intersection, and names a clock error',
+      [
+        view({ sharedGroups: ['NS'] }),
+        { type: 'timekeeper.synced', boundMs: 250 },
+        { type: 'lamps.shown', lamps: { NS: 'flashingRed', EW: 'green' } },
+        61_000,
+      ],
+      '60 +lampsFlashing x1',
+    ],
+    [
+      'leaves a flash to the alarm that explains it',
+      [latched, flashing, 100_000],
+      '0 +lampsLatched x1',
+    ],
+    [
+      'leaves a flash to an NTCIP controller that runs its own program',
+      [{ type: 'mode.changed', mode: 'monitoring' }, flashing, 100_000],
       '',
     ],
   ],
