@@ -36,11 +36,14 @@ export const CONNECTIONS_MAX = 1024;
  */
 export const CONNECTIONS_PER_HOST_MAX = 256;
 
-/** Timeout for a connection attempt. It allows for one retransmission of the first packet. */
-export const CONNECT_TIMEOUT_MS = 1500;
+/**
+ * Timeout for a connection attempt. It allows for a retransmission of the first packet, or for the
+ * queue of a narrow link, where a new attempt would only wait in the same queue.
+ */
+export const CONNECT_TIMEOUT_MS = 3000;
 
-/** Timeout for the TLS handshake, in which a peer proves that it has a valid key. */
-export const HANDSHAKE_TIMEOUT_MS = 3000;
+/** Timeout for the TLS handshake, in which both peers prove their keys. It takes two round trips. */
+export const HANDSHAKE_TIMEOUT_MS = 6000;
 
 /**
  * Acknowledgement timeout for a frame, after which its connection is closed. If it is too low, a

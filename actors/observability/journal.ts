@@ -36,6 +36,7 @@ export interface JournalOptions {
  */
 export const createJournal = (options: JournalOptions) => {
   const { node, incarnation, trace, wall, write } = options;
+  let lastAnnouncement: Send | undefined;
 
   /** Returns the `cause` field, which identifies the message that caused the current event. */
   const getCauseField = () => {
@@ -45,11 +46,15 @@ export const createJournal = (options: JournalOptions) => {
   /**
    * Returns the fields that describe the payload of the message being sent. The network actor
    * reports a sent message while it is still handling the send request, so the payload can be read
-   * from the current bus event.
+   * from the current bus event. Only an announcement may be sent later (`wire/announcer.ts`).
    */
-  const getPayloadFields = () => {
-    if (trace.currentEvent?.type !== 'wire.send') return undefined;
-    const { message, refusal } = trace.currentEvent as Send;
+  const getPayloadFields = (sentType: string) => {
+    const current =
+      trace.currentEvent?.type === 'wire.send' ? (trace.currentEvent as Send) : undefined;
+    const request = current ?? (sentType === 'membership.announce' ? lastAnnouncement : undefined);
+    if (!request) return undefined;
+    const { message, refusal } = request;
+    if (message.type === 'membership.announce') lastAnnouncement = request;
     const isBallot = message.type === 'election.lean' || message.type === 'election.vote';
     const ballot = isBallot ? { granted: message.granted, ...(refusal && { refusal }) } : undefined;
     if (!options.hasContents) return ballot;
@@ -85,7 +90,7 @@ export const createJournal = (options: JournalOptions) => {
         peer,
         id,
         bytes,
-        ...getPayloadFields(),
+        ...getPayloadFields(type),
         ...getCauseField(),
       });
     } else if (fact.type === 'wire.repeated') {

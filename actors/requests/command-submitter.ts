@@ -13,6 +13,8 @@ import type { AppendRequest } from '../../protocol/cluster/requests.ts';
 import type { Clock } from '../bus/clock.ts';
 
 const RETRY_INTERVAL_MS = 1_000;
+/** The interval doubles up to this limit while earlier proposals may still be under way. */
+const RETRY_INTERVAL_MS_MAX = 4_000;
 /** How long a command is retried. */
 export const COMMIT_TIMEOUT_MS = 20_000;
 /** Precedes the last transient rejection, which names only what one node saw at that moment. */
@@ -26,7 +28,7 @@ const OWNER = 'submitter';
  */
 export type CommandOutcome =
   | { readonly outcome: 'committed'; readonly index: number; readonly term: number }
-  | { readonly outcome: 'refused'; readonly problems: readonly string[] }
+  | { readonly outcome: 'refused'; readonly problems: readonly string[]; readonly code?: string }
   | { readonly outcome: 'unknown' };
 
 interface Submission {
@@ -35,7 +37,11 @@ interface Submission {
   readonly open: Set<number>;
   /** The reasons for the latest rejection. */
   problems: readonly string[];
+  code?: string | undefined;
   isRejectedForGood: boolean;
+  /** When the last proposal was sent, and how long it may stay open before the next. */
+  sentAt: number;
+  backoffMs: number;
   timer: unknown;
   readonly done: (outcome: CommandOutcome) => void;
 }
@@ -65,6 +71,8 @@ export class CommandSubmitter {
       open: new Set(),
       problems: [],
       isRejectedForGood: false,
+      sentAt: Number.NEGATIVE_INFINITY,
+      backoffMs: 0,
       timer: undefined,
       done,
     };
@@ -72,7 +80,11 @@ export class CommandSubmitter {
     const attempt = () => {
       if (clock.now() >= deadlineAt) return this.#conclude(submission);
       submission.timer = clock.setTimeout(attempt, RETRY_INTERVAL_MS);
-      if (submission.isRejectedForGood) return;
+      const { isRejectedForGood, sentAt, backoffMs } = submission;
+      // Timers are never exact, so this rounds to the nearest attempt.
+      if (isRejectedForGood || clock.now() - sentAt + RETRY_INTERVAL_MS / 2 < backoffMs) return;
+      submission.sentAt = clock.now();
+      submission.backoffMs = Math.min(2 * backoffMs || RETRY_INTERVAL_MS, RETRY_INTERVAL_MS_MAX);
       const ticket = ++this.#lastTicket;
       submission.open.add(ticket);
       send({ type: 'replica.request', owner: OWNER, ticket, command: identified });
@@ -87,9 +99,15 @@ export class CommandSubmitter {
       if (event.type === 'replica.committed') {
         if (requestIdOf(event.command) !== submission.requestId) continue;
         this.#finish(submission, { outcome: 'committed', index: event.index, term: event.term });
+      } else if (event.type === 'election.elected') {
+        submission.backoffMs = 0;
       } else if (event.type === 'replica.answered' && event.owner === OWNER) {
         if (event.problems.length === 0 || !submission.open.delete(event.ticket)) continue;
-        if (!submission.isRejectedForGood) submission.problems = event.problems;
+        submission.backoffMs = 0;
+        if (!submission.isRejectedForGood) {
+          submission.problems = event.problems;
+          submission.code = event.code;
+        }
         submission.isRejectedForGood ||= !event.transient;
         if (submission.isRejectedForGood && submission.open.size === 0) this.#conclude(submission);
       }
@@ -103,13 +121,15 @@ export class CommandSubmitter {
   }
 
   #conclude(submission: Submission): void {
-    const { open, isRejectedForGood } = submission;
+    const { open, isRejectedForGood, code } = submission;
     const problems = submission.problems.map((one) =>
       isRejectedForGood ? one : `${NOT_ACCEPTED}: ${one}`,
     );
     this.#finish(
       submission,
-      open.size > 0 ? { outcome: 'unknown' } : { outcome: 'refused', problems },
+      open.size > 0
+        ? { outcome: 'unknown' }
+        : { outcome: 'refused', problems, ...(code !== undefined && { code }) },
     );
   }
 

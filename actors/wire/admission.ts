@@ -69,6 +69,8 @@ export interface AdmissionOptions {
     | undefined;
   /** Called when a message is found to be a duplicate after it has been decoded. */
   readonly onDuplicate: (message: ReceivedMessage, counter: number) => void;
+  /** Called with the first accepted message, or proof, of each incarnation of a sender. */
+  readonly onNewSender?: () => void;
   /** Called when a message is signed with a key of this district whose grant is unknown. */
   readonly onUnknownKey?: () => void;
   /** Called with a message whose key, or lack of one, this node will not accept later either. */
@@ -163,7 +165,9 @@ export class Admission {
     const { message, counter, timestamp } = decoded;
     // The sender comes first, or one key could exhaust the counters and the rate limit of another.
     if (!this.#isRelevant(message) || !this.#isRightSender(message, author)) return undefined;
+    const wasKnown = this.#replayCheck.knows(decoded);
     const freshness = this.#replayCheck.check(decoded, origin);
+    if (!wasKnown && this.#replayCheck.knows(decoded)) this.#options.onNewSender?.();
     if (freshness === 'repeated') this.#handleDuplicate(message, counter, origin);
     if (freshness === 'unproven') this.#rejectUnproven(message);
     if (

@@ -6,8 +6,9 @@
 import type { Holder } from '../../protocol/cluster/key-records.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Clock } from '../bus/clock.ts';
+import { Pacer } from './pacer.ts';
 
-const INTERVAL_MS_MIN = 500;
+const PAUSES_MS = [500, 1_000, 2_000];
 const NOTICE_INTERVAL_MS_MIN = 2_000;
 
 export class Introducer {
@@ -16,14 +17,14 @@ export class Introducer {
   readonly #send: (bytes: Uint8Array) => void;
   /** When each revoked key was last notified. The number of records bounds it. */
   readonly #notifiedMs = new Map<string, number>();
-  #lastSentMs = Number.NEGATIVE_INFINITY;
+  readonly #pacer: Pacer;
   #isAsking = false;
-  #timer: unknown;
 
   constructor(seal: MessageAuthenticator, clock: Clock, send: (bytes: Uint8Array) => void) {
     this.#seal = seal;
     this.#clock = clock;
     this.#send = send;
+    this.#pacer = new Pacer({ clock, pausesMs: PAUSES_MS, send: this.#sendNow });
   }
 
   /** Handles an introduction. Returns false if the bytes are something else. */
@@ -36,10 +37,7 @@ export class Introducer {
   /** @param options.isAsking True if the receivers should introduce themselves too. */
   introduce({ isAsking = false } = {}): void {
     this.#isAsking ||= isAsking;
-    if (this.#timer !== undefined) return;
-    const delayMs = this.#lastSentMs + INTERVAL_MS_MIN - this.#clock.now();
-    if (delayMs <= 0) this.#sendNow();
-    else this.#timer = this.#clock.setTimeout(this.#sendNow, delayMs);
+    this.#pacer.request();
   }
 
   notifyRevoked(holder: Holder): void {
@@ -51,13 +49,11 @@ export class Introducer {
   }
 
   close(): void {
-    this.#clock.clearTimeout(this.#timer);
+    this.#pacer.cancel();
   }
 
   readonly #sendNow = (): void => {
     for (const bytes of this.#seal.introductions?.(this.#isAsking) ?? []) this.#send(bytes);
-    this.#timer = undefined;
     this.#isAsking = false;
-    this.#lastSentMs = this.#clock.now();
   };
 }

@@ -46,6 +46,11 @@ export class ReplayCheck {
     this.#challenge = proof;
   }
 
+  /** Returns true if the sender's incarnation has been accepted before. */
+  knows({ life: senderKey }: DecodedMessage): boolean {
+    return this.#windows.has(senderKey);
+  }
+
   /**
    * Classifies a message:
    * - `new`: the message should be delivered to the machines.
@@ -64,7 +69,7 @@ export class ReplayCheck {
     }
     if (this.#windows.has(senderKey)) {
       if (this.#windows.isNew(senderKey, counter)) {
-        this.#respondIfChallenged(message, proof);
+        respondIfChallenged(message, senderKey, proof);
         return accepted;
       }
       // A sender may appear to send only old message counters for two reasons: its messages are
@@ -72,22 +77,26 @@ export class ReplayCheck {
       // sender forever. In both cases, challenge the sender as if it were unknown.
       if (!this.#windows.isIdle(senderKey, IDLE_TIMEOUT_MS)) return 'repeated';
     }
-    this.#respondIfChallenged(message, proof);
+    respondIfChallenged(message, senderKey, proof);
     // Only multicast messages need a replay challenge, because messages recorded on one TLS
     // connection cannot be replayed on another.
-    if (via === 'all' && !isProof(message, senderKey, proof)) {
-      return proof.challenge(senderKey) ? 'unproven' : 'neither';
+    if (via === 'all' && !isProof(message, proof)) {
+      return proof.challenge(senderKey, message.from) ? 'unproven' : 'neither';
     }
+    proof.recordVerified(senderKey);
     this.#windows.begin(senderKey, counter);
     return accepted;
   }
-
-  #respondIfChallenged(message: ReceivedMessage, proof: FreshnessChallenge): void {
-    if (message.type === 'wire.challenge')
-      proof.respond(messageAs<'wire.challenge'>(message).nonce);
-  }
 }
 
-const isProof = (message: ReceivedMessage, senderKey: string, proof: FreshnessChallenge): boolean =>
-  message.type === 'wire.proof' &&
-  proof.verifyResponse(senderKey, messageAs<'wire.proof'>(message).nonces);
+const respondIfChallenged = (
+  message: ReceivedMessage,
+  senderKey: string,
+  proof: FreshnessChallenge,
+): void => {
+  if (message.type === 'wire.challenge')
+    proof.respond(messageAs<'wire.challenge'>(message), senderKey);
+};
+
+const isProof = (message: ReceivedMessage, proof: FreshnessChallenge): boolean =>
+  message.type === 'wire.proof' && proof.verifyResponse(messageAs<'wire.proof'>(message).nonces);

@@ -33,9 +33,11 @@ import { withTimestamp } from '../bus/event-timestamp.ts';
 import type { MajorityClock } from '../bus/majority-clock.ts';
 import { AddressBook } from './address-book.ts';
 import { Admission, type ReceivedMessage } from './admission.ts';
+import { Announcer } from './announcer.ts';
 import { stampCommand } from './command-audit.ts';
 import { listUnverified, signCommand } from './command-signature.ts';
 import { FreshnessChallenge } from './freshness-challenge.ts';
+import { InFlight, identifyRetry } from './in-flight.ts';
 import { Introducer } from './introducer.ts';
 import { isHighPriority } from './message-priority.ts';
 import { answerFetch, buildFetch } from './record-transfer.ts';
@@ -125,6 +127,8 @@ interface EncodedMessage {
   readonly type: Message['type'];
   readonly counter: number;
   readonly bytes: Uint8Array;
+  /** Equal for a message and its retries (`in-flight.ts`). */
+  readonly identity: string | undefined;
 }
 
 class Wire {
@@ -136,11 +140,8 @@ class Wire {
   readonly #challenge: FreshnessChallenge | undefined;
   readonly #introducer: Introducer | undefined;
   #unwatchRecords: (() => void) | undefined;
-  /**
-   * The node's most recent membership announcement. The node sends it again after responding to an
-   * anti-replay challenge.
-   */
-  #announcement: Message | undefined;
+  readonly #announcer: Announcer;
+  #inFlight: InFlight | undefined;
   #counter = 0;
   /**
    * Used to detect high replication load. `entries` is the number of log entries recently sent in
@@ -168,14 +169,21 @@ class Wire {
       report: (reason, peer, code) => deliver({ type: 'wire.refused', reason, code, peer }),
     });
     options.rejections?.(() => rejections.counts());
+    this.#announcer = new Announcer({
+      isObserver: node.isObserver,
+      clock,
+      readRoundTripMs: () => this.#challenge?.readRoundTripMs() ?? 0,
+      send: (message) => this.#transmit({ to: ALL, message }),
+    });
     this.#challenge =
       seal &&
       new FreshnessChallenge({
+        id: node.id,
         district: node.district,
         clock,
         nonce: () => seal.nonce(),
         send: (message) => this.#send({ to: ALL, message }),
-        announcement: () => this.#announcement,
+        announcement: () => this.#announcer.latest,
       });
     this.#introducer = seal && new Introducer(seal, clock, (bytes) => this.#port?.sendAll(bytes));
     const keyed = seal && this.#challenge && { seal, proof: this.#challenge };
@@ -188,6 +196,7 @@ class Wire {
       rejections,
       keyed,
       onDuplicate,
+      onNewSender: () => this.#announcer.onNewSender(),
       onUnknownKey: () => this.#introducer?.introduce({ isAsking: true }),
       onKeyRejected: (bytes) => this.#rejectedPeers.onMessage(bytes),
       onUnproven: ({ from: peer, phase, isRetired, group, leader, host, port }) => {
@@ -212,6 +221,7 @@ class Wire {
       })
       .then((port) => {
         this.#port = port;
+        this.#inFlight = new InFlight(port);
         if (this.#isClosed) {
           void port.close();
           return;
@@ -243,6 +253,7 @@ class Wire {
 
   close(): void {
     this.#isClosed = true;
+    this.#announcer.cancel();
     this.#challenge?.close();
     this.#introducer?.close();
     this.#unwatchRecords?.();
@@ -283,8 +294,17 @@ class Wire {
   }
 
   #send({ to, message }: Pick<Send, 'to' | 'message'>): void {
+    if (message.type === 'membership.goodbye') this.#announcer.cancel();
+    if (message.type === 'membership.announce' && to === ALL) this.#announcer.announce(message);
+    else this.#transmit({ to, message });
+  }
+
+  #transmit({ to, message }: Pick<Send, 'to' | 'message'>): void {
     if (!this.#port || this.#isMuted) return;
     if (this.#node.isObserver && !mayObserverSend(message)) return;
+    const address = typeof to === 'string' ? this.#addresses.get(to) : to;
+    const identity = identifyRetry(message);
+    if (to !== ALL && address && this.#inFlight?.has(address, identity)) return;
     const { id, incarnation } = this.#node;
     const timestamp = this.#options.timestamp();
     const counter = ++this.#counter;
@@ -296,18 +316,14 @@ class Wire {
       message,
       (this.#options.encode ?? encode)(this.#sign(this.#complete(message)), sender),
     );
-    if (message.type === 'membership.announce' && to === ALL) this.#announcement = message;
     if (bytes.length > FRAME_BYTES_MAX) {
       this.#options.onError(`${message.type} is too large to send: ${bytes.length} bytes`);
       return;
     }
-    const encoded = { type: message.type, counter, bytes };
+    const encoded = { type: message.type, counter, bytes, identity };
     if (to === ALL) this.#sendAll(encoded, this.#shouldUseDatagram(message, bytes));
     else if (typeof to !== 'string') this.#sendOne(`${to.host}:${to.port}`, to, encoded);
-    else {
-      const address = this.#addresses.get(to);
-      if (address) this.#sendOne(to, address, encoded);
-    }
+    else if (address) this.#sendOne(to, address, encoded);
   }
 
   #shouldUseDatagram(message: Message, { length }: Uint8Array): boolean {
@@ -331,7 +347,8 @@ class Wire {
   }
 
   #sendOne(name: string, to: Address, encoded: EncodedMessage): void {
-    this.#port?.sendOne(to, encoded.bytes, !isHighPriority(encoded.type));
+    const send = () => this.#port?.sendOne(to, encoded.bytes, !isHighPriority(encoded.type));
+    this.#inFlight?.track(to, encoded.identity, send);
     this.#reportSent(name, encoded);
   }
 

@@ -1,9 +1,10 @@
 /**
- * `greenwave status`: listens on the network for a fixed time and prints the status that the nodes
+ * `greenwave status`: listens on the network and prints the status that the nodes
  * report. The command is a passive observer: it takes no part in consensus and does not become a
  * cluster member.
  */
 
+import type { Command } from 'commander';
 import pc from 'picocolors';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -52,7 +53,7 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
   .addOptions(natsOptions(false))
   .option(
     '--for <seconds>',
-    'time to listen on the network; ignored with --nats',
+    'time to listen on the network; without this option, less if every node has reported; ignored with --nats',
     parseSeconds,
     LISTEN_S,
   )
@@ -60,6 +61,9 @@ export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
   .option('--json', 'print the status as JSON')
   .document({
     notes: [
+      'The command ends after a few heartbeats if every node of the file and of the roster has ' +
+        'reported, and all follow one leader. On a narrow link, it also waits beyond `--for` for ' +
+        'reports that are still arriving.',
       'On a terminal, the output shows the nodes, and whatever is wrong or overridden. With ' +
         '`--full`, or through a pipe, it also has the local time, the start-up status, the ' +
         'control modes, the intersections that the leader does not retime, the times to green, ' +
@@ -85,11 +89,12 @@ voters …; tolerates 2 failures
     ],
     exits: { 0: 'at least one node was found', 1: 'no node was found' },
   })
-  .action(async (file: string | undefined, options: Options) => {
+  .action(async (file: string | undefined, options: Options, command: Command) => {
     const district = await selectDistrict(file, options);
     // If no district file was given, also show other districts that use the same multicast address.
     const isDefault = file === undefined || file === shippedDistrict;
-    const surveyed = await survey(district, { ...options, asksAll: isDefault });
+    const mayEndEarly = command.getOptionValueSource('for') === 'default';
+    const surveyed = await survey(district, { ...options, asksAll: isDefault, mayEndEarly });
     const { received, warnings: surveyWarnings, rejections, silenceAdvice } = surveyed;
     const computed = computeStatus(received, isDefault ? undefined : district, district);
     // Without a file, a suggested command would address the default district instead of the one found.
@@ -136,7 +141,7 @@ voters …; tolerates 2 failures
  */
 const survey = async (
   district: District,
-  options: Options & { readonly asksAll: boolean },
+  options: Options & { readonly asksAll: boolean; readonly mayEndEarly: boolean },
 ): Promise<Survey> => {
   const { nats } = options;
   if (nats === undefined) return surveyNodes(district, { ...options, forMs: options.for * 1000 });

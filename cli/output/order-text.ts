@@ -41,6 +41,7 @@ const PENDING_TEXTS: Readonly<Record<PendingReason, (intersection: string) => st
   silent: (id) => `${id} has not confirmed it, and may not have received it; check it on site`,
   waiting: (id) => `${id} follows the command once its wait at start-up has ended`,
   lamps: () => 'the lamps do not show it yet',
+  suspended: () => 'a timed order has suspended it, and it returns when that order expires',
   ended: () => 'it expired or was replaced before the lamps showed it',
   store: () => 'the lamps show it now',
 };

@@ -509,6 +509,7 @@ export const facts = {
     index: Type.Optional(count),
     problems: Type.Array(text),
     transient: Type.Boolean(),
+    code: Type.Optional(text),
   }),
   /**
    * Response to the read request (`lease.ask`) with the same request id (`ticket`). All log entries

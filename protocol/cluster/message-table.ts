@@ -40,14 +40,18 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     from: 'any node that has authentication keys',
     to: 'every node',
     via: 'all',
-    when: 'Sent when a node receives a message from a sender incarnation that it has not verified yet.',
-    fields: { district, nonce: 'Unpredictable random string that the challenged node must echo.' },
+    when: 'Sent when a node receives a message from a sender incarnation that it has not verified yet, and repeated with a backoff from 1 to 5 s.',
+    fields: {
+      district,
+      nonce: 'Unpredictable random string that the challenged node must echo.',
+      of: 'Ids of the nodes that must respond. If absent, every node responds.',
+    },
   },
   'wire.proof': {
     from: 'any node that has authentication keys',
     to: 'every node',
     via: 'all',
-    when: 'Sent within 100 ms of a `wire.challenge`. One response covers all challenges received in those 100 ms. The node then repeats its announcement.',
+    when: 'Sent within 100 ms of a node’s first `wire.challenge`, and within 2 s of a repeated one. One response covers all challenges received in that time. The node then repeats its announcement.',
     fields: { district, nonces: 'Nonces of the challenges to which this message responds.' },
   },
   'keys.ask': {
@@ -590,6 +594,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       commit: 'Commit index of the leader.',
       ordersInForce:
         'Set if committed entries that give or end overrides are sent again: the digests of the overrides that are in force at the receiver’s intersection at index `commit`. Until the receiver has reached that index, it adopts no other override.',
+      hasMore:
+        'Set if entries are sent again and further ones follow. The receiver may request those at once with `replica.nack`.',
     },
   },
   'replica.ack': {
@@ -626,6 +632,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       term,
       index: 'Log index of the requested snapshot, or 0 to request the latest snapshot.',
       offset: 'Number of characters of the snapshot that the node has already received.',
+      chars: 'Length of the requested chunk, from 8,192 (the default) to 65,536 characters.',
     },
   },
   'replica.chunk': {
@@ -648,7 +655,12 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     to: 'the leader',
     via: 'one',
     when: 'Sent to request that a command be appended to the log.',
-    fields: { ticket: 'Request id, which the response echoes.', command: 'Command to append.' },
+    fields: {
+      ticket: 'Request id, which the response echoes.',
+      command: 'Command to append.',
+      commit:
+        'Commit index of the sender. The leader does not append an admission again that the sender will find after this index.',
+    },
   },
   'replica.answer': {
     from: 'the node that received the command',
@@ -661,6 +673,7 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
       problems:
         'Reasons why the command was rejected. The list is empty if the command was accepted.',
       transient: 'True if the command may be retried.',
+      code: 'Code of a rejection that a program can act on. `ordersChanged`: the overrides that a conditional order displaces have changed.',
     },
   },
   'lease.renew': {

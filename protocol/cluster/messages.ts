@@ -60,6 +60,8 @@ export const ALL_TO_ALL_MAX = 16;
  * that differ are sent.
  */
 export const VIEW_PARTS = 16;
+/** Maximum number of senders that one `wire.challenge` names. */
+export const CHALLENGED_MAX = 8;
 /** Maximum number of entries in one `replica.prepare`. */
 export const PREPARE_ENTRIES_MAX = 64;
 /** Maximum length of the snapshot data in one `replica.chunk`, in characters. */
@@ -129,7 +131,11 @@ export const messages = {
    */
   'wire.challenge': {
     scope: 'open',
-    payload: Type.Object({ district: nameSchema, nonce: nonceSchema }),
+    payload: Type.Object({
+      district: nameSchema,
+      nonce: nonceSchema,
+      of: Type.Optional(Type.Array(nameSchema, { maxItems: CHALLENGED_MAX })),
+    }),
   },
   /**
    * Multicast response to `wire.challenge`. The response proves that the sender is currently
@@ -614,6 +620,7 @@ export const messages = {
        * overrides that are in force at the receiver's intersection at index `commit`.
        */
       ordersInForce: Type.Optional(Type.Array(digest, { maxItems: ORDERS_MAX })),
+      hasMore: Type.Optional(Type.Boolean()),
     }),
   },
   /** AppendEntries success: the follower has persisted the leader's log up to `index`. */
@@ -638,7 +645,7 @@ export const messages = {
   /** Request from a lagging node for the snapshot at `index`, starting at character `offset`. */
   'replica.fetch': {
     scope: 'group',
-    payload: Type.Object({ term: count, index: count, offset: count }),
+    payload: Type.Object({ term: count, index: count, offset: count, chars: Type.Optional(count) }),
   },
   /**
    * InstallSnapshot: one chunk of the snapshot at `index`, whose full length is `total` characters.
@@ -655,7 +662,10 @@ export const messages = {
     }),
   },
   /** Request to the leader to append `command` to the log. */
-  'replica.propose': { scope: 'group', payload: Type.Object({ ticket: count, command }) },
+  'replica.propose': {
+    scope: 'group',
+    payload: Type.Object({ ticket: count, command, commit: Type.Optional(count) }),
+  },
   /**
    * Response to `replica.propose`: the command was either appended at `index` or rejected for the
    * reasons in `problems`. If `transient` is true, a rejected command may be retried.
@@ -667,6 +677,7 @@ export const messages = {
       index: Type.Optional(count),
       problems: Type.Array(text, { maxItems: 100 }),
       transient: Type.Boolean(),
+      code: Type.Optional(nameSchema),
     }),
   },
   /**

@@ -22,6 +22,17 @@ export class OperatorError extends Error {
   override readonly name: string = 'OperatorError';
 }
 
+/** Thrown when the district has refused a command. */
+export class RefusalError extends OperatorError {
+  /** The code of the refusal, if it has one. A leader of an earlier release gives none. */
+  readonly code: string | undefined;
+
+  constructor(message: string, code?: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
 /** Thrown when a file specified by the operator does not exist. */
 export class MissingFileError extends OperatorError {
   readonly file: string;

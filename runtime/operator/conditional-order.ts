@@ -17,7 +17,7 @@ import {
 import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';
-import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
+import { OperatorError, RefusalError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
 import type { OrderCommand } from './order-commands.ts';
@@ -46,10 +46,16 @@ const deriveOrder = (state: State, order: GiveOrderCommand, author: Audit): Give
   return { ...order, ...(suspends && { suspends }), basedOn: digestDisplacedOrders(state, order) };
 };
 
-const isOutdated = (error: unknown): boolean =>
-  error instanceof OperatorError &&
-  !(error instanceof UnknownOutcomeError) &&
-  error.message.includes(`${ORDERS_CHANGED}:`);
+const isOutdated = (error: unknown): boolean => {
+  if (error instanceof RefusalError && error.code !== undefined)
+    return error.code === ORDERS_CHANGED;
+  // A gateway, and a leader of an earlier release, give only the text.
+  return (
+    error instanceof OperatorError &&
+    !(error instanceof UnknownOutcomeError) &&
+    error.message.includes(`${ORDERS_CHANGED}:`)
+  );
+};
 
 /** Commits an order, and says whether it has suspended what it displaced. */
 export const commitOrder = async (

@@ -30,6 +30,7 @@ export const probeDistrict = async (
     if (poll % POLLS_PER_REQUEST === 0) listener.sendRequest(port, request);
     await wait(POLL_INTERVAL_MS);
   }
+  listener.close();
   await port.close();
   return read();
 };

@@ -4,6 +4,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { BusEvent, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
+import { Arrivals } from './arrivals.ts';
 import type { Peer } from './obstacles.ts';
 import { remember } from './received-statuses.ts';
 import { remedyFor } from './status-listener.ts';
@@ -47,6 +48,7 @@ export class DistrictReports {
   /** The other districts that are heard, each with one of its nodes. */
   readonly otherDistricts = new Map<string, string>();
   readonly rejections = new RejectionReasons();
+  readonly arrivals = new Arrivals();
   /** The state that a node has supplied in place of a leader. */
   supplied: { readonly node: string; readonly state: State } | undefined;
   #stateText = '';
@@ -54,6 +56,7 @@ export class DistrictReports {
   /** Receives every event of the client. The bus also carries messages from other nodes. */
   record = (emitted: { readonly type: string }): void => {
     const event = emitted as BusEvent;
+    this.arrivals.record(event, realClock.now());
     if (event.type === 'node.alarms') remember(this.byNode, event.from, event);
     else if (event.type === 'phases.tell' && event.moment !== 'taken')
       remember(this.stages, event.from, event);

@@ -16,6 +16,9 @@ import { type JoinOptions, type Observer, withObserver } from './observer.ts';
 import { type Evidence, findObstacles, isStartUpWait, tolerate } from './obstacles.ts';
 
 const REQUEST_INTERVAL_MS = 1_000;
+/** A request waits for a gap of this length in the responses to the last one, up to the limit. */
+const RESPONSE_GAP_MS = 600;
+const REQUEST_INTERVAL_MS_MAX = 2_500;
 const SUBSCRIPTION_MS = 5_000;
 /** A node or a district counts as silent after this time, which covers several requests. */
 const SILENCE_MS = 4_000;
@@ -44,6 +47,7 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
   readonly #needs: SessionOptions['needs'];
   readonly #startMs = realClock.now();
   #joinedMs = Infinity;
+  #requestedMs = -Infinity;
   #timer: unknown;
   #isClosed = false;
   #descriptions: { members: State['members']; byId: Map<string, Intersection> } | undefined;
@@ -229,10 +233,38 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     return this.#needs !== 'leader' && isLate && isLeaderless;
   }
 
+  /** A round of reports takes about a quarter as long as joining, which shows how slow the link is. */
+  #requestIntervalMs(): number {
+    const joiningMs = this.#joinedMs === Infinity ? 0 : this.#joinedMs - this.#startMs;
+    return Math.min(Math.max(joiningMs / 4, REQUEST_INTERVAL_MS), REQUEST_INTERVAL_MS_MAX);
+  }
+
+  /** On a narrow link, another request would only queue more responses behind those under way. */
+  #surveyAgain = (): void => {
+    const { byNode, arrivals } = this.reports;
+    const receivedMs = Math.max(arrivals.latestAtMs, ...[...byNode.values()].map(({ at }) => at));
+    const dueMs = Math.min(
+      receivedMs + RESPONSE_GAP_MS,
+      this.#requestedMs + REQUEST_INTERVAL_MS_MAX,
+    );
+    const isDue = realClock.now() >= dueMs && !this.#isJoiningUnhindered();
+    if (isDue || this.client.isRelayed) this.#survey();
+    else this.#timer = realClock.setTimeout(this.#surveyAgain, POLL_INTERVAL_MS);
+  };
+
+  /** Reports explain why the state does not arrive. Until that is in doubt, they would delay it. */
+  #isJoiningUnhindered(): boolean {
+    if (this.#joinedMs < Infinity) return false;
+    const { peers, arrivals } = this.reports;
+    const hasLeader = [...peers.values()].some(({ leader }) => leader !== undefined);
+    return peers.size === 0 || (hasLeader && arrivals.isUnderWay(REQUEST_INTERVAL_MS_MAX));
+  }
+
   #survey = (): void => {
     realClock.clearTimeout(this.#timer);
     if (this.#isClosed) return;
-    this.#timer = realClock.setTimeout(this.#survey, REQUEST_INTERVAL_MS);
+    this.#requestedMs = realClock.now();
+    this.#timer = realClock.setTimeout(this.#surveyAgain, this.#requestIntervalMs());
     const needsState = this.#needs === 'state' && this.#doesWithoutLeader();
     const responding = [...this.reports.byNode.keys()].filter((node) => !this.#isSilent(node));
     // The nodes take turns, because those of earlier releases supply no state.
@@ -243,9 +275,11 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
   /** A gateway relays only changes, so there an old report is no sign of silence. */
   #isSilent = (node: string): boolean => {
     const ageMs = this.reports.ageMs(node);
-    if (ageMs < Infinity) return ageMs > SILENCE_MS && !this.client.isRelayed;
+    const silenceMs = (SILENCE_MS * this.#requestIntervalMs()) / REQUEST_INTERVAL_MS;
+    if (ageMs < Infinity) return ageMs > silenceMs && !this.client.isRelayed;
     const isMember = this.state().members.some((member) => member.node === node);
-    return realClock.now() - this.#joinedMs >= (isMember ? SILENCE_MS : REQUEST_INTERVAL_MS);
+    if (isMember && this.reports.arrivals.isUnderWay()) return false;
+    return realClock.now() - this.#joinedMs >= (isMember ? silenceMs : REQUEST_INTERVAL_MS);
   };
 
   #findPreemptionAt(node: string): { id: string; group: string } | undefined {
@@ -256,7 +290,8 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
 
   #collectEvidence(): Evidence {
     const nowMs = realClock.now();
-    const isSearching = this.#joinedMs === Infinity && nowMs - this.#startMs >= SILENCE_MS;
+    const isLate = nowMs - this.#startMs >= SILENCE_MS && !this.reports.arrivals.isUnderWay();
+    const isSearching = this.#joinedMs === Infinity && isLate;
     return {
       nowMs,
       reports: this.reports.byNode,

@@ -9,6 +9,7 @@ import { realClock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readPlanTimeMs } from '../../actors/observability/time-base-view.ts';
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
+import { messageAs } from '../../actors/wire/replay-check.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../../machines/cluster/consensus/timekeeper.ts';
@@ -29,7 +30,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import { formatObstacle } from '../../protocol/obstacle.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
-import { OperatorError, UnknownOutcomeError } from '../files/operator-error.ts';
+import { OperatorError, RefusalError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { warnIfInsecure } from '../keys/insecure-warning.ts';
 import {
@@ -57,6 +58,8 @@ import { findObstacles, type Search } from './obstacles.ts';
 
 /** Timeout for finding a district and receiving its state. */
 const JOIN_TIMEOUT_MS = 15_000;
+/** After that timeout, the observer keeps waiting while some part arrives at least this often. */
+const PROGRESS_TIMEOUT_MS = 5_000;
 /**
  * How long the observer keeps trying to join after one node has rejected it, because another node
  * may still accept it.
@@ -127,7 +130,12 @@ class JoinedObserver implements Observer {
       // The node drops the messages of other districts without a trace.
       decode: (bytes) => {
         const decoded = decode(bytes);
-        if ('message' in decoded) this.reports.recordOtherDistrict(decoded.message, name);
+        if (!('message' in decoded)) return decoded;
+        const { message } = decoded;
+        this.reports.recordOtherDistrict(message, name);
+        // A heartbeat arrives several round trips before its sender is verified.
+        if (message.type === 'detector.beat')
+          this.reports.arrivals.record(messageAs<'detector.beat'>(message), realClock.now());
         return decoded;
       },
       id: `operator-${newStoreId()}`,
@@ -176,7 +184,11 @@ class JoinedObserver implements Observer {
     });
     const hasState = () => this.leader() !== null && this.state().voters.length > 0;
     const isRevoked = () => keyring?.holder?.isRevoked === true;
-    const isInTime = await this.#waitUntil(() => hasState() || isRevoked(), JOIN_TIMEOUT_MS);
+    const isDecided = () => hasState() || isRevoked();
+    const isArriving = () => this.reports.arrivals.isUnderWay(PROGRESS_TIMEOUT_MS);
+    let isInTime = await this.#waitUntil(isDecided, JOIN_TIMEOUT_MS);
+    while (!isInTime && isArriving())
+      isInTime = await this.#waitUntil(isDecided, PROGRESS_TIMEOUT_MS);
     isJoining = false;
     if (isRevoked()) assertKeyIsUsable(keyring);
     if (!isInTime) throw new OperatorError(this.#describeJoinTimeout());
@@ -265,7 +277,7 @@ class JoinedObserver implements Observer {
       if (!(error instanceof OperatorError)) throw error;
       return { outcome: 'unknown' };
     });
-    if (result.outcome === 'refused') throw rejectionError(result.problems);
+    if (result.outcome === 'refused') throw rejectionError(result.problems, result.code);
     if (result.outcome === 'unknown') {
       throw new UnknownOutcomeError(
         `the command was not committed within ${COMMIT_TIMEOUT_MS / 1000} s, but it may still take ` +
@@ -333,9 +345,10 @@ class JoinedObserver implements Observer {
 }
 
 /** Creates a single error that lists all reasons why the district rejected a command. */
-export const rejectionError = (problems: readonly string[]): OperatorError => {
-  return new OperatorError(
+export const rejectionError = (problems: readonly string[], code?: string): OperatorError => {
+  return new RefusalError(
     `the district rejected the command with ${pluralise(problems.length, 'problem')}:\n${problems.map((problem) => `  ${problem}`).join('\n')}`,
+    code,
   );
 };
 

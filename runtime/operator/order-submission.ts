@@ -48,7 +48,14 @@ interface OrderRequest {
 }
 
 /** Why an intersection has not confirmed a committed override. */
-export type PendingReason = 'absent' | 'silent' | 'waiting' | 'lamps' | 'ended' | 'store';
+export type PendingReason =
+  | 'absent'
+  | 'silent'
+  | 'waiting'
+  | 'lamps'
+  | 'suspended'
+  | 'ended'
+  | 'store';
 
 /** The result of an override at one intersection, as printed with `--json`. */
 export interface OrderResult extends OrderSpec, Partial<OrderExpiry> {
@@ -191,15 +198,19 @@ class Effect {
     const unstoredAt = nodes.filter(
       (_, k) => mustBeStored && reports[k]?.areOrdersStored === false,
     );
-    const obstacle = this.#findObstacle();
     if (lampsMs !== null && unstoredAt.length === 0) {
       this.summary = { outcome: 'done', knownMs, lampsMs };
-      return { status: 'done', obstacle };
+      return { status: 'done', obstacle: this.#findObstacle() };
     }
     const reason = lampsMs === null ? this.#findReason(knownMs !== null) : 'store';
+    // The order that suspends this one is the obstacle, as soon as a node reports it.
+    const obstacle =
+      reason === 'suspended' && !isKnown
+        ? session.findObstacle(id, { ignores: ['startUp'] })
+        : this.#findObstacle();
     // A node that waits at start-up looks absent or silent, because it does not follow the order yet.
     const waiting = nodes.flatMap((node, k) => findWait(node, reports[k]?.startup));
-    const isWaiting = waiting.length > 0 && reason !== 'store' && reason !== 'ended';
+    const isWaiting = waiting.length > 0 && !['store', 'ended', 'suspended'].includes(reason);
     const isOnlyWaiting = isWaiting && reports.every(Boolean);
     const isOutOfReach = (reason === 'absent' || reason === 'silent') && !isOnlyWaiting;
     this.summary = {
@@ -215,8 +226,9 @@ class Effect {
     };
     const isOver = {
       ended: true,
+      suspended: !isKnown && (obstacle !== undefined || elapsedMs >= REPORT_TIMEOUT_MS),
       absent: elapsedMs >= WAIT_REPORT_TIMEOUT_MS,
-      silent: elapsedMs >= REPORT_TIMEOUT_MS,
+      silent: elapsedMs >= REPORT_TIMEOUT_MS && !session.reports.arrivals.isUnderWay(),
       lamps: false,
       store: sinceStartMs - (lampsMs ?? 0) >= REPORT_TIMEOUT_MS,
     }[reason];
@@ -239,7 +251,9 @@ class Effect {
   #findReason(isKnown: boolean): Exclude<PendingReason, 'waiting' | 'store'> {
     const { client, reports } = this.#session;
     const { id, command } = this.#target;
-    const isInState = isApplied(command, id, client.state().orders);
+    const { orders = [] } = client.state();
+    const isInState = isApplied(command, id, orders);
+    if (!isInState && isApplied(command, id, orders.flatMap(withSuspended))) return 'suspended';
     this.#wasInState ||= isInState;
     if (this.#wasInState && !isInState) return 'ended';
     if (isKnown) return 'lamps';

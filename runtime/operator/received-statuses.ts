@@ -1,5 +1,6 @@
 /** Stores the latest status messages received from each node, for `greenwave status`. */
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { Arrivals } from './arrivals.ts';
 
 /**
  * Maximum number of nodes to track. Further node ids are ignored, because without authentication
@@ -24,6 +25,7 @@ export class ReceivedStatuses {
   readonly alarms = new Map<string, InboundMessageOf<'node.alarms'>>();
   /** The latest signal forecast of each node. Its times are relative to the message's arrival. */
   readonly forecasts = new Map<string, InboundMessageOf<'node.forecast'>>();
+  readonly arrivals = new Arrivals();
 
   /** How far each node's clock is ahead of this computer's. */
   readonly clockOffsetsMs = new Map<string, number>();
@@ -37,6 +39,7 @@ export class ReceivedStatuses {
 
   /** `timestampS` is the time in the message header, if the message came directly from the node. */
   record(message: InboundMessage, timestampS?: number): void {
+    this.arrivals.record(message, message.at);
     if (timestampS !== undefined && this.nodes.has(message.from)) {
       this.clockOffsetsMs.set(message.from, timestampS * 1000 - Date.now());
     }

@@ -3,11 +3,12 @@
  * authenticated, fresh messages, as nodes do, and counts the messages that fail authentication.
  */
 import { realClock } from '../../actors/bus/clock.ts';
+import { Announcer } from '../../actors/wire/announcer.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { Introducer } from '../../actors/wire/introducer.ts';
 import { ReplayCheck } from '../../actors/wire/replay-check.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage, Message } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, Message, Only } from '../../protocol/cluster/event.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type AuthenticationFault,
@@ -58,29 +59,46 @@ export class StatusListener implements Handlers {
   readonly #incarnation = newIncarnation();
   #counter = 0;
   #port: Port | undefined;
-  #request: Message | undefined;
+  readonly #announcer: Announcer;
 
   constructor(district: string, keyring: Keyring | undefined) {
     this.#keyring = keyring;
+    this.#announcer = new Announcer({
+      isObserver: true,
+      clock: realClock,
+      readRoundTripMs: () => this.#challenge?.readRoundTripMs() ?? 0,
+      send: (message) => this.#send(message),
+    });
     this.#challenge =
       keyring &&
       new FreshnessChallenge({
+        id: this.#id,
         district,
         clock: realClock,
         nonce: () => keyring.nonce(),
-        send: (message) => this.#send(message),
-        announcement: () => this.#request,
+        send: (message) =>
+          message.type === 'membership.announce'
+            ? this.#announcer.announce(message)
+            : this.#send(message),
+        announcement: () => this.#announcer.latest,
       });
     this.#introducer =
       keyring && new Introducer(keyring, realClock, (bytes) => this.#port?.sendAll(bytes));
     this.#replayCheck = new ReplayCheck(realClock.now, this.#challenge);
   }
 
-  sendRequest(port: Port, request: Message): void {
+  sendRequest(port: Port, request: Only<Message, 'membership.announce'>): void {
+    // A node that has missed the introduction asks for it.
+    const isFirst = this.#port === undefined;
     this.#port = port;
-    this.#request = request;
-    this.#introducer?.introduce();
-    this.#send(request);
+    if (isFirst) this.#introducer?.introduce();
+    this.#announcer.announce(request);
+  }
+
+  close(): void {
+    this.#announcer.cancel();
+    this.#challenge?.close();
+    this.#introducer?.close();
   }
 
   heard(bytes: Uint8Array, origin: Origin): void {
@@ -101,6 +119,11 @@ export class StatusListener implements Handlers {
       { ...decoded.message, at: realClock.now() } as InboundMessage,
       decoded.timestamp,
     );
+  }
+
+  /** True if a sender is heard that has not responded to a challenge yet. */
+  get hasUnprovenSenders(): boolean {
+    return this.#challenge?.hasUnproven === true;
   }
 
   lost(): void {}

@@ -1,6 +1,7 @@
 /** A member of the fake cluster, with its own id, incarnation, message counter and address. */
 import type { Clock } from '../../actors/bus/clock.ts';
 import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
+import { messageAs } from '../../actors/wire/replay-check.ts';
 import { decode, encode, type Sender } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
@@ -50,6 +51,7 @@ export class FakePeer {
     this.#freshness =
       seal &&
       new FreshnessChallenge({
+        id,
         district,
         clock,
         nonce: () => seal.nonce(),
@@ -116,7 +118,7 @@ export class FakePeer {
     if (!this.#freshness) return;
     const decoded = decode(bytes);
     if ('refused' in decoded || decoded.message.type !== 'wire.challenge') return;
-    const { from, nonce } = decoded.message as unknown as { from: string; nonce: string };
-    if (from !== this.id) this.#freshness.respond(nonce);
+    if (decoded.message.from === this.id) return;
+    this.#freshness.respond(messageAs<'wire.challenge'>(decoded.message), decoded.life);
   }
 }

@@ -78,6 +78,7 @@ const usual = {
   'replica.prepare': {
     type: 'replica.prepare', from: 'a', group: 'g', incarnation: 1, bytes: 100, term: 1,
     prevIndex: 0, prevTerm: 0, entries: [], commit: 0, ordersInForce: ['0123456789abcdef'],
+    hasMore: true,
   },
   'storage.written': { type: 'storage.written', owner: 'election', ticket: 1 },
 };
@@ -338,6 +339,10 @@ const events = {
   'replica.prepare, from b, term 2': { ...usual['replica.prepare'], from: 'b', term: 2 },
   'replica.prepare, from c': { ...usual['replica.prepare'], from: 'c' },
   'replica.prepare, from c, term 2': { ...usual['replica.prepare'], from: 'c', term: 2 },
+  'replica.prepare, hasMore false': { ...usual['replica.prepare'], hasMore: false },
+  'replica.prepare, hasMore false, term 2': {
+    ...usual['replica.prepare'], term: 2, hasMore: false,
+  },
   'replica.prepare, ordersInForce none': { ...usual['replica.prepare'], ordersInForce: [] },
   'replica.prepare, ordersInForce none, term 2': {
     ...usual['replica.prepare'], term: 2, ordersInForce: [],
@@ -485,6 +490,10 @@ given('a node', `
     says election.elected {leader: a, term: 1}
     leader = a
     leaderSilence of follower.following in 1200 ms
+  replica.prepare, hasMore false → follower.following
+    says election.elected {leader: a, term: 1}
+    leader = a
+    leaderSilence of follower.following in 1200 ms
   election.claim, from b, transfer true → stays
   election.claim, term 0, transfer true → stays
     says wire.send {to: a, message: election.vote {term: 1, store: sb, granted: false, lastTerm: 0,
@@ -572,6 +581,7 @@ given('a node; replica.diverged', `
   detector.beat, store other → stays
   detector.beat, index 1 → stays
   replica.prepare, ordersInForce none → stays
+  replica.prepare, hasMore false → stays
   election.claim, term 1 → stays
     says wire.send {to: a, message: election.vote {term: 1, store: sb, granted: false, lastTerm: 0,
       lastIndex: 0}, refusal: candidateStale}
@@ -705,6 +715,7 @@ given('a node; detector.beat', `
     leaderSilence of follower.following in 1200 ms
   replica.prepare, term 0 → stays
   replica.prepare, ordersInForce none → stays; leaderSilence of follower.following in 1200 ms
+  replica.prepare, hasMore false → stays; leaderSilence of follower.following in 1200 ms
   detector.suspected → follower.leaderless
     says election.lost {term: 1, code: leaderSuspected, reason: a reason}
     leader = null; lostLeader = a
@@ -757,6 +768,7 @@ given('a node; detector.beat, from c, leader c, store sc', `
     term = 2; leader = a
     leaderSilence of follower.following in 1200 ms
   replica.prepare, ordersInForce none → stays
+  replica.prepare, hasMore false → stays
 `);
 
 given('a node; replica.appended; replica.configured', `
@@ -1264,6 +1276,7 @@ given('a node; replica.configured; detector.beat; election.handover; storage.wri
     leaderSilence of follower.following in 1200 ms
   replica.prepare → stays
   replica.prepare, ordersInForce none, term 2 → stays
+  replica.prepare, hasMore false, term 2 → stays
   clock.due, atMs 0 → stays
   clock.due → stays
   progress.stalled → follower.leaderless

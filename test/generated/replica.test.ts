@@ -414,6 +414,10 @@ const events = {
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1, from: 'c',
     group: 'g', incarnation: 1, bytes: 100,
   },
+  'replica.prepare, commit 1, entries 1 term.open, hasMore true, pre': {
+    ...usual['replica.prepare'], term: 1, prevIndex: 1, prevTerm: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1, hasMore: true,
+  },
   'replica.prepare, commit 1, entries 1 term.open, ordersInForce non': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, prevTerm: 1,
     entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], commit: 1,
@@ -460,6 +464,9 @@ const events = {
   },
   'replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1,': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, prevTerm: 1, entries: [], commit: 1,
+  },
+  'replica.prepare, commit 1, hasMore true, prevIndex 1': {
+    ...usual['replica.prepare'], prevIndex: 1, commit: 1, hasMore: true,
   },
   'replica.prepare, commit 1, prevIndex 1, term 1': {
     ...usual['replica.prepare'], term: 1, prevIndex: 1, commit: 1,
@@ -516,6 +523,10 @@ const events = {
       { term: 3, command: { kind: 'term.open', leader: 'a' } },
     ],
     commit: 0, from: 'c', group: 'g', incarnation: 1, bytes: 100,
+  },
+  'replica.prepare, entries 1 term.open, hasMore true, term 1': {
+    ...usual['replica.prepare'], term: 1,
+    entries: [{ term: 1, command: { kind: 'term.open', leader: 'a' } }], hasMore: true,
   },
   'replica.prepare, entries 1 term.open, no ordersInForce, prevIndex': {
     type: 'replica.prepare', term: 1, prevIndex: 3, prevTerm: 2,
@@ -797,6 +808,7 @@ const events = {
     entries: [{ term: 0, command: { kind: 'term.open', leader: 'a' } }], commit: 0, from: 'c',
     group: 'g', incarnation: 1, bytes: 100,
   },
+  'replica.prepare, hasMore true': { ...usual['replica.prepare'], hasMore: true },
   'replica.prepare, ordersInForce none': { ...usual['replica.prepare'], ordersInForce: [] },
   'replica.prepare, prevIndex 1': { ...usual['replica.prepare'], prevIndex: 1 },
   'replica.prepare, prevTerm 1': { ...usual['replica.prepare'], prevTerm: 1 },
@@ -1082,6 +1094,13 @@ given('a node; genesis.formed', `
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     leader = a; log.entries = [{term: 0, command: {kind: term.open, leader: a}}]; commit = 1;
       matched = 1; ticket = 1; writes = [{ticket: 1, index: 1}]
+  replica.prepare, hasMore true → stays
+    says replica.appended {index: 1, term: 0, matched: 1, commit: 0}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 0,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+    says wire.send {to: a, message: replica.nack {term: 0, index: 1}}
+    leader = a; log.entries = [{term: 0, command: {kind: term.open, leader: a}}]; matched = 1;
+      ticket = 1; writes = [{ticket: 1, index: 1}]; nackedAt = 0
   detector.beat → stays; leader = a
   detector.beat, from c, leader c, store sc → stays; leader = c
   detector.beat, term 1 → stays; term = 1; leader = a; awaited = {term: 1, at: 0}
@@ -1161,6 +1180,7 @@ given('a node; genesis.formed, no voters', `
   replica.prepare, entries none → stays
   replica.prepare, commit 1 → stays
   replica.prepare, ordersInForce none → stays
+  replica.prepare, hasMore true → stays
   detector.beat, no leader → stays
   detector.beat, store other → stays
   detector.beat, index 1 → stays
@@ -1265,7 +1285,8 @@ given('a node; genesis.formed; election.elected', `
       total: 103, data:
       "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}}
     serving = {index: 0, term: 0, text:
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"};
+      servedBefore = []
   node.stopping → draining.waiting
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
@@ -1351,6 +1372,13 @@ given('a node; genesis.formed; election.elected, leader a', `
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     log.entries = [{term: 1, command: {kind: term.open, leader: a}}]; commit = 1; matched = 1;
       ticket = 1; writes = [{ticket: 1, index: 1}]
+  replica.prepare, entries 1 term.open, hasMore true, term 1 → stays
+    says replica.appended {index: 1, term: 1, matched: 1, commit: 0}
+    says storage.write {owner: replica, ticket: 1, puts: [{key: log/000000000001, value: {term: 1,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000001, until: "log/~"}]}
+    says wire.send {to: a, message: replica.nack {term: 1, index: 1}}
+    log.entries = [{term: 1, command: {kind: term.open, leader: a}}]; matched = 1; ticket = 1;
+      writes = [{ticket: 1, index: 1}]; nackedAt = 0
   detector.beat, term 1 → stays; awaited = {term: 1, at: 0}
   detector.beat, from c, leader c, store sc, term 1 → stays
   detector.beat, term 2 → stays; term = 2; awaited = {term: 2, at: 0}
@@ -1359,7 +1387,7 @@ given('a node; genesis.formed; election.elected, leader a', `
     nackedAt = 0
   replica.request → stays
     says wire.send {to: a, message: replica.propose {ticket: 1, command: {kind: district.admit,
-      node: z, store: sz, links: []}}}
+      node: z, store: sz, links: []}, commit: 0}}
     ticket = 1; asked = [{sent: 1, owner: x, ticket: 1}]
   replica.chunk, term 1 → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
@@ -1374,7 +1402,7 @@ given('a node; genesis.formed; election.elected, leader a', `
   replica.chunk, data {"voters":[{"node":", term 1 → catchingUp
     says wire.send {to: a, message: replica.fetch {term: 1, index: 1, offset: 20}}
     says wire.send {to: a, message: replica.fetch {term: 1, index: 1, offset: 20}}
-    fetched.index = 1; fetched.text = "{\\"voters\\":[{\\"node\\":\\""
+    fetched.index = 1; fetched.text = "{\\"voters\\":[{\\"node\\":\\""; fetched.at = 0
     retry of catchingUp in 600 ms
   replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (2) → stays
     says wire.send {to: a, message: replica.fetch {term: 1, index: 0, offset: 0}}
@@ -1422,6 +1450,17 @@ given('a node; genesis.formed; replica.prepare', `
     says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
       {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
     commit = 1
+  replica.prepare, commit 1, hasMore true, prevIndex 1 → stays
+    says replica.appended {index: 2, term: 0, matched: 2, commit: 1}
+    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 0,
+      command: {kind: term.open, leader: a}}}], removes: [{from: log/000000000002, until: "log/~"}]}
+    says replica.behind {index: 1, term: 0, orders: [0123456789abcdef]}
+    says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
+      {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store: sc}], members: []}}
+    says wire.send {to: a, message: replica.nack {term: 0, index: 2}}
+    log.entries = [{term: 0, command: {kind: term.open, leader: a}}, {term: 0, command: {kind:
+      term.open, leader: a}}]; commit = 1; matched = 2; ticket = 2; writes = [{ticket: 1, index: 1},
+      {ticket: 2, index: 2}]; nackedAt = 0
   detector.beat, commit 1, index 1 → stays
     says replica.appended {index: 1, term: 0, matched: 1, commit: 1}
     says replica.committed {command: {kind: term.open, leader: a}, index: 1, term: 0, state:
@@ -1475,7 +1514,7 @@ given('a node; genesis.formed, no voters; election.elected, leader a', `
     retry of catchingUp in 600 ms
   replica.request → stays
     says wire.send {to: a, message: replica.propose {ticket: 1, command: {kind: district.admit,
-      node: z, store: sz, links: []}}}
+      node: z, store: sz, links: []}, commit: 0}}
     ticket = 1; asked = [{sent: 1, owner: x, ticket: 1}]
   replica.chunk, term 1 → backup
     says replica.configured {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store:
@@ -1493,7 +1532,7 @@ given('a node; genesis.formed, no voters; election.elected, leader a', `
     no retry of catchingUp
   replica.chunk, data {"voters":[{"node":", term 1 → stays
     says wire.send {to: a, message: replica.fetch {term: 1, index: 1, offset: 20}}
-    fetched.index = 1; fetched.text = "{\\"voters\\":[{\\"node\\":\\""
+    fetched.index = 1; fetched.text = "{\\"voters\\":[{\\"node\\":\\""; fetched.at = 0
   replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (2) → stays
   replica.chunk, index 0, term 1 → stays
   wait → stays
@@ -1619,6 +1658,7 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   replica.prepare, commit 1, entries none, prevIndex 1, prevTerm 1, → stays
   replica.prepare, commit 2, entries 1 term.open, prevIndex 1, prev → stays
   replica.prepare, commit 1, entries 1 term.open, ordersInForce non → stays
+  replica.prepare, commit 1, entries 1 term.open, hasMore true, pre → stays
   detector.beat, commit 1, index 1, term 1 → stays
   detector.beat, commit 1, from b, index 1, leader b, store sb, t → stays
     followers.b = {store: sb, match: 0, beatIndex: 1}
@@ -1663,13 +1703,15 @@ given('a node; genesis.formed; election.elected; node.stopping', `
       total: 103, data:
       "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}}
     serving = {index: 0, term: 0, text:
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"};
+      servedBefore = []
   replica.fetch, term 1 → stays
     says wire.send {to: a, message: replica.chunk {term: 1, index: 0, indexTerm: 0, offset: 5,
       total: 103, data:
       "ers\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}}
     serving = {index: 0, term: 0, text:
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"};
+      servedBefore = []
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [this node is not the leader], transient:
       true}
@@ -1691,6 +1733,8 @@ given('a node; genesis.formed; election.elected; replica.request', `
     says wire.send {to: a, message: replica.answer {ticket: 2, problems: [], transient: false,
       index: 3}}
     log.entries = 317 characters, digest 2870cc83abd1d245; matched = 4
+  replica.request → stays
+    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
 `);
 
 given('a node; genesis.formed, no voters; election.elected; node.stopping', `
@@ -1830,9 +1874,11 @@ given('a restarted node; genesis.formed; election.elected; merge.offer', `
 given('a restarted node; genesis.formed; election.elected, leader a; replica.chunk, data {"voters":[{"node":", term 1', `
   in catchingUp
   election.elected, leader a, term 2 → backup
-    term = 2; fetched.index = 0; fetched.text = ""
+    term = 2; fetched.index = 0; fetched.text = ""; fetched.at = null
     no retry of catchingUp
-  election.elected, leader a → backup; fetched.index = 0; fetched.text = ""; no retry of catchingUp
+  election.elected, leader a → backup
+    fetched.index = 0; fetched.text = ""; fetched.at = null
+    no retry of catchingUp
   replica.chunk, term 1 → stays
   replica.chunk, data a","store":"sa"},{"node":"b","store":"sb"}, (2) → backup
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
@@ -1842,10 +1888,11 @@ given('a restarted node; genesis.formed; election.elected, leader a; replica.chu
     says replica.restored {index: 1, term: 1, state: {voters: [{node: a, store: sa}, {node: b,
       store: sb}, {node: c, store: sc}], members: []}}
     base.index = 1; base.term = 1; log.offset = 1; log.offsetTerm = 1; commit = 1; matched = 1;
-      ticket = 1; writes = [{ticket: 1, index: 1}]; fetched.index = 0; fetched.text = ""
+      ticket = 1; writes = [{ticket: 1, index: 1}]; fetched.index = 0; fetched.text = ""; fetched.at
+      = null
     no retry of catchingUp
   replica.chunk, index 0, term 1 → backup
-    fetched.index = 0; fetched.text = ""
+    fetched.index = 0; fetched.text = ""; fetched.at = null
     no retry of catchingUp
 `);
 
@@ -1855,7 +1902,7 @@ given('a restarted node; genesis.formed; replica.prepare; replica.chunk, data {"
     says wire.send {to: a, message: replica.ack {term: 0, store: sb, index: 0}}
   election.elected, leader a → backup
     says replica.appended {index: 1, term: 0, matched: 0, commit: 0}
-    term = 1; matched = 0; fetched.index = 0; fetched.text = ""
+    term = 1; matched = 0; fetched.index = 0; fetched.text = ""; fetched.at = null
     no retry of catchingUp
 `);
 
@@ -1992,8 +2039,7 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping; elect
 given('a node; genesis.formed; election.elected; replica.request × 2', `
   in primary
   replica.request → stays
-    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 4}
-    log.entries = 321 characters, digest 81845c1d55b630e2; matched = 4
+    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
 `);
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack', `
@@ -2113,10 +2159,10 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
 given('a restarted node; genesis.formed; election.elected, leader a; replica.chunk, data {"voters":[{"node":", term 1; election.advanced, term 2', `
   in catchingUp
   election.elected, leader a, term 3 → backup
-    term = 3; leader = a; fetched.index = 0; fetched.text = ""
+    term = 3; leader = a; fetched.index = 0; fetched.text = ""; fetched.at = null
     no retry of catchingUp
   election.elected, leader a, term 2 → backup
-    leader = a; fetched.index = 0; fetched.text = ""
+    leader = a; fetched.index = 0; fetched.text = ""; fetched.at = null
     no retry of catchingUp
 `);
 
@@ -2146,62 +2192,6 @@ given('a restarted node; genesis.formed; election.elected, leader a; replica.chu
       df65ec3e2c37e9e0, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
       1}]; asked = []
     no retry of catchingUp
-`);
-
-given('a node; genesis.formed; election.elected; replica.request × 3', `
-  in primary
-  storage.written, ticket 2 → stays
-    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
-    says storage.write of 316 characters, digest a2144fe59adc5d5e
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 2, prevTerm: 1, entries:
-      [{term: 1, command: {kind: district.admit, node: z, store: sz, links: []}}, {term: 1, command:
-      {kind: district.admit, node: z, store: sz, links: []}}], commit: 0}}
-    durable = 2; sent = 4; ticket = 3; writes = [{ticket: 3, index: 4}]
-  replica.propose, command district.dismiss z, ticket 2 → stays
-    says wire.send {to: a, message: replica.answer {ticket: 2, problems: [], transient: false,
-      index: 5}}
-    log.entries = 467 characters, digest f67131387f18ae4a; matched = 6
-  election.advanced, term 2 → backup
-    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
-    says storage.write of 316 characters, digest a2144fe59adc5d5e
-    says replica.appended {index: 4, term: 1, matched: 0, commit: 0}
-    term = 2; leader = null; matched = 0; sent = 4; ticket = 3; writes = [{ticket: 1, index: 1},
-      {ticket: 2, index: 2}, {ticket: 3, index: 4}]
-  election.advanced → backup
-    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
-    says storage.write of 316 characters, digest a2144fe59adc5d5e
-    sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
-      4}]
-  election.elected, term 2 → stays
-    says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
-    term = 2; log.entries = 417 characters, digest 2ddf1cb8641798af; matched = 5; sent = 4
-  election.elected → stays
-    says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
-    log.entries = 417 characters, digest 12b5cea318b4a913; matched = 5; sent = 4
-  election.elected, leader a, term 2 → backup
-    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
-    says storage.write of 316 characters, digest a2144fe59adc5d5e
-    says replica.appended {index: 4, term: 1, matched: 0, commit: 0}
-    term = 2; leader = a; matched = 0; sent = 4; ticket = 3; writes = [{ticket: 1, index: 1},
-      {ticket: 2, index: 2}, {ticket: 3, index: 4}]
-  election.elected, leader a → backup
-    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
-    says storage.write of 316 characters, digest a2144fe59adc5d5e
-    says replica.appended {index: 4, term: 1, matched: 0, commit: 0}
-    leader = a; matched = 0; sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2,
-      index: 2}, {ticket: 3, index: 4}]
-  election.lost → backup
-    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
-    says storage.write of 316 characters, digest a2144fe59adc5d5e
-    sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
-      4}]
-  node.stopping → draining.waiting
-    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
-    says storage.write of 316 characters, digest a2144fe59adc5d5e
-    says wire.send of 423 characters, digest e064126ac226d776
-    sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
-      4}]
-    drain of draining.waiting in 250 ms
 `);
 
 given('a restarted node; genesis.formed; election.elected × 2; node.stopping; replica.ack, index 2', `
@@ -2891,9 +2881,6 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; dete
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; detector.beat, from z, leader b, store sz, term 1', `
   in primary
   detector.beat, from z, leader b, store sz, term 1 → stays
-    says wire.send {to: z, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
-      [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
-      1}}}], commit: 0}}
 `);
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; detector.beat, index 1, leader b, store other, term 1', `
@@ -2933,7 +2920,9 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
       total: 139, data:
       "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[{\\"node\\":\\"z\\",\\"store\\":\\"sz\\",\\"links\\":[]}]}"}}
     serving.index = 2; serving.text =
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[{\\"node\\":\\"z\\",\\"store\\":\\"sz\\",\\"links\\":[]}]}"
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[{\\"node\\":\\"z\\",\\"store\\":\\"sz\\",\\"links\\":[]}]}";
+      servedBefore = [{index: 1, term: 1, text:
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[],\\"registers\\":{\\"cluster\\":\\"df65ec3e2c37e9e0\\",\\"term\\":1,\\"count\\":0,\\"records\\":[],\\"held\\":[],\\"conflicts\\":[]}}"}]
   replica.fetch, from c, index 1, term 1 → stays
     says wire.send of 349 characters, digest 2698e00d347f0925
   replica.fetch, from c, index 2, term 1 → stays
@@ -2990,7 +2979,7 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
 given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 term.open 2 term; storage.written, ticket 1; replica.chunk, data {, index 4, indexTerm 2, term 2', `
   in catchingUp
   replica.chunk, index 0, indexTerm 0, term 2 → backup
-    fetched.index = 0; fetched.text = ""
+    fetched.index = 0; fetched.text = ""; fetched.at = null
     no retry of catchingUp
 `);
 
@@ -3033,7 +3022,8 @@ given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 
       total: 103, data:
       "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}}
     serving = {index: 4, term: 2, text:
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"}
+      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[]}"};
+      servedBefore = []
 `);
 
 given('a node; genesis.formed; replica.prepare, commit 1, entries 1 term.open 1 term.open 2 term; storage.written, ticket 1; replica.prepare, entries 2 voters.change, no ordersInForce, prevI (3); replica.prepare, entries 2 term.open, no ordersInForce, prevIndex; replica.prepare, commit 1, entries 2 voters.change, no ordersInFo', `

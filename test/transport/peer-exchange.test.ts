@@ -193,6 +193,6 @@ test('the number of peers is limited, and an inactive peer makes room for a new 
   expect(network.ignoredCount).toBe(1);
   others[0]?.leave();
   network.kill(2);
-  network.run(TICK_MS + 10);
+  network.run(2 * TICK_MS + 10);
   expect(network.peersOf(1)).toEqual(range(3, PEERS_MAX + 2));
 });

@@ -165,6 +165,7 @@ const createAdmission = (hasKeys: boolean): Admission => {
   const clock = { now: () => performance.now(), setTimeout: () => 0, clearTimeout: () => {} };
   const rejections = new RejectionLog({ now: clock.now, report: () => {} });
   const proof = new FreshnessChallenge({
+    id: 'n1',
     district: 'town',
     clock,
     nonce: () => keyring.nonce(),

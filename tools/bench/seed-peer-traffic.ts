@@ -3,7 +3,7 @@
  * comparison. Real nodes with keys run on different loopback addresses, and nftables counts their
  * IP packets. It must run in a network namespace of its own:
  *
- *     unshare -n node dist/tools/bench/seed-peer-traffic.js [NODES] [SECONDS]
+ *     unshare -n node dist/tools/bench/seed-peer-traffic.js [NODES] [SECONDS] [BEAT_MS]
  */
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
@@ -11,7 +11,6 @@ import { networkInterfaces } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createKeys } from '../../runtime/compatibility/shared-key-creation.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { FigureTable } from './figure-table.ts';
 import { createBenchDistrict } from './processes/bench-district.ts';
@@ -22,7 +21,7 @@ const START_TIMEOUT_MS = 180_000;
 /** Time for the voter set and the peer lists to settle after the last node has enrolled. */
 const SETTLE_MS = 20_000;
 
-const [count = 5, seconds = 30] = process.argv.slice(2).map(Number);
+const [count = 5, seconds = 30, beatMs] = process.argv.slice(2).map(Number);
 const nodes = Array.from({ length: count }, (_, k) => ({
   id: `n${k + 1}`,
   ip: `127.0.1.${k + 1}`,
@@ -47,8 +46,17 @@ const readCounters = (): Map<string, number> => {
 const measure = async (table: FigureTable, mode: 'multicast' | 'seed peers') => {
   const folder = createTempFolder(false);
   const file = join(folder, 'district.json');
-  writeFileSync(file, JSON.stringify(createBenchDistrict(count, 5007)));
-  const [keyFile = ''] = createKeys(join(folder, 'district.key'), true).files;
+  const timing = beatMs && { beatMs, leaderSilenceMs: 3 * beatMs };
+  writeFileSync(
+    file,
+    JSON.stringify({ ...createBenchDistrict(count, 5007), ...(timing && { timing }) }),
+  );
+  const program = resolvePackagePath('dist/bin/greenwave.js');
+  // The same keys as in the manual: one for each board.
+  const runKeyCommand = (...args: string[]) =>
+    execFileSync(process.execPath, [program, 'key', ...args], { cwd: folder });
+  runKeyCommand('init', file);
+  runKeyCommand('add', file, '--all-boards', '--offline', '--key-file', 'admin.key');
   const enrolled = new Set<string>();
   let leader = '';
   let electionCount = 0;
@@ -62,14 +70,24 @@ const measure = async (table: FigureTable, mode: 'multicast' | 'seed peers') => 
   };
   const start = (...args: string[]) => {
     const output = ['--json', '--quiet', '--event-log', folder, '--crashes', folder];
-    const program = resolvePackagePath('dist/bin/greenwave.js');
     return new MeasuredProcess(process.execPath, [program, ...args, ...output], onLine);
   };
   const peers = mode === 'multicast' ? [] : ['--peers', '127.0.1.1'];
   const processes = [
     start('lamps', file, '--driver', 'memory', '--latch', folder),
     ...nodes.map(({ id, ip }) =>
-      start('node', file, id, '--interface', ip, '--key-file', keyFile, '--lamps', 'own', ...peers),
+      start(
+        'node',
+        file,
+        id,
+        '--interface',
+        ip,
+        '--key-file',
+        join(folder, `${id}.key`),
+        '--lamps',
+        'own',
+        ...peers,
+      ),
     ),
   ];
   const deadlineMs = performance.now() + START_TIMEOUT_MS;

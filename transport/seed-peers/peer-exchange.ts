@@ -26,10 +26,12 @@ import { formatAddress, HELLO_PEERS_MAX, type Hello, parseAddress } from './peer
 
 /** Maximum number of known addresses. When the limit is reached, inactive ones are evicted. */
 export const PEERS_MAX = 256;
-/** The interval at which `tick` must be called, and the interval between hellos to a new peer. */
+/** The interval at which `tick` must be called. */
 export const TICK_MS = 500;
 /** How long a peer counts as new. Frequent hellos in this period repair a lost peer list. */
 const NEW_PEER_MS = 2_000;
+/** Interval between hellos to a new peer. It exceeds the round trip of a slow link. */
+const NEW_PEER_INTERVAL_MS = 1_000;
 /** Interval between hellos to an active peer. */
 const HELLO_INTERVAL_MS = 5_000;
 /** Interval between hellos to a seed, and to a peer that is inactive or overdue. */
@@ -47,8 +49,11 @@ export interface PeerExchangeOptions {
   /** Returns the time on a monotonic clock. */
   now(): number;
   send(to: Address, hello: Hello): void;
-  /** Called before an address that may not know this process's key is probed or answered. */
-  introduce?(to: Address, cause: 'probe' | 'reply'): void;
+  /**
+   * Called before an address that may not know this process's key is probed or answered. The `token`
+   * of the answered hello identifies the process at that address.
+   */
+  introduce?(to: Address, cause: 'probe' | 'reply', token?: string): void;
   /** Called when a peer is ignored because `PEERS_MAX` peers are active. */
   onFull(peer: Address): void;
 }
@@ -108,7 +113,7 @@ export class PeerExchange {
       const silentMs = nowMs - peer.receivedAtMs;
       if (peer.state === 'active' && silentMs > PEER_TIMEOUT_MS) this.#setState(peer, 'lost');
       if (silentMs > computeRetentionMs(peer)) this.#peers.delete(key);
-      else if (isHelloDue(peer, nowMs)) this.#sendHello(peer);
+      else if (isHelloDue(peer, nowMs, this.#checksum)) this.#sendHello(peer);
     }
     const isSeedDue = this.#active.length === 0 || nowMs - this.#seedsSentAtMs >= PROBE_INTERVAL_MS;
     if (isSeedDue) this.contactSeeds(seeds);
@@ -132,7 +137,7 @@ export class PeerExchange {
     if (hello.from === this.#ownKey) return;
     if (!this.hasEchoed(hello, from)) {
       if (hello.leaving) return;
-      this.#options.introduce?.(from, 'reply');
+      this.#options.introduce?.(from, 'reply', hello.token);
       this.#options.send(from, this.#buildHello(from, hello.token));
       return;
     }
@@ -169,7 +174,8 @@ export class PeerExchange {
   #probeListed(key: string, nowMs: number): void {
     const address = key === this.#ownKey ? undefined : parseAddress(key);
     const peer = address && this.#findOrAdd(address);
-    if (peer && peer.state !== 'active' && nowMs - peer.sentAtMs >= TICK_MS) this.#sendHello(peer);
+    if (peer && peer.state !== 'active' && nowMs - peer.sentAtMs >= NEW_PEER_INTERVAL_MS)
+      this.#sendHello(peer);
   }
 
   #findOrAdd(address: Address): Peer | undefined {
@@ -249,11 +255,12 @@ const computeRetentionMs = ({ activeMs }: Peer): number =>
   Math.min(Math.max(activeMs * RETENTION_FACTOR, RETENTION_MS_MIN), RETENTION_MS_MAX);
 
 /** Rounds to the nearest tick, because timers are never exact. */
-const isHelloDue = (peer: Peer, nowMs: number): boolean =>
-  nowMs - peer.sentAtMs + TICK_MS / 2 >= computeIntervalMs(peer, nowMs);
+const isHelloDue = (peer: Peer, nowMs: number, checksum: string): boolean =>
+  nowMs - peer.sentAtMs + TICK_MS / 2 >= computeIntervalMs(peer, nowMs, checksum);
 
-const computeIntervalMs = ({ state, newAtMs, receivedAtMs }: Peer, nowMs: number): number => {
-  if (nowMs - newAtMs < NEW_PEER_MS) return TICK_MS;
+const computeIntervalMs = (peer: Peer, nowMs: number, checksum: string): number => {
+  const { state, newAtMs, receivedAtMs } = peer;
+  if (nowMs - newAtMs < NEW_PEER_MS && peer.checksum !== checksum) return NEW_PEER_INTERVAL_MS;
   const isOverdue = nowMs - receivedAtMs > HELLO_INTERVAL_MS + 2 * TICK_MS;
   return state === 'active' && !isOverdue ? HELLO_INTERVAL_MS : PROBE_INTERVAL_MS;
 };

@@ -46,6 +46,9 @@ const AMPLIFICATION_MAX = 2;
 /** Maximum number of addresses whose bytes are counted. */
 const CREDITS_MAX = 4 * PEERS_MAX;
 
+/** A process that has been sent the introductions in a reply gets no copy for this time. */
+const INTRODUCTION_PAUSE_MS = 1_500;
+
 /** A key counts as rejected only after this time, because its grant may arrive after a hello. */
 const KEY_REJECTION_MS = 3_000;
 
@@ -79,6 +82,8 @@ export class UnicastGroup {
   readonly #budget = new VerificationBudget();
   /** The bytes of introductions and hellos that each address has sent since its last answer. */
   readonly #credits = new Map<string, number>();
+  /** The last reply with introductions to each address, and the token of the hello that it answered. */
+  readonly #replies = new Map<string, { readonly token: string; readonly atMs: number }>();
   /** Since when the key of each address has been rejected. */
   readonly #rejectedSinceMs = new Map<string, number>();
   readonly #exchange: PeerExchange;
@@ -114,7 +119,7 @@ export class UnicastGroup {
       send: (to, hello) => {
         if (this.#isReachable(to)) this.#queue.send(socket, encodeHello(hello, keys), to);
       },
-      introduce: (to, cause) => this.#sendRecords(keys?.holders?.introductions() ?? [], to, cause),
+      introduce: (to, cause, token) => this.#introduce(to, cause, token),
       onFull: ({ host }) =>
         this.#log('full', `ignored the peer ${host}: the limit of ${PEERS_MAX} peers is reached`),
     });
@@ -190,15 +195,28 @@ export class UnicastGroup {
     return isLoopbackAddress(host) === isLoopbackAddress(this.#address.host);
   }
 
-  #sendRecords(datagrams: readonly Uint8Array[], to: Address, cause: 'probe' | 'reply'): void {
+  #introduce(to: Address, cause: 'probe' | 'reply', token?: string): void {
+    const [key, nowMs] = [formatAddress(to), performance.now()];
+    const reply = this.#replies.get(key);
+    const isInFlight = reply !== undefined && nowMs - reply.atMs < INTRODUCTION_PAUSE_MS;
+    if (isInFlight && (token ?? reply.token) === reply.token) return;
+    const isSent = this.#sendRecords(this.#options.keys?.holders?.introductions() ?? [], to, cause);
+    if (!isSent || token === undefined) return;
+    if (this.#replies.size >= CREDITS_MAX) this.#replies.clear();
+    this.#replies.set(key, { token, atMs: nowMs });
+  }
+
+  /** Returns false if the datagrams are withheld. */
+  #sendRecords(datagrams: readonly Uint8Array[], to: Address, cause: 'probe' | 'reply'): boolean {
     if (cause === 'reply') {
       const key = formatAddress(to);
       const size = datagrams.reduce((sum, { length }) => sum + length, 0);
-      if (size > AMPLIFICATION_MAX * (this.#credits.get(key) ?? 0)) return;
+      if (size > AMPLIFICATION_MAX * (this.#credits.get(key) ?? 0)) return false;
       this.#credits.delete(key);
     }
-    if (!this.#isReachable(to)) return;
+    if (!this.#isReachable(to)) return false;
     for (const bytes of datagrams) this.#queue.send(this.#socket, bytes, to);
+    return true;
   }
 
   /** A revoked holder is no peer, so the notices that nodes broadcast do not reach it. */

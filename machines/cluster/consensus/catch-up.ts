@@ -1,16 +1,28 @@
 /**
  * Follower catch-up: the leader retransmits lost entries, and sends a snapshot to a follower that
  * is too far behind. Pure helper functions for `replica.ts`.
+ *
+ * One short batch or chunk is in flight for each follower: the follower asks for the next when it has
+ * the last, and the network actor drops a copy of one that is unacknowledged (`in-flight.ts`).
  */
 
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { type Entry, needsRegisters } from '../../../protocol/cluster/log-commands.ts';
-import { CHUNK_CHARS_MAX } from '../../../protocol/cluster/messages.ts';
-import { ALL } from '../../../protocol/cluster/requests.ts';
+import { needsRegisters } from '../../../protocol/cluster/log-commands.ts';
+import { CHUNK_CHARS_MAX, PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/messages.ts';
+import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import { describeBacklog } from '../../district/replication/leader-rules.ts';
-import { lastIndexOf, termAt } from './log.ts';
+import { entriesAfter, lastIndexOf, termAt } from './log.ts';
 import { buildAppendMessage, followerOf } from './replica-leader.ts';
-import { type Replica, type Step, votersOf } from './replica-state.ts';
+import {
+  CATCH_UP_CHARS,
+  type Replica,
+  type SerialisedSnapshot,
+  type Step,
+  votersOf,
+} from './replica-state.ts';
+
+/** Maximum number of snapshots that the leader keeps besides the latest. */
+const EARLIER_SNAPSHOTS_MAX = 4;
 
 /**
  * Retransmits the uncommitted entries before a leadership transfer, so that the next leader either
@@ -24,22 +36,41 @@ export const resendUncommitted = (replica: Replica): Step => {
 };
 
 /**
- * Sends a peer the entries after `index`, or a snapshot if those entries have been compacted. A
- * snapshot also replaces committed entries that an observer of an earlier release cannot decode.
+ * Returns the message with the next entries after `index`, or undefined if the peer needs a snapshot
+ * because they have been compacted. A snapshot also replaces committed entries that an observer of an
+ * earlier release cannot decode.
  */
+const buildResend = (replica: Replica, peer: string, index: number): Send | undefined => {
+  const { log, commit, state, sent } = replica;
+  if (termAt(log, index) === undefined) return undefined;
+  const committed = entriesAfter(
+    log,
+    index,
+    Math.min(PREPARE_ENTRIES_MAX, Math.max(0, commit - index)),
+  );
+  if (committed.some(({ command }) => needsRegisters(command))) return undefined;
+  const message = buildAppendMessage(replica, index, CATCH_UP_CHARS);
+  const hint = describeBacklog(state, peer, committed.slice(0, message.entries.length));
+  const more = index + message.entries.length < sent && { hasMore: true };
+  return { type: 'wire.send', to: peer, message: { ...message, ...hint, ...more } };
+};
+
+/** Responds to a peer's request for the entries after `index`, with those or with a snapshot. */
 export const resendAfter = (replica: Replica, peer: string, index: number): Step => {
   if (index > lastIndexOf(replica.log)) return { next: replica, emits: [] };
-  const message = termAt(replica.log, index) !== undefined && buildAppendMessage(replica, index);
-  const isNewKind = ({ command }: Entry, k: number) =>
-    index + k < replica.commit && needsRegisters(command);
-  if (!message || message.entries.some(isNewKind))
-    return sendChunk(replica, peer, { index: 0, offset: 0 });
-  const missed = message.entries.filter((_, k) => index + k < replica.commit);
-  const hint = describeBacklog(replica.state, peer, missed);
-  return {
-    next: replica,
-    emits: [{ type: 'wire.send', to: peer, message: { ...message, ...hint } }],
-  };
+  const resend = buildResend(replica, peer, index);
+  return resend
+    ? { next: replica, emits: [resend] }
+    : sendChunk(replica, peer, { index: 0, offset: 0 });
+};
+
+/**
+ * Resends entries without a request. It starts no snapshot, because the follower may be fetching one
+ * already. If it is not, the leader's heartbeat makes it ask.
+ */
+const resendUnasked = (replica: Replica, peer: string, index: number): Step => {
+  const resend = buildResend(replica, peer, index);
+  return { next: replica, emits: resend ? [resend] : [] };
 };
 
 /**
@@ -70,14 +101,28 @@ export const handleFollowerHeartbeat = (
     const last = lastIndexOf(replica.log);
     return committed > last ? resendAfter(next, from, last) : { next, emits: [] };
   }
-  if (index < sent) return resendAfter(next, from, index);
-  // Retransmit only to voters. Learners never acknowledge, because they do not count towards the
-  // quorum.
   const isVoter = votersOf(next).voters.some(
     (voter) => voter.node === from && voter.store === store,
   );
+  // A learner with an empty log has no state yet, and accepts no entries before its snapshot.
+  if (index < sent)
+    return index > 0 || isVoter ? resendUnasked(next, from, index) : { next, emits: [] };
+  // Learners never acknowledge, because they do not count towards the quorum.
   const isAckMissing = isVoter && follower.match < sent && commit < sent;
   return isAckMissing ? resendAfter(next, from, commit) : { next, emits: [] };
+};
+
+/** Returns the replica with a snapshot for a request, which is the requested one if that is kept. */
+const selectSnapshot = (replica: Replica, index: number): [Replica, SerialisedSnapshot] => {
+  const { serving, servedBefore = [], commit, log, state } = replica;
+  const kept = serving ? [serving, ...servedBefore] : [];
+  const found = kept.find((one) => one.index === (index === 0 ? commit : index));
+  if (found) return [replica, found];
+  if (serving && index !== 0 && serving.index >= log.offset) return [replica, serving];
+  const term = termAt(log, commit) ?? log.offsetTerm;
+  const snapshot = { index: commit, term, text: JSON.stringify(state) };
+  const earlier = kept.slice(0, EARLIER_SNAPSHOTS_MAX);
+  return [{ ...replica, serving: snapshot, servedBefore: earlier }, snapshot];
 };
 
 /**
@@ -87,22 +132,13 @@ export const handleFollowerHeartbeat = (
 export const sendChunk = (
   replica: Replica,
   peer: string,
-  { index, offset }: { index: number; offset: number },
+  { index, offset, chars = 0 }: { index: number; offset: number; chars?: number },
 ): Step => {
-  const { serving, commit, log } = replica;
-  const isCacheUsable =
-    serving !== null && (index === serving.index || serving.index >= log.offset);
-  const snapshot =
-    isCacheUsable && (index !== 0 || serving.index === commit)
-      ? serving
-      : {
-          index: commit,
-          term: termAt(log, commit) ?? log.offsetTerm,
-          text: JSON.stringify(replica.state),
-        };
+  const [next, snapshot] = selectSnapshot(replica, index);
   const start = index === snapshot.index ? offset : 0;
+  const length = Math.min(Math.max(chars, CATCH_UP_CHARS), CHUNK_CHARS_MAX);
   return {
-    next: { ...replica, serving: snapshot },
+    next,
     emits: [
       {
         type: 'wire.send',
@@ -114,7 +150,7 @@ export const sendChunk = (
           indexTerm: snapshot.term,
           offset: start,
           total: snapshot.text.length,
-          data: snapshot.text.slice(start, start + CHUNK_CHARS_MAX),
+          data: snapshot.text.slice(start, start + length),
         },
       },
     ],

@@ -8,6 +8,7 @@ import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';
 import { entriesAfter, LOG_END, lastIndexOf, logKey, replaceAfter, termAt } from './log.ts';
 import {
+  CATCH_UP_CHARS,
   commitThrough,
   type Replica,
   type Snapshot,
@@ -81,7 +82,10 @@ export const appendEntries = (
   // These entries may have filled a gap in the log. Reset the rate limit on retransmission
   // requests, so that any further missing entries can be requested immediately.
   const written = writeFrom({ ...accepted, log: replaced, nackedAt: null }, from);
-  return commitMatched(written.next, event.commit, [...written.emits, ...backlog]);
+  const committed = commitMatched(written.next, event.commit, [...written.emits, ...backlog]);
+  if (!event.hasMore) return committed;
+  const requested = requestMissing(committed.next, matched, event.at);
+  return { next: requested.next, emits: [...committed.emits, ...requested.emits] };
 };
 
 /**
@@ -170,7 +174,7 @@ export const handleLeaderHeartbeat = (
 };
 
 /** Requests the next snapshot chunk, starting at the end of the data received so far. */
-export const fetchSnapshot = (replica: Replica): Step => {
+export const fetchSnapshot = (replica: Replica, chars?: number): Step => {
   if (replica.leader === null || replica.leader === replica.id) return unchanged(replica);
   const { index, text } = replica.fetched;
   return {
@@ -179,17 +183,33 @@ export const fetchSnapshot = (replica: Replica): Step => {
       {
         type: 'wire.send',
         to: replica.leader,
-        message: { type: 'replica.fetch', term: replica.term, index, offset: text.length },
+        message: {
+          type: 'replica.fetch',
+          term: replica.term,
+          index,
+          offset: text.length,
+          ...(chars !== undefined && { chars }),
+        },
       },
     ],
   };
 };
 
+/** Like TCP's slow start, doubles the length of the chunks while each takes less than a heartbeat. */
+const selectChunkChars = (
+  { fetched, timing }: Replica,
+  { data, at }: InboundMessageOf<'replica.chunk'>,
+): number | undefined =>
+  fetched.at !== undefined && at - fetched.at < timing.beatMs
+    ? 2 * Math.max(data.length, CATCH_UP_CHARS)
+    : undefined;
+
 /** Appends a snapshot chunk, then requests the next chunk or installs the complete snapshot. */
 export const receiveChunk = (
   replica: Replica,
-  { index, indexTerm, offset, total, data }: InboundMessageOf<'replica.chunk'>,
+  chunk: InboundMessageOf<'replica.chunk'>,
 ): Step & { isComplete: boolean } => {
+  const { index, indexTerm, offset, total, data, at } = chunk;
   // The snapshot lacks the last committed entry. Abort the transfer, because a retry would get the
   // same response.
   const { commit, log } = replica;
@@ -198,8 +218,10 @@ export const receiveChunk = (
   const receivedText = index === replica.fetched.index ? replica.fetched.text : '';
   if (offset !== receivedText.length) return { ...unchanged(replica), isComplete: false };
   const text = receivedText + data;
-  const fetched = { index, text };
-  if (text.length < total) return { ...fetchSnapshot({ ...replica, fetched }), isComplete: false };
+  if (text.length < total) {
+    const next = { ...replica, fetched: { index, text, at } };
+    return { ...fetchSnapshot(next, selectChunkChars(replica, chunk)), isComplete: false };
+  }
   const state = parseState(text);
   const cleared = dropPartialSnapshot(replica);
   if (!state) return { ...unchanged(cleared), isComplete: false };

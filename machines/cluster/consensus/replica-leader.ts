@@ -21,7 +21,12 @@ import type { Origin } from '../../../protocol/cluster/registers.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { lookUp, withKey } from '../../collections/immutable-map.ts';
-import { buildFollowUp, findProposalProblems } from '../../district/replication/leader-rules.ts';
+import {
+  buildFollowUp,
+  findProposalProblems,
+  findRefusalCode,
+  findRepeatedAdmission,
+} from '../../district/replication/leader-rules.ts';
 import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,
@@ -82,12 +87,17 @@ const withFollowUp = (replica: Replica, command: Command): Replica => {
 /**
  * Validates `command` and appends it to the in-memory log, or returns the reasons for rejecting it.
  * Sending and persisting are left to `flush`.
+ *
+ * @param applied The index up to which the proposer may have applied the log.
  */
 export const propose = (
   replica: Replica,
   command: Command,
+  applied = replica.commit,
 ): { next: Replica; result: ProposalResult } => {
-  const index = findRepeated(replica.log, command);
+  const index =
+    findRepeated(replica.log, command) ??
+    findRepeatedAdmission(replica.log, tentativeState(replica), command, applied);
   if (index !== undefined)
     return { next: replica, result: { problems: [], transient: false, index } };
   const validation = validateProposal(replica, command);
@@ -96,6 +106,13 @@ export const propose = (
   const result = { problems: [], transient: false, index: lastIndexOf(next.log) };
   return { next: withFollowUp(next, command), result };
 };
+
+/** A proposal of an earlier release has no commit index, but its sender's heartbeats give a bound. */
+export const findAppliedIndex = (
+  { followers, commit }: Replica,
+  proposal: InboundMessageOf<'replica.propose'>,
+): number =>
+  proposal.commit ?? Math.min(commit, lookUp(followers, proposal.from)?.beatIndex ?? commit);
 
 /** Returns the index of the entry with the same request id, if the command is a retry. */
 const findRepeated = ({ offset, entries }: Log, command: Command): number | undefined => {
@@ -113,6 +130,7 @@ export interface ProposalResult {
   readonly problems: readonly string[];
   readonly transient: boolean;
   readonly index?: number;
+  readonly code?: string;
 }
 
 const retryLater = (problem: string): ProposalResult => ({ problems: [problem], transient: true });
@@ -162,7 +180,10 @@ export const validateProposal = (replica: Replica, command: Command): ProposalRe
     )
       return retryLater('a majority of the remaining voters has not caught up');
   }
-  return reject(findProposalProblems(replica, tentativeState(replica), command));
+  const state = tentativeState(replica);
+  const problems = findProposalProblems(replica, state, command);
+  const code = problems.length > 0 ? findRefusalCode(state, command) : undefined;
+  return { ...reject(problems), ...(code !== undefined && { code }) };
 };
 
 const isOnTimescale = (command: Command) =>
@@ -224,12 +245,12 @@ export const isDrained = (replica: Replica): boolean =>
  * Returns the entries after `index` that fit in one message. A batch is limited by count and by
  * size, but an oversized first entry is still included.
  */
-const batchAfter = (log: Log, index: number): Entry[] => {
+const batchAfter = (log: Log, index: number, charsMax: number): Entry[] => {
   const entries = [...entriesAfter(log, index, PREPARE_ENTRIES_MAX)];
   let chars = 0;
   const overflowIndex = entries.findIndex((entry, k) => {
     chars += JSON.stringify(entry).length;
-    return k > 0 && chars > CHUNK_CHARS_MAX;
+    return k > 0 && chars > charsMax;
   });
   return overflowIndex < 0 ? entries : entries.slice(0, overflowIndex);
 };
@@ -238,12 +259,16 @@ const batchAfter = (log: Log, index: number): Entry[] => {
  * Builds an AppendEntries message (`replica.prepare`) with as many entries after `prevIndex` as
  * fit.
  */
-export const buildAppendMessage = (replica: Replica, prevIndex: number) => ({
+export const buildAppendMessage = (
+  replica: Replica,
+  prevIndex: number,
+  charsMax = CHUNK_CHARS_MAX,
+) => ({
   type: 'replica.prepare' as const,
   term: replica.term,
   prevIndex,
   prevTerm: termAt(replica.log, prevIndex) ?? 0,
-  entries: batchAfter(replica.log, prevIndex),
+  entries: batchAfter(replica.log, prevIndex, charsMax),
   commit: replica.commit,
 });
 

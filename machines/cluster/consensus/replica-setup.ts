@@ -30,6 +30,7 @@ import {
   receiveChunk,
 } from './replica-follower.ts';
 import {
+  findAppliedIndex,
   findCaughtUpVoters,
   flush,
   handleAck,
@@ -148,12 +149,13 @@ const buildResponse = (
   result: ProposalResult,
 ): Emitted[] => {
   const { ticket } = request;
-  const { problems, transient, index } = result;
+  const { problems, transient, index, code } = result;
   const response = {
     ticket,
     problems: problems.slice(0, 100).map((problem) => problem.slice(0, PROBLEM_CHARS_MAX)),
     transient,
     ...(index !== undefined && { index }),
+    ...(code !== undefined && { code }),
   };
   if (request.type === 'replica.request') {
     return [{ type: 'replica.answered', owner: request.owner, ...response }];
@@ -171,7 +173,7 @@ const forwardRequest = (
   replica: Replica,
   { owner, ticket, command }: Stamped<AppendRequest>,
 ): Step => {
-  const { leader, id } = replica;
+  const { leader, id, commit } = replica;
   // The leader would drop a malformed message without a response.
   const problems = checkCommandFormat(command);
   if (problems.length > 0) {
@@ -184,7 +186,7 @@ const forwardRequest = (
   }
   const sent = replica.ticket + 1;
   const asked = [...replica.asked.slice(1 - FORWARDED_MAX), { sent, owner, ticket }];
-  const message = { type: 'replica.propose' as const, ticket: sent, command };
+  const message = { type: 'replica.propose' as const, ticket: sent, command, commit };
   return {
     next: { ...replica, ticket: sent, asked },
     emits: [{ type: 'wire.send', to: leader, message }],
@@ -337,7 +339,9 @@ export const replicaSetup = setup({
     acknowledge: replicaAction((replica) => acknowledge(replica)),
     propose: replicaAction((replica, event) => {
       assertEvent(event, ['replica.propose', 'replica.request']);
-      const { next, result } = propose(replica, event.command);
+      const applied =
+        event.type === 'replica.propose' ? findAppliedIndex(replica, event) : replica.commit;
+      const { next, result } = propose(replica, event.command, applied);
       const flushed = flush(recordProposalTime(replica, next, event.at));
       return { next: flushed.next, emits: [...flushed.emits, ...buildResponse(event, result)] };
     }),
@@ -356,11 +360,14 @@ export const replicaSetup = setup({
       const request = replica.asked.find(({ sent }) => sent === event.ticket);
       if (!request) return unchanged(replica);
       const { owner, ticket } = request;
-      const { index, problems, transient } = event;
-      const indexField = index !== undefined && { index };
+      const { index, problems, transient, code } = event;
+      const optional = {
+        ...(index !== undefined && { index }),
+        ...(code !== undefined && { code }),
+      };
       return {
         next: { ...replica, asked: replica.asked.filter((other) => other !== request) },
-        emits: [{ type: 'replica.answered', owner, ticket, problems, transient, ...indexField }],
+        emits: [{ type: 'replica.answered', owner, ticket, problems, transient, ...optional }],
       };
     }),
     resendUncommitted: replicaAction((replica) => resendUncommitted(replica)),

@@ -36,6 +36,18 @@ const TRAILING_ENTRIES = 128;
 
 export type { Snapshot, StoredLog };
 
+/**
+ * The length of a resent batch, and of the first chunk of a snapshot. It occupies a link of 128 kbit/s
+ * for half a second, so that the leader's heartbeats behind it still arrive in time.
+ */
+export const CATCH_UP_CHARS = 8_192;
+
+export interface SerialisedSnapshot {
+  readonly index: number;
+  readonly term: number;
+  readonly text: string;
+}
+
 export interface Follower {
   readonly store: string;
   /**
@@ -87,7 +99,9 @@ export interface Replica extends TimedLog {
    */
   readonly nackedAt: number | null;
   /** Leader only: the serialised snapshot that is being sent to followers. */
-  readonly serving: { readonly index: number; readonly term: number; readonly text: string } | null;
+  readonly serving: SerialisedSnapshot | null;
+  /** Leader only: the snapshots before `serving`, which slower followers may still be fetching. */
+  readonly servedBefore?: readonly SerialisedSnapshot[];
   /**
    * Leader only: the last part of a state transfer that it has taken over
    * (`consensus/takeover.ts`).
@@ -99,8 +113,8 @@ export interface Replica extends TimedLog {
     readonly term: number;
     readonly at: number;
   };
-  /** Follower only: the snapshot data received so far. */
-  readonly fetched: { readonly index: number; readonly text: string };
+  /** Follower only: the snapshot data received so far, and when its last chunk arrived. */
+  readonly fetched: { readonly index: number; readonly text: string; readonly at?: number };
   /** The nodes that have led without entries that this node knows to be committed. */
   readonly staleLeaders?: readonly string[];
   /** The last term whose leader's heartbeat arrived before any entry of that term, and when. */

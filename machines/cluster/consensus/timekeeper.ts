@@ -126,6 +126,20 @@ const addSample = (
   return { samples, estimates, pendingRequests, lastLeaderTimeMs: response.groupMs };
 };
 
+/**
+ * Takes the first three samples at ten times the normal rate, so that the estimate converges quickly.
+ * That rate halves with each unanswered request after the third, because on a slow link the requests
+ * would otherwise displace each other before their responses arrive.
+ */
+const computeRequestIntervalMs = ({ timing, samples, pendingRequests }: Context): number => {
+  const answeredMs = Math.max(...samples.map(({ takenMs }) => takenMs));
+  const unanswered = pendingRequests.filter((sentMs) => sentMs > answeredMs);
+  const backoff = 2 ** Math.max(0, unanswered.length - 3);
+  return samples.length < 3
+    ? Math.min((timing.timeSyncMs / 10) * backoff, timing.timeSyncMs)
+    : timing.timeSyncMs;
+};
+
 const unsyncedState = { pendingRequests: [], samples: [], estimates: [], lastLeaderTimeMs: null };
 
 const toClusterTime = (clock: LocalClock | undefined, estimate: Estimate | undefined) =>
@@ -241,9 +255,7 @@ export const timekeeperMachine = setup({
     scheduleRequest: emit(({ context, event }) => ({
       type: 'clock.wake' as const,
       id: TIMER_ID,
-      // Take the first three samples at ten times the normal rate, so that the estimate converges
-      // quickly.
-      atMs: event.at + context.timing.timeSyncMs / (context.samples.length < 3 ? 10 : 1),
+      atMs: event.at + computeRequestIntervalMs(context),
     })),
     replyWithTime: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'timekeeper.ask');

@@ -109,7 +109,7 @@ export const buildAnnouncement = (
     phase: context.isObserver ? 'observer' : phase,
     asks,
     versions: [...context.versions],
-    ...(context.features && { features: [...context.features] }),
+    ...(context.features && !context.isObserver && { features: [...context.features] }),
     contract: context.digests.contract,
     ...(context.digests.former.length > 0 && { former: [...context.digests.former] }),
     ...(context.digests.next !== null && { next: context.digests.next }),

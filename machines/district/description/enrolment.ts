@@ -10,7 +10,7 @@
  * So does a node that waits for its district, until the log contains its intersection: a registration
  * would offer its file.
  *
- * The leader appends every proposal, also a repeated one. So the node does not propose while an entry
+ * An older leader also appends a repeated proposal. So the node does not propose while an entry
  * that it has yet to apply may be its registration: an entry of its stored log, or the one that the
  * leader has accepted. A proposal without a response is repeated, because it may have been lost.
  */

@@ -17,8 +17,8 @@ export const deriveFrom = (value: State['plan' | 'timetable']): { basedOn: strin
 });
 
 /**
- * The code with which the refusal of an outdated order begins, so that its client can send it again.
- * It is part of the text, because gateways of earlier releases relay nothing else.
+ * The code of the refusal of an outdated order, on which its client sends it again. The text also
+ * begins with it, because earlier releases and gateways pass on nothing else.
  */
 export const ORDERS_CHANGED = 'ordersChanged';
 
@@ -26,11 +26,15 @@ export const ORDERS_CHANGED = 'ordersChanged';
 export const digestDisplacedOrders = (state: State, command: GiveOrderCommand): string =>
   digestOf(listReplacedOrders(state, command).flatMap(withSuspended).map(identifyOrder).sort());
 
+export const isOutdatedOrder = (state: State, command: Command): boolean =>
+  command.kind === 'order.give' &&
+  command.basedOn !== undefined &&
+  command.basedOn !== digestDisplacedOrders(state, command);
+
 /** Returns the reason to refuse a command that would undo a change that its author has not seen. */
 export const findOutdatedBase = (state: State, command: Command): string[] => {
   if (command.kind === 'order.give') {
-    const { basedOn } = command;
-    if (basedOn === undefined || basedOn === digestDisplacedOrders(state, command)) return [];
+    if (!isOutdatedOrder(state, command)) return [];
     return [`${ORDERS_CHANGED}: the orders at ${formatTargets(command)} were changed meanwhile`];
   }
   if (command.kind !== 'plan.adopt' && command.kind !== 'timetable.set') return [];

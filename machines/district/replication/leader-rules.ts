@@ -10,12 +10,17 @@ import {
 } from '../../../protocol/cluster/features.ts';
 import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Origin } from '../../../protocol/cluster/registers.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../../compatibility/register-upgrade.ts';
 import { findRenewal } from '../orders/call-entries.ts';
 import { listOrdersInForce, mayChangeOrders } from '../orders/missed-orders.ts';
 import { validateCommand } from '../replicated-state/apply-command.ts';
-import { findOutdatedBase } from '../replicated-state/derived-commands.ts';
+import {
+  findOutdatedBase,
+  isOutdatedOrder,
+  ORDERS_CHANGED,
+} from '../replicated-state/derived-commands.ts';
 
 interface Leader {
   readonly id: string;
@@ -33,6 +38,12 @@ export const findProposalProblems = (
   const problems = validateCommand(state, command);
   return problems.length > 0 ? problems : findObstacles(leader, state, command);
 };
+
+/** Returns the code of the refusal of a command, if a program can act on it. */
+export const findRefusalCode = (state: State, command: Command): string | undefined =>
+  validateCommand(state, command).length === 0 && isOutdatedOrder(state, command)
+    ? ORDERS_CHANGED
+    : undefined;
 
 /**
  * Makes the checks that apply only when a command is proposed. They are not repeated when an entry
@@ -60,6 +71,32 @@ const findObstacles = (
     ...findOutdatedBase(state, command),
     ...findUnsupported(state, command),
   ];
+};
+
+/**
+ * Returns the log index at which a node will find the admission that it repeats. Returns undefined if
+ * the admission must be appended: the node is not registered like this, for example after a dismissal,
+ * or it has already applied that entry and so waits for a new one.
+ *
+ * @param state The state after the whole log.
+ * @param applied The index up to which the node may have applied the log.
+ */
+export const findRepeatedAdmission = (
+  { offset, entries }: Leader['log'],
+  state: State,
+  command: Command,
+  applied: number,
+): number | undefined => {
+  if (command.kind !== 'district.admit') return undefined;
+  const text = canonicalJson(command);
+  const member = state.members.find(({ node }) => node === command.node);
+  if (canonicalJson({ ...member, kind: command.kind }) !== text) return undefined;
+  const position = entries.findLastIndex(
+    (entry) => entry.command.kind === command.kind && canonicalJson(entry.command) === text,
+  );
+  // An entry that has been compacted is in the snapshot at `offset`.
+  const index = offset + position + 1;
+  return index > applied ? index : undefined;
 };
 
 /** Begins the registers if `command` has admitted or retired the last outdated member. */

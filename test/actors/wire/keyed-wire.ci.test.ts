@@ -120,7 +120,7 @@ describe('an unknown incarnation', () => {
     const world = await createKeyedWire();
     proveFreshness(world);
     const recorded = nonceIn(world);
-    world.run(300);
+    world.run(600);
     expect(
       deliverBytes(world, authenticate(proof('x'.repeat(22)), { incarnation: 2 })),
     ).toHaveLength(1);
@@ -142,6 +142,7 @@ describe('an unknown incarnation', () => {
 
   test('causes at most five challenges per second, however many incarnations are replayed', async () => {
     const world = await createKeyedWire();
+    proveFreshness(world);
     for (let k = 0; k < 2000; k += 1) {
       world.peers[0]?.port.sendAll(authenticate(beat, { incarnation: k + 10 }));
       world.run(1);
@@ -178,7 +179,7 @@ describe('a challenge', () => {
     expect(Buffer.from(answer?.bytes ?? []).toString()).toContain('bbbb');
   });
 
-  test('is ignored without a MAC, and a flood of challenges gets at most ten responses per second', async () => {
+  test('is ignored without a MAC, and a flood of challenges gets ever fewer responses', async () => {
     const world = await createKeyedWire();
     deliverBytes(world, encode(challenge('a'.repeat(22)), sender()));
     world.run(500);
@@ -188,8 +189,19 @@ describe('a challenge', () => {
       world.run(1);
     }
     const answers = sentTypes(world).filter((type) => type === 'wire.proof');
-    expect(answers.length).toBeGreaterThan(5);
-    expect(answers.length).toBeLessThan(13);
+    // After 10, 110 and 510 ms.
+    expect(answers).toHaveLength(3);
+  });
+
+  test('is answered only by the nodes that it names', async () => {
+    const world = await createKeyedWire();
+    const countProofs = (of: string[]) => {
+      deliverBytes(world, authenticate({ ...challenge(keyring().nonce()), of } as Message));
+      world.run(500);
+      return sentTypes(world).filter((type) => type === 'wire.proof').length;
+    };
+    expect(countProofs(['n7'])).toBe(0);
+    expect(countProofs(['n7', 'n1'])).toBe(1);
   });
 });
 

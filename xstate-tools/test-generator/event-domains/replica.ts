@@ -89,6 +89,9 @@ export const replica: EventDomain = {
     'replica.nack lost': [undefined, 1],
     'replica.fetch index': (context) => [0, lastIndexOf(context)],
     'replica.fetch offset': [0, 5],
+    'replica.fetch chars': [undefined],
+    'replica.prepare hasMore': [undefined, true],
+    'replica.propose commit': [undefined],
     'replica.propose command': [
       { kind: 'preempt.clear', id: 'k' },
       { kind: 'district.dismiss', node: 'z' },

@@ -77,6 +77,15 @@ describe('a follower', () => {
     }
   });
 
+  test('requests the time less often while no response arrives, so that a late one is still valid', () => {
+    const runner = startTimekeeper();
+    runner.send(elected('n2', 1));
+    for (const waitMs of [200, 200, 200, 400, 800, 1600, 2000]) {
+      expect(sent(runner.pass(waitMs - 1))).toEqual([]);
+      expect(typesOf(runner.pass(1))).toContain('timekeeper.ask');
+    }
+  });
+
   test.each([
     [1, 1, 5000],
     [10, 0, 5005],
