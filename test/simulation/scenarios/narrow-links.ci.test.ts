@@ -117,7 +117,7 @@ test('an observer at 96 kbit/s gets the state, and few announcements and proofs'
   const observer = city.startObserver('laptop', new SampleKeys('town').sharedKeyring('operator'));
   await city.runFor(10_000);
   expect.soft(observer.observed.replica()?.state.members).toHaveLength(6);
-  expect(countBytes(['membership.announce', 'wire.proof'], '*')).toBeLessThan(35_000);
+  expect(countBytes(['membership.announce', 'wire.proof'], 'all')).toBeLessThan(35_000);
 });
 
 test('narrow links follow the other faults of a seed, which keep their indices', () => {

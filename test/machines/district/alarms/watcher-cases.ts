@@ -355,8 +355,11 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
     [
       'does not count the time under an order',
       [
-        ...[{ type: 'orders.changed', orders: [flash] } as const, flashing, 100_000],
-        ...[{ type: 'orders.changed', orders: [] } as const, 61_000],
+        { type: 'orders.changed', orders: [flash] },
+        flashing,
+        100_000,
+        { type: 'orders.changed', orders: [] },
+        61_000,
       ],
       '160 +lampsFlashing x1',
     ],
