@@ -1,4 +1,4 @@
-/** What a cabinet stores about the commands that it follows (`actors/verification/`). */
+/** What a cabinet stores about the commands that it follows (`actors/command-verification/`). */
 import type { Command } from '../protocol/cluster/log-commands.ts';
 import type { Order } from '../protocol/cluster/orders.ts';
 import type { Intersection } from '../protocol/district/district.ts';

@@ -4,8 +4,8 @@ import type { Context as Membership } from '../../machines/cluster/membership/me
 import type { NodeView } from '../../machines/district/alarms/watcher.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
-import { AlarmRunner } from '../alarms/alarm-runner.ts';
-import type { AlarmTracker } from '../alarms/alarm-tracker.ts';
+import { AlarmRunner } from '../alarm-list/alarm-runner.ts';
+import type { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
 import { readPeerAddress, readQuorumStatus, readRosterView } from '../observability/roster-view.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 

@@ -8,8 +8,8 @@ import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { forcedMsMax, intersectionOf, nodesOf } from '../../protocol/district/queries.ts';
 import { resolveSchedule } from '../../protocol/district/schedule.ts';
-import type { Verifier } from '../verification/command-verifier.ts';
-import { hasUnverifiedOrder } from '../verification/unverified-orders.ts';
+import type { Verifier } from '../command-verification/command-verifier.ts';
+import { hasUnverifiedOrder } from '../command-verification/unverified-orders.ts';
 import type { NodeOptions } from './node-types.ts';
 
 /** Drops a stored cluster configuration (`contract`) that belongs to another cluster. */

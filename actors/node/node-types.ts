@@ -17,7 +17,7 @@ import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { StartupStatus } from '../../protocol/startup-status.ts';
 import type { Transport } from '../../transport/transport.ts';
-import type { AlarmTracker } from '../alarms/alarm-tracker.ts';
+import type { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
 import type { Stopwatch } from '../bus/bus.ts';
 import type { Clock, WatchSuspension } from '../bus/clock.ts';
 import type { BusListener } from '../bus/node-bus.ts';

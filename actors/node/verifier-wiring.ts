@@ -1,15 +1,15 @@
-/** Runs a cabinet's verifier (`verification/`) on its node's bus, key records and alarms. */
+/** Runs a cabinet's verifier (`command-verification/`) on its node's bus, key records and alarms. */
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import type { AlarmRunner } from '../alarms/alarm-runner.ts';
+import type { AlarmRunner } from '../alarm-list/alarm-runner.ts';
 import {
   type Keys,
   listFindings,
   reconsider,
   stepVerifier,
   VERIFIED_MACHINES,
-} from '../verification/command-verifier.ts';
+} from '../command-verification/command-verifier.ts';
 import { isAuthorised } from '../wire/command-signature.ts';
 import type { NodeWiring, ResolvedNodeOptions } from './node-wiring.ts';
 

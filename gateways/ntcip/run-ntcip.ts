@@ -3,7 +3,7 @@
  * the metrics and, for steering, to a node of the district.
  */
 
-import { AlarmTracker } from '../../actors/alarms/alarm-tracker.ts';
+import { AlarmTracker } from '../../actors/alarm-list/alarm-tracker.ts';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node-types.ts';
 import { cabinetFile } from '../../formats/event-log/files/cabinet-files.ts';

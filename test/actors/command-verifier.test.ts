@@ -1,14 +1,14 @@
 /** Tests what a cabinet follows through a sequence of states that a leader presents. */
 import { expect, test } from 'vitest';
-import { emptyStoredState } from '../../actors/io/storage.ts';
-import { readKeys } from '../../actors/node/verifier-wiring.ts';
 import {
   listFindings,
   reconsider,
   startVerifier,
   stepVerifier,
-} from '../../actors/verification/command-verifier.ts';
-import { admitDescription } from '../../actors/verification/description-verification.ts';
+} from '../../actors/command-verification/command-verifier.ts';
+import { admitDescription } from '../../actors/command-verification/description-verification.ts';
+import { emptyStoredState } from '../../actors/io/storage.ts';
+import { readKeys } from '../../actors/node/verifier-wiring.ts';
 import { signCommand } from '../../actors/wire/command-signature.ts';
 import { findAssignment } from '../../machines/district/description/description-choice.ts';
 import type { Followed } from '../../machines/followed-commands.ts';

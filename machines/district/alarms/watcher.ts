@@ -1,7 +1,7 @@
 /**
  * A watcher decides when the alarms of one concern begin and end. It is a pure function from a state
- * and an event to a state, changes of alarms and a timeout. `actors/alarms/alarm-runner.ts` runs all
- * watchers and owns their timers.
+ * and an event to a state, changes of alarms and a timeout. `actors/alarm-list/alarm-runner.ts`
+ * runs all watchers and owns their timers.
  *
  * Watchers are not statecharts, because most have a single mode, and no decision about the cluster
  * or the signals depends on them.

@@ -9,8 +9,8 @@ import {
   stepVerifier,
   VERIFIED_MACHINES,
   type Verifier,
-} from '../../../actors/verification/command-verifier.ts';
-import { hasUnverifiedOrder } from '../../../actors/verification/unverified-orders.ts';
+} from '../../../actors/command-verification/command-verifier.ts';
+import { hasUnverifiedOrder } from '../../../actors/command-verification/unverified-orders.ts';
 import { descriptionMachine } from '../../../machines/district/description/description.ts';
 import { recoverDescription } from '../../../machines/district/description/description-choice.ts';
 import {
@@ -50,7 +50,9 @@ interface District {
   readonly isRegistered: boolean;
 }
 
-/** The committed state. Its index grows when the order is given or ended, and with the registration. */
+/**
+ * The committed state. Its index grows when the order is given or ended, and with the registration.
+ */
 const snapshotOf = ({ order, isRegistered }: District): Snapshot => {
   const orders = order === null || order === 'ended' ? [] : [darkOf(order)];
   const writes = [{ target: ['order', 'x', 'lamps'], version: [] }];

@@ -1,4 +1,7 @@
-/** Model-checks the start of a cabinet, and checks that the models detect faults in a copy of the source. */
+/**
+ * Model-checks the start of a cabinet, and checks that the models detect faults in a copy of the
+ * source.
+ */
 import { expect, test } from 'vitest';
 import * as search from '../../../simulation/model-checker/breadth-first-search.ts';
 import * as spaces from '../../../simulation/model-checker/cluster-state-space.ts';
@@ -35,7 +38,7 @@ test.each([
   {
     fault: 'a refused order is ignored without a log',
     model: 'startupEmpty',
-    file: 'actors/verification/unverified-orders.ts',
+    file: 'actors/command-verification/unverified-orders.ts',
     replace: 'if (followed.description) return followed;',
     by: 'return followed;',
     found: GREEN,
@@ -43,7 +46,7 @@ test.each([
   {
     fault: 'a refused order stops a cabinet with a log',
     model: 'startupIntact',
-    file: 'actors/verification/unverified-orders.ts',
+    file: 'actors/command-verification/unverified-orders.ts',
     replace: 'if (followed.description) return followed;',
     by: '',
     found: 'intact store is stopped',

@@ -1,7 +1,7 @@
 /** Runs the watchers of the node n1 at x1 in virtual time, without any machines. */
 
-import { AlarmRunner } from '../../../../actors/alarms/alarm-runner.ts';
-import { AlarmTracker } from '../../../../actors/alarms/alarm-tracker.ts';
+import { AlarmRunner } from '../../../../actors/alarm-list/alarm-runner.ts';
+import { AlarmTracker } from '../../../../actors/alarm-list/alarm-tracker.ts';
 import type { NodeView, WatchedEvent } from '../../../../machines/district/alarms/watcher.ts';
 import { nodeWatchers } from '../../../../machines/node.ts';
 import type { AlarmChange } from '../../../../protocol/alarms.ts';

@@ -1,6 +1,6 @@
 /** Tests a node's list of alarms, and the district's list that is built from its changes. */
 import { expect, test } from 'vitest';
-import { AlarmTracker } from '../../../actors/alarms/alarm-tracker.ts';
+import { AlarmTracker } from '../../../actors/alarm-list/alarm-tracker.ts';
 import { formatAlarm, mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import {
   ALARMS_MAX,
