@@ -2,8 +2,9 @@
  * Converts any value into JSON of a bounded size, at a bounded cost.
  *
  * The conversion is breadth-first, and reads a collection one page at a time. So a value that fits
- * is complete, and a long list never displaces the short fields beside it. It calls no getter and no
- * `toJSON`, because those could change the application.
+ * is complete, and a long list never displaces the short fields beside it. It calls no getter of a field
+ * and no `toJSON`, because those could change the application. Errors, collections and other built-in
+ * types are read through their standard members, which a subclass such as `ZodError` may override.
  *
  * Plain objects and arrays stay as they are, so any inspector can show them. `LABEL` says what
  * another value is, and `OMITTED` counts the entries that were left out.
@@ -25,6 +26,10 @@ const TEXT_CHARS_MAX = 10_000;
 const CONTAINER_CHARS = 45;
 /** Listing the keys of an object takes time in proportion to their number, so these are cached. */
 const WIDE_OBJECT_KEYS = 10_000;
+/** The time to print a big integer grows faster than its length. */
+const BIGINT_MAX = 10n ** BigInt(TEXT_CHARS_MAX);
+/** Examples are a revoked proxy, and a window of another origin. */
+const UNREADABLE = 'unreadable object';
 
 type Entry = readonly [key: string, value: unknown];
 type Fields = Record<string, unknown>;
@@ -95,7 +100,7 @@ export const boundValue = (root: unknown, charsMax = VALUE_CHARS_MAX): unknown =
       const end = Math.min(size, count + PAGE_ENTRIES);
       const isFirstPage = !parent && count === 0;
       for (; count < end && (isFirstPage || chars < charsMax); count += 1) {
-        const [name = '', child] = entries.next().value ?? [];
+        const [name, child] = readEntry(entries, count);
         const key = truncateText(name, SHORT_TEXT_CHARS);
         chars += list ? 1 : key.length + 4;
         result[key] = convert(child, self);
@@ -121,33 +126,47 @@ export const boundValue = (root: unknown, charsMax = VALUE_CHARS_MAX): unknown =
   return result;
 };
 
+/** An iterator runs the application's code if it belongs to a proxy or a subclass. */
+const readEntry = (entries: Iterator<Entry>, index: number): Entry => {
+  try {
+    const { done, value } = entries.next();
+    if (!done) return value;
+  } catch {
+    // The iterator has ended, so the remaining entries are unreadable too.
+  }
+  return [String(index), { [LABEL]: UNREADABLE }];
+};
+
 /** Returns a label for a value without entries, and undefined for a primitive that JSON has. */
 const readContents = (
   value: unknown,
   parent: Ancestor | undefined,
 ): Contents | string | undefined => {
-  if (typeof value === 'function') return `function ${value.name}`.trim();
-  if (typeof value === 'bigint') return `${value}n`;
+  if (typeof value === 'bigint')
+    return value < BIGINT_MAX && value > -BIGINT_MAX
+      ? `${value}n`
+      : `BigInt of over ${TEXT_CHARS_MAX} digits`;
   if (typeof value === 'number') return Number.isFinite(value) ? undefined : String(value);
   if (typeof value === 'symbol' || value === undefined) return String(value);
-  if (typeof value !== 'object' || value === null) return undefined;
+  if ((typeof value !== 'object' && typeof value !== 'function') || value === null)
+    return undefined;
   for (let ancestor = parent; ancestor; ancestor = ancestor.parent)
     if (ancestor.value === value) return 'circular reference';
   try {
     return readObject(value);
   } catch {
-    // Examples are a revoked proxy, and a window of another origin.
-    return 'unreadable object';
+    return UNREADABLE;
   }
 };
 
 const readObject = (value: object): Contents | string => {
+  if (typeof value === 'function') return `function ${readName(value)}`.trim();
   if (Array.isArray(value)) {
     const omittedCount = countOmittedItems(value);
     return {
       size: value.length - Math.sign(omittedCount),
       omittedCount,
-      entries: listItems(value),
+      entries: listFields(value, listIndices(value.length)),
     };
   }
   const prototype = Object.getPrototypeOf(value);
@@ -158,14 +177,15 @@ const readObject = (value: object): Contents | string => {
       return pickFields(value, 'snapshot', ['status', 'value', 'context', 'output', 'error']);
     return LABEL in value || OMITTED in value ? readConverted(value) : readFields(value, undefined);
   }
-  const name = String(prototype.constructor?.name || 'Object');
+  const name = readClassName(prototype);
   if (value instanceof Map)
     return { label: `${name}(${value.size})`, size: value.size, entries: listPairs(value) };
   if (value instanceof Set)
     return { label: `${name}(${value.size})`, size: value.size, entries: listItems(value) };
   if (value instanceof Error) return readError(value);
-  if (value instanceof Date) return `Date ${value.toJSON() ?? 'invalid'}`;
-  if (value instanceof RegExp || value instanceof URL) return `${name} ${value}`;
+  if (value instanceof Date) return `Date ${new Date(value).toJSON() ?? 'invalid'}`;
+  if ([RegExp, URL, String, Number, Boolean].some((type) => value instanceof type))
+    return `${name} ${value}`;
   if (value instanceof ArrayBuffer || ArrayBuffer.isView(value))
     return `${name} of ${value.byteLength} bytes`;
   if (value === globalThis) return name;
@@ -182,6 +202,17 @@ const readField = (value: object, key: string): unknown => {
   const descriptor = Object.getOwnPropertyDescriptor(value, key);
   return descriptor?.get ? GETTER : descriptor?.value;
 };
+
+const readName = (value: unknown): string => {
+  const name = typeof value === 'function' ? readField(value, 'name') : undefined;
+  return typeof name === 'string' ? name : '';
+};
+
+const readClassName = (prototype: object | null): string =>
+  prototype
+    ? readName(readField(prototype, 'constructor')) ||
+      readClassName(Object.getPrototypeOf(prototype))
+    : 'Object';
 
 const wideObjects = new WeakMap<object, readonly string[]>();
 
@@ -209,7 +240,7 @@ export const countOmittedFields = (value: unknown): number => {
 };
 
 export const countOmittedItems = (list: readonly unknown[]): number => {
-  const last = list.at(-1);
+  const last = readField(list, String(list.length - 1));
   const count = countOmittedFields(last);
   return count > 0 && Object.keys(last ?? {}).length === 1 ? count : 0;
 };
@@ -236,11 +267,15 @@ const describeElement = (node: { nodeName: unknown; id?: unknown; className?: un
 
 const describeReactElement = (element: object): string => {
   const type = readField(element, 'type');
-  const name = typeof type === 'function' ? type.name : type;
-  return `React element${typeof name === 'string' ? ` <${name}>` : ''}`;
+  const name = typeof type === 'string' ? type : readName(type);
+  return name === '' ? 'React element' : `React element <${name}>`;
 };
 
-function* listFields(value: object, keys: readonly string[]): Generator<Entry> {
+function* listIndices(length: number): Generator<string> {
+  for (let index = 0; index < length; index += 1) yield String(index);
+}
+
+function* listFields(value: object, keys: Iterable<string>): Generator<Entry> {
   for (const key of keys) yield [key, readField(value, key)];
 }
 

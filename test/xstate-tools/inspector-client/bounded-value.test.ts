@@ -59,6 +59,13 @@ test.each<[string, unknown]>([
     '{a: getter, toJSON: function fail}',
     Object.defineProperty({ a: 0, toJSON: fail }, 'a', { get: fail }),
   ],
+  ['Array(1){0: getter}', Object.defineProperty([0], 0, { get: fail })],
+  ['function', Object.defineProperty(() => {}, 'name', { get: fail })],
+  ['Point{x: 1}', new (Object.defineProperty(class extends Point {}, 'name', { get: fail }))()],
+  ['Date 1970-01-01T00:00:00.001Z', Object.assign(new Date(1), { toJSON: fail })],
+  ['Set(1){0: unreadable object}', Object.assign(new Set([1]), { [Symbol.iterator]: fail })],
+  ['String ab', Object('ab')],
+  ['BigInt of over 10000 digits', -(1n << 3_000_000n)],
   ['{__proto__: 1}', JSON.parse('{"__proto__":1}')],
   ['{a: unreadable object}', { a: revocable.proxy }],
 ])('a value is shown as %s', (expected, value) => {
