@@ -10,6 +10,8 @@ import './value-tree.css';
 const ENTRIES_SHOWN = 50;
 /** Of several changed branches, only the first are unfolded. A sorted list changes all its items. */
 const CHANGES_UNFOLDED = 5;
+/** A longer text is folded, so that the fields after it stay in view. */
+const TEXT_CHARS_SHOWN = 300;
 const CHANGE_LABELS = {
   added: 'added',
   removed: 'removed',
@@ -110,8 +112,26 @@ const Value = ({ node }: { node: ValueNode }) => {
   const isLines = node.key === 'stack' && text.startsWith('"') && text.endsWith('"');
   return (
     <>
-      {isLines ? String(JSON.parse(text)) : text}
-      {node.previousText !== undefined && <span class="faint"> was {node.previousText}</span>}
+      <FoldingText text={isLines ? String(JSON.parse(text)) : text} />
+      {node.previousText !== undefined && (
+        <span class="faint"> was {shorten(node.previousText)}</span>
+      )}
+    </>
+  );
+};
+
+const shorten = (text: string): string =>
+  text.length > TEXT_CHARS_SHOWN ? `${text.slice(0, TEXT_CHARS_SHOWN)}…` : text;
+
+const FoldingText = ({ text }: { text: string }) => {
+  const [isOpen, setIsOpen] = useState(false);
+  if (text.length <= TEXT_CHARS_SHOWN) return <>{text}</>;
+  return (
+    <>
+      {isOpen ? text : shorten(text)}
+      <button type="button" class="plain faint" onClick={() => setIsOpen(!isOpen)}>
+        {isOpen ? 'Show less' : 'Show more'}
+      </button>
     </>
   );
 };

@@ -69,7 +69,12 @@ test('on a random walk, the page highlights the transitions that were taken, and
   await page
     .locator('[aria-label=Context] [data-change=replaced]', { hasText: /count: \d+ was/ })
     .waitFor();
+  actor.send({ type: 'paste', text: `${'x'.repeat(5_000)} the end`, after: 1 });
+  await lastEvent.getByText('after: 1').waitFor();
+  expect(await lastEvent.innerText()).not.toContain('the end');
   expect(await findSeriousViolations(page)).toEqual([]);
+  await lastEvent.getByRole('button', { name: 'Show more' }).click();
+  await lastEvent.getByText('the end').waitFor();
 
   xstate
     .createActor(createTangle(xstate), {
