@@ -1,4 +1,6 @@
 /** The entry point `greenwave/inspect` for Node.js and Bun. Its types also serve a browser. */
+// The program's tests may replace the global timers with fake ones.
+import { setTimeout } from 'node:timers';
 import { SendingWebSocket } from '../runtime/http/sending-websocket.ts';
 import {
   connectInspector,

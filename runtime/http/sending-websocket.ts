@@ -5,6 +5,8 @@
  */
 import { randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
+// The program's tests may replace the global timers with fake ones.
+import { clearInterval, setInterval } from 'node:timers';
 
 /**
  * Unsent data keeps the process alive for 0.8 s. The time is counted in polls, so that a long

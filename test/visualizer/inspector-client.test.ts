@@ -2,6 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import * as newest from 'xstate';
 import * as oldest from 'xstate-oldest';
+import { createInspector } from '../../library/inspect.ts';
 import { createRandom } from '../../tools/fuzz/byte-mutator.ts';
 import { prefixActorIds } from '../../visualizer/inspector/application-messages.ts';
 import { computeActors } from '../../visualizer/model/actor-log.ts';
@@ -199,6 +200,19 @@ describe.each([
     expect(await listStatuses()).toEqual(['door running', 'alarm running']);
   });
 
+  test('an actor that was spawned without an id is named after its logic, also once restored', async () => {
+    const actors = { upload: createMachine({}), socket: fromCallback(() => {}) };
+    const editor = xstate.setup({ actors }).createMachine({
+      id: 'editor',
+      context: ({ spawn }) => ({ children: [spawn('upload'), spawn('socket')] }),
+    });
+    const { inspect, listStatuses } = connect();
+    const snapshot = createActor(editor, { inspect }).start().getPersistedSnapshot();
+    createActor(editor, { inspect, snapshot }).start();
+    const statuses = ['editor running', 'upload running', 'socket running'];
+    expect((await listStatuses()).sort()).toEqual([...statuses, ...statuses].sort());
+  });
+
   const run = {
     id: 'run',
     initial: 'a',
@@ -221,6 +235,13 @@ describe.each([
     expect(findSuccessor(readActors(), selection)).toBe(follows ? 'app/x:1' : undefined);
   });
 });
+
+test.each(['', 'localhost:8080', 'http://127.0.0.1:8080', 'ws://127.0.0.1:99999', 'ws://a b'])(
+  'the url "%s" is refused with an example',
+  (url) => {
+    expect(() => createInspector({ url })).toThrow('give an address such as ws://127.0.0.1:8080');
+  },
+);
 
 test('an actor that reports as XState 6 does is unreadable', async () => {
   const { inspect, listStatuses, readActors } = connect();

@@ -61,6 +61,14 @@ interface Tracked {
 const isMachine = (logic: object | undefined): logic is AnyStateMachine =>
   logic !== undefined && 'root' in logic && 'config' in logic;
 
+/** XState's default for an id is the session id. A restored actor keeps that of its first session. */
+const DEFAULT_ID = /^x:\d+$/;
+
+const chooseName = ({ actor: { id, sessionId, src }, machine }: Tracked): string => {
+  if (id !== sessionId && !DEFAULT_ID.test(id)) return id;
+  return machine?.config.id ?? (typeof src === 'string' ? src : (machine?.id ?? id));
+};
+
 const findRoot = (tracked: Tracked): Tracked =>
   tracked.parent ? findRoot(tracked.parent) : tracked;
 
@@ -227,10 +235,10 @@ export class ActorReporter {
   }
 
   #announce(tracked: Tracked): void {
-    const { actor, parent, machine, isStarted, isUnreadable } = tracked;
+    const { parent, machine, isStarted, isUnreadable } = tracked;
     if (parent) this.#update(parent);
     tracked.announcedOn = this.#connection;
-    const name = machine && actor.id === actor.sessionId ? machine.id : actor.id;
+    const name = chooseName(tracked);
     const identity = { type: '@xstate.actor', name, parentId: parent?.id } as const;
     if (isUnreadable) {
       this.#write(tracked, { ...identity, isUnreadable });

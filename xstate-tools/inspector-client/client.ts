@@ -122,6 +122,6 @@ export const connectInspector = (options: InspectorOptions, platform: Platform):
 };
 
 const parseAddress = (text: string): URL => {
-  if (/^ws:\/\/[^/]/.test(text)) return new URL(CLIENT_PATH, text);
+  if (/^ws:\/\/[^/]/.test(text) && URL.canParse(text)) return new URL(CLIENT_PATH, text);
   throw new TypeError(`the inspector's url is "${text}"; give an address such as ${DEFAULT_URL}`);
 };

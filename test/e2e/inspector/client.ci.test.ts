@@ -49,6 +49,16 @@ test('a program that ends at once sends its events, in frames of every size', as
   await expectText('"value":"open"');
 });
 
+test('the client uses no fake timer of the program', async () => {
+  const { port, expectText } = await startInspector();
+  const code = `
+    globalThis.setTimeout = globalThis.setInterval = () => process.exit(3);
+    const other = createInspector({ url: 'ws://localhost:${port}' });
+    createActor(createMachine({ id: 'faked' }), { inspect: other }).start();`;
+  expect(await start(port, code).exitCode).toBe(0);
+  await expectText('faked');
+});
+
 test('a failing root ends the process after its error was sent, and a handled error does not', async () => {
   const { port, expectText } = await startInspector();
   const failing = start(port, "process.stdin.once('data', () => door.send({ type: 'fail' }));");
