@@ -69,7 +69,7 @@ groups:
           summary: "The lamp driver of {{ $labels.intersection }} cannot carry out the active flash or dark override"
           action: "Warn any crew at the intersection, and upgrade the lamp driver"
       - alert: GreenwaveFlashingWithoutOrder
-        expr: max without (acknowledged) (greenwave_alarm{alarm="lampsFlashing"}) == 1
+        expr: max without (acknowledged) (greenwave_alarm{alarm="lampsFlashing"} or greenwave_alarm_ended{alarm="lampsFlashing"}) == 1
         labels: { severity: critical }
         annotations:
           summary: "Signals of {{ $labels.intersection }} flash although nobody has ordered it"
