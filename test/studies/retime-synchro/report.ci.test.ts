@@ -2,6 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { formatUtdfRetiming } from '../../../cli/output/retime-utdf-text.ts';
+import { IMPLAUSIBLE_VOLUME } from '../../../studies/retime-synchro/analysis/volume-checks.ts';
 import { describeOutcome } from '../../../studies/retime-synchro/output/finding.ts';
 import { buildStreetDiagrams } from '../../../studies/retime-synchro/output/planned-diagrams.ts';
 import { renderUtdfReport } from '../../../studies/retime-synchro/output/report.ts';
@@ -83,6 +84,26 @@ describe('warnings', () => {
     expect(groupWarnings(result).filter(({ items }) => `${items}`.includes('42.5'))).toMatchObject([
       { topic: 'Limits that are not met' },
     ]);
+  });
+
+  test.each([
+    ['implausible-volume', 'reworded', 'Implausible volumes'],
+    ['no-volume', 'reworded', 'Lanes without a volume'],
+    ['no-turn-on-red', 'reworded', 'Right turns that cross other traffic'],
+    ['no-volume', `${IMPLAUSIBLE_VOLUME}reworded`, 'Lanes without a volume'],
+    [undefined, `${IMPLAUSIBLE_VOLUME}reworded`, 'Implausible volumes'],
+    [undefined, 'reworded', 'Other warnings about the input'],
+  ])('a warning with the code %s and the text "%s" belongs to: %s', (code, message, topic) => {
+    const warnings = [{ location: '1', message, ...(code && { code }) }];
+    const groups = groupWarnings({ ...keep(street(1)), warnings });
+    expect(groups.filter(({ items }) => `${items}`.includes('reworded'))).toMatchObject([
+      { topic },
+    ]);
+  });
+
+  test('the study gives its warning about a volume a code', () => {
+    const { warnings } = keep(street(1, 'Volume,1,60,140,50,70,140,60,80,9000,40,60,600,60'));
+    expect(warnings.map(({ code }) => code)).toContain('implausible-volume');
   });
 
   test('a yellow trap is named by its movements', () => {
