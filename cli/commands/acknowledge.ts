@@ -46,6 +46,7 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
       0: 'the alarm was acknowledged',
       1: 'no matching alarm is active',
       2: USAGE_OR_DISTRICT_ERROR,
+      5: 'an alarm is active, but no node has confirmed the acknowledgement',
     },
   })
   .action(async (about: string, file: string, options: Options) => {

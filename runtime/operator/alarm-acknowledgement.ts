@@ -4,6 +4,7 @@
  */
 import type { Audit } from '../../protocol/cluster/audit.ts';
 import { buildAcknowledgementRecord } from '../../protocol/compatibility/preempt-clear.ts';
+import { UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictClient } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
@@ -12,6 +13,9 @@ import { withObstacleSurvey } from './obstacle-survey.ts';
 /** The acknowledgement is a datagram and may be lost, so it is repeated. */
 const RETRY_MS = 500;
 const ATTEMPTS_MAX = 6;
+/** After that, the link is slow, and frequent repetitions would only delay the confirmation. */
+const LATE_RETRY_MS = 3_000;
+const LATE_ATTEMPTS_MAX = 10;
 
 export interface Acknowledgement {
   readonly alarms: readonly { readonly alarm: string; readonly nodes: readonly string[] }[];
@@ -52,6 +56,13 @@ export const acknowledgeAlarms = (
       nodes: confirmed.flatMap((one) => (one.alarm === alarm ? one.node : [])).sort(),
     }));
   };
+  const isActive = () =>
+    [...reports.byNode].some(([node, { alarms }]) =>
+      alarms.some((one) => (one.about ?? node) === about),
+    );
+  const isUndecided = () =>
+    listConfirmed().length === 0 &&
+    (isActive() || session.awaitsReport(session.state().members.map(({ node }) => node)));
   let [isRecorded, hasLeader] = [false, true];
   const dispatch = {
     send: async () => {
@@ -59,6 +70,14 @@ export const acknowledgeAlarms = (
         client.acknowledge(about, user);
         await session.waitUntil(() => false, RETRY_MS);
       }
+      for (let k = 0; k < LATE_ATTEMPTS_MAX && isUndecided(); k += 1) {
+        client.acknowledge(about, user);
+        await session.waitUntil(() => !isUndecided(), LATE_RETRY_MS);
+      }
+      if (listConfirmed().length === 0 && isActive())
+        throw new UnknownOutcomeError(
+          `an alarm about ${about} is active, but no node has confirmed the acknowledgement. Check it with greenwave status`,
+        );
       hasLeader = client.leader() !== null && session.findObstacle() === undefined;
       if (hasLeader && listConfirmed().length > 0)
         isRecorded = await recordAcknowledgement(client, about, { user });

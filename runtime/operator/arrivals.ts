@@ -1,7 +1,8 @@
 /**
- * Tells a slow link from a broken one. A command that starts expects one message of a few types from
- * each node, and the chunks of the state. As long as one of those arrives now and then, it is making
- * progress. Repetitions do not count, because they also pass a firewall that blocks the rest.
+ * Tells a slow link from a broken one. A command that starts expects a connection and one message
+ * of a few types from each node, and the chunks of the state. As long as one of those arrives now
+ * and then, it is making progress. Repetitions do not count, because they also pass a firewall that
+ * blocks the rest. They show only that the link is not dead.
  */
 import { realClock } from '../../actors/bus/clock.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
@@ -11,6 +12,22 @@ const MESSAGES_MAX = 10_000;
 
 /** Limits the patience after a late arrival, such as that of a node that has just started. */
 const PATIENCE_MS_MAX = 12_000;
+
+/** A link counts as dead once nothing has arrived for this long, and for this many heartbeats. */
+const SILENCE_MS_MIN = 4_000;
+const SILENT_HEARTBEATS = 3;
+
+/** A heartbeat is late if it has taken `beatMs` and this much longer than an earlier one. */
+const JITTER_MS = 100;
+/** A queue keeps heartbeats late for this long. After a pause of a process, they arrive at once. */
+const CONGESTION_MS_MIN = 800;
+
+interface HeartbeatDelay {
+  readonly timestampS: number;
+  /** Includes the offset of the sender's clock. */
+  readonly shortestMs: number;
+  readonly lateSinceMs: number | undefined;
+}
 
 const identify = (event: BusEvent): string | undefined => {
   switch (event.type) {
@@ -31,14 +48,43 @@ const identify = (event: BusEvent): string | undefined => {
 export class Arrivals {
   /** When the last expected message arrived. */
   latestAtMs = Number.NEGATIVE_INFINITY;
+  /** True if heartbeats have waited in a queue, which a firewall or a wrong MTU does not cause. */
+  isCongested = false;
+  readonly #delays = new Map<string, HeartbeatDelay>();
+  #heardAtMs: number | undefined;
   readonly #seen = new Set<string>();
   readonly #startMs = realClock.now();
 
   record(event: BusEvent, nowMs: number): void {
     const key = identify(event);
-    if (key === undefined || this.#seen.has(key) || this.#seen.size >= MESSAGES_MAX) return;
-    this.#seen.add(key);
-    this.latestAtMs = nowMs;
+    if (key !== undefined) this.#recordKey(key, nowMs);
+  }
+
+  recordConnection(host: string): void {
+    this.#recordKey(`connection ${host}`, realClock.now());
+  }
+
+  /**
+   * `timestampS` is rounded down to whole seconds, so only the first heartbeat of each second is
+   * measured. The rounding adds less than `beatMs` to its delay.
+   */
+  recordDelay(node: string, timestampS: number, beatMs: number): void {
+    const nowMs = realClock.now();
+    const delayMs = nowMs - timestampS * 1000;
+    const before = this.#delays.get(node);
+    if (before?.timestampS === timestampS) return;
+    const shortestMs = Math.min(delayMs, before?.shortestMs ?? delayMs);
+    const isLate = delayMs - shortestMs >= beatMs + JITTER_MS;
+    const lateSinceMs = isLate ? (before?.lateSinceMs ?? nowMs) : undefined;
+    if (this.#delays.size < MESSAGES_MAX)
+      this.#delays.set(node, { timestampS, shortestMs, lateSinceMs });
+    this.isCongested ||= nowMs - (lateSinceMs ?? nowMs) >= CONGESTION_MS_MIN;
+  }
+
+  /** True if nodes were heard, but even their heartbeats have stopped. */
+  hasLostContact(beatMs: number): boolean {
+    const silenceMs = Math.max(SILENCE_MS_MIN, SILENT_HEARTBEATS * beatMs);
+    return this.#heardAtMs !== undefined && realClock.now() - this.#heardAtMs >= silenceMs;
   }
 
   /**
@@ -48,5 +94,12 @@ export class Arrivals {
   isUnderWay(patienceMsMin = 0): boolean {
     const scaledMs = Math.min(2 * (this.latestAtMs - this.#startMs), PATIENCE_MS_MAX);
     return realClock.now() - this.latestAtMs < Math.max(patienceMsMin, scaledMs);
+  }
+
+  #recordKey(key: string, nowMs: number): void {
+    this.#heardAtMs = nowMs;
+    if (this.#seen.has(key) || this.#seen.size >= MESSAGES_MAX) return;
+    this.#seen.add(key);
+    this.latestAtMs = nowMs;
   }
 }

@@ -24,6 +24,8 @@ const SUBSCRIPTION_MS = 5_000;
 const SILENCE_MS = 4_000;
 /** A command that needs no leader waits this long for one, which covers an election. */
 const LEADER_WAIT_MS = 3_000;
+/** Limits the extra wait for a report that is still on its way. */
+export const LATE_REPORT_MS_MAX = 30_000;
 
 export interface SessionOptions {
   /** The operator's district file, which also lists the intersections whose nodes are stopped. */
@@ -152,9 +154,20 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     return isBypassed ? tolerate(obstacle) : obstacle;
   }
 
-  /** Like `waitUntil`, but does not wait for an intersection that is known to have lost a node. */
+  /**
+   * True if the first report of one of these members may still be on its way, as on a narrow link.
+   * No command may conclude anything from the absence of that report, whatever its own timeout.
+   */
+  awaitsReport(nodes: readonly string[]): boolean {
+    const { byNode, arrivals } = this.reports;
+    const isMissing = (node: string) => !byNode.has(node) && this.#isMember(node);
+    return nodes.some(isMissing) && arrivals.isUnderWay();
+  }
+
+  /** Waits for the reports of an intersection, unless it is known to have lost a node. */
   async waitAt(id: string, condition: () => boolean, limitMs: number): Promise<void> {
-    await this.waitUntil(() => condition() || this.findObstacle(id)?.kind === 'nodeLost', limitMs);
+    const isOver = () => condition() || this.findObstacle(id)?.kind === 'nodeLost';
+    await this.#waitForReports([id], isOver, limitMs);
   }
 
   /** Waits briefly for the reports of some intersections, and returns their obstacles. */
@@ -162,7 +175,7 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     const isKnown = (id: string) =>
       this.findObstacle(id) !== undefined ||
       this.nodesAt(id).every((node) => this.reports.byNode.has(node));
-    await this.waitUntil(() => ids.every(isKnown), REQUEST_INTERVAL_MS * 1.5);
+    await this.#waitForReports(ids, () => ids.every(isKnown), REQUEST_INTERVAL_MS * 1.5);
     return ids.flatMap((id) => this.findObstacle(id, options) ?? []);
   }
 
@@ -227,6 +240,16 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     throw new OperatorError('the command has ended');
   }
 
+  async #waitForReports(ids: readonly string[], condition: () => boolean, limitMs: number) {
+    const isAwaited = (id: string) => this.awaitsReport(this.nodesAt(id));
+    await this.waitUntil(condition, limitMs);
+    await this.waitUntil(() => condition() || !ids.some(isAwaited), LATE_REPORT_MS_MAX);
+  }
+
+  #isMember(node: string): boolean {
+    return this.state().members.some((member) => member.node === node);
+  }
+
   #doesWithoutLeader(): boolean {
     const isLate = realClock.now() - this.#startMs >= LEADER_WAIT_MS;
     const isLeaderless = this.client.leader() === null && this.#joinedMs === Infinity;
@@ -277,9 +300,9 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     const ageMs = this.reports.ageMs(node);
     const silenceMs = (SILENCE_MS * this.#requestIntervalMs()) / REQUEST_INTERVAL_MS;
     if (ageMs < Infinity) return ageMs > silenceMs && !this.client.isRelayed;
-    const isMember = this.state().members.some((member) => member.node === node);
-    if (isMember && this.reports.arrivals.isUnderWay()) return false;
-    return realClock.now() - this.#joinedMs >= (isMember ? silenceMs : REQUEST_INTERVAL_MS);
+    if (this.awaitsReport([node])) return false;
+    const limitMs = this.#isMember(node) ? silenceMs : REQUEST_INTERVAL_MS;
+    return realClock.now() - this.#joinedMs >= limitMs;
   };
 
   #findPreemptionAt(node: string): { id: string; group: string } | undefined {

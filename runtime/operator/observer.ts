@@ -131,18 +131,28 @@ class JoinedObserver implements Observer {
       decode: (bytes) => {
         const decoded = decode(bytes);
         if (!('message' in decoded)) return decoded;
-        const { message } = decoded;
+        const { message, timestamp } = decoded;
         this.reports.recordOtherDistrict(message, name);
         // A heartbeat arrives several round trips before its sender is verified.
-        if (message.type === 'detector.beat')
-          this.reports.arrivals.record(messageAs<'detector.beat'>(message), realClock.now());
+        if (message.type === 'detector.beat') {
+          const { arrivals } = this.reports;
+          arrivals.record(messageAs<'detector.beat'>(message), realClock.now());
+          if (timestamp !== undefined)
+            arrivals.recordDelay(message.from, timestamp, district.timing.beatMs);
+        }
         return decoded;
       },
       id: `operator-${newStoreId()}`,
       // An observer node controls no intersection, and reads the district's description from the
       // replicated log.
       district: { ...district, intersections: [], links: [], plans: [] },
-      transport: udpTcp({ discovery, interface: address, peers, keys: keyring }),
+      transport: udpTcp({
+        discovery,
+        interface: address,
+        peers,
+        keys: keyring,
+        onConnection: (host) => this.reports.arrivals.recordConnection(host),
+      }),
       seal: keyring,
       failed: (reason) => this.#failure.fail(new OperatorError(reason)),
     });
@@ -157,13 +167,15 @@ class JoinedObserver implements Observer {
   author = () => identifyAuthor(this.#options.user, this.#options.keyring);
 
   describeSearch(): Search {
-    const { name, discovery } = this.#district;
+    const { name, discovery, timing } = this.#district;
     const { interface: address, peers: seeds, keyring } = this.#options;
-    const { peers, otherDistricts, rejections } = this.reports;
+    const { peers, otherDistricts, rejections, arrivals } = this.reports;
     return {
       district: name,
       peers: [...peers.values()].sort((a, b) => (a.node < b.node ? -1 : 1)),
       otherDistricts: [...otherDistricts.keys()],
+      hasLostContact: arrivals.hasLostContact(timing.beatMs),
+      isCongested: arrivals.isCongested,
       keyRemedy: rejections.remedy,
       silenceAdvice: multicastAdvice(address, discovery, seeds) + formatSilenceAdvice(keyring),
     };
@@ -203,12 +215,12 @@ class JoinedObserver implements Observer {
   #describeJoinTimeout(): string {
     const { name, fallbackCycle } = this.#district;
     const { byNode: reports, rejections } = this.reports;
-    const search = this.describeSearch();
+    // The state has not arrived in the end, so congestion no longer excuses its absence.
+    const search = { ...this.describeSearch(), isCongested: false };
     const [obstacle] = findObstacles({ nowMs: realClock.now(), reports, leader: null, search });
-    const failure =
-      obstacle?.kind === 'noConnection'
-        ? `could not join the district ${name}`
-        : `no leader of the district ${name} was found`;
+    const failure = search.peers.some((peer) => peer.leader === peer.node)
+      ? `could not join the district ${name}`
+      : `no leader of the district ${name} was found`;
     const isElsewhere = search.keyRemedy !== undefined || search.otherDistricts.length > 0;
     const mayCycle = fallbackCycle && (search.peers.length > 0 || !isElsewhere);
     const lines = [

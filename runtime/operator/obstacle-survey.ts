@@ -4,7 +4,7 @@
  */
 import type { Obstacle } from '../../protocol/obstacle.ts';
 import type { Dispatch } from './command-runner.ts';
-import type { DistrictSession } from './district-session.ts';
+import { type DistrictSession, LATE_REPORT_MS_MAX } from './district-session.ts';
 
 /** Covers the time after which a node counts as silent. */
 const SURVEY_MS = 4_500;
@@ -26,7 +26,7 @@ export const withObstacleSurvey = <R>(
 ): Dispatch<R> => ({
   ...dispatch,
   targets: [...(dispatch.targets ?? []), ...new Set(intersections.map((id) => TARGET_PREFIX + id))],
-  limitMs: Math.max(dispatch.limitMs ?? 0, 2 * SURVEY_MS),
+  limitMs: Math.max(dispatch.limitMs ?? 0, 2 * SURVEY_MS + LATE_REPORT_MS_MAX),
   observe: (target, elapsedMs) => {
     if (!target.startsWith(TARGET_PREFIX))
       return dispatch.observe?.(target, elapsedMs) ?? { status: 'done' };
@@ -34,6 +34,8 @@ export const withObstacleSurvey = <R>(
     const obstacle = find ? find(id) : session.findObstacle(id, { ignores: ['startUp'] });
     const hasReports = session.nodesAt(id).every((node) => session.reports.byNode.has(node));
     const isKnown = obstacle !== undefined || (hasReports && !isOutdated?.(id));
-    return { status: isKnown || elapsedMs >= SURVEY_MS ? 'done' : 'waiting', obstacle };
+    const limitMs =
+      SURVEY_MS + (session.awaitsReport(session.nodesAt(id)) ? LATE_REPORT_MS_MAX : 0);
+    return { status: isKnown || elapsedMs >= limitMs ? 'done' : 'waiting', obstacle };
   },
 });

@@ -64,6 +64,10 @@ export interface Search {
   readonly district: string;
   readonly peers: readonly Peer[];
   readonly otherDistricts: readonly string[];
+  /** True if nothing arrives from `peers` any more. */
+  readonly hasLostContact?: boolean;
+  /** True if the link is slow enough to explain why the state has not arrived yet. */
+  readonly isCongested?: boolean;
   /** Set if messages arrive that need another key. */
   readonly keyRemedy: string | undefined;
   /** What to check if no node responds. */
@@ -206,7 +210,9 @@ const findNoState = ({ search }: Evidence): Obstacle[] => {
   }
   const names = formatNames(peers.map(({ node }) => node));
   const leader = peers.find((peer) => peer.leader === peer.node);
-  if (leader) return [describeNoConnection([leader], 'the district’s state')];
+  if (leader && search.hasLostContact) return [describeLostContact(peers)];
+  if (leader)
+    return search.isCongested ? [] : [describeNoConnection([leader], 'the district’s state')];
   const named = peers.find((peer) => peer.leader !== undefined)?.leader;
   return passing(
     'noLeader',
@@ -217,12 +223,19 @@ const findNoState = ({ search }: Evidence): Obstacle[] => {
   );
 };
 
+export const describeLostContact = (peers: readonly Peer[]): Obstacle => ({
+  kind: 'noResponse',
+  cause: `this computer has heard ${formatNames(peers.map(({ node }) => node))}, but now receives nothing`,
+  remedy: 'Check its network link, and that the district is running',
+  needsPerson: false,
+});
+
 /** Announcements are datagrams, whereas every response needs a connection. */
 export const describeNoConnection = (peers: readonly Peer[], missing: string): Obstacle => ({
   kind: 'noConnection',
   cause:
     `this computer hears ${formatNames(peers.map(({ node, address }) => `${node} at ${address}`))}, but has not received ${missing}. ` +
-    'Likely causes are a firewall that blocks TCP in either direction, a link that loses large packets, and a very busy host',
+    'Likely causes are a firewall that blocks TCP in either direction, a link that loses large packets or is too narrow, and a very busy host',
   remedy: 'Check the firewalls of both hosts, and the MTU',
   needsPerson: false,
 });

@@ -140,7 +140,10 @@ export const adoptPlan = (
         .filter((one) => one.site.id === id && !isConfirmed(resultOf(one)))
         .map(({ node }) => node);
       if (open.length === 0 && findRival() !== plan.id) return { status: 'done' };
-      const isSilent = elapsedMs >= SILENCE_TIMEOUT_MS && !open.some((node) => modes.has(node));
+      const isSilent =
+        elapsedMs >= SILENCE_TIMEOUT_MS &&
+        !open.some((node) => modes.has(node)) &&
+        !session.awaitsReport(open);
       const status = isSilent || findRival() !== undefined ? 'failed' : 'waiting';
       return { status, obstacle: session.findObstacle(id) };
     },

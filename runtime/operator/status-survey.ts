@@ -169,7 +169,11 @@ export const surveyNodes = async (
   await port.close();
   const warnings = [
     ...(isInsecure(options.interface, options) ? [INSECURE_WARNING] : []),
-    ...findSurveyWarnings(received, options.asksAll ? undefined : district.name),
+    ...findSurveyWarnings(
+      received,
+      options.asksAll ? undefined : district.name,
+      district.timing.beatMs,
+    ),
   ];
   const silenceAdvice = formatSilenceAdvice(keyring).trim();
   return { received, warnings, rejections: listener.rejections(), silenceAdvice };

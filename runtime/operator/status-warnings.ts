@@ -5,13 +5,14 @@ import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import { formatObstacle } from '../../protocol/obstacle.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';
 import type { ClusterStatus, DistrictStatus, NodeStatus } from './district-status.ts';
-import { describeNoConnection } from './obstacles.ts';
+import { describeLostContact, describeNoConnection } from './obstacles.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
 
 /** Names what a missing report, or the wrong district file, may hide. */
 export const findSurveyWarnings = (
   received: ReceivedStatuses,
   only: string | undefined,
+  beatMs: number,
 ): string[] => {
   const announcements = [...received.nodes.values()].flatMap(({ announce }) => announce ?? []);
   const isShown = ({ district }: { district: string }) => district === (only ?? district);
@@ -19,7 +20,11 @@ export const findSurveyWarnings = (
     .filter((one) => isShown(one) && received.listUnreported(one.district).includes(one.from))
     .map(({ from: node, host, port }) => ({ node, address: `${host}:${port}` }));
   if (unreported.length > 0) {
-    const obstacle = formatObstacle(describeNoConnection(unreported, 'any response'));
+    const obstacle = formatObstacle(
+      received.arrivals.hasLostContact(beatMs)
+        ? describeLostContact(unreported)
+        : describeNoConnection(unreported, 'any response'),
+    );
     return [
       `No report arrived from ${formatNames(unreported.map(({ node }) => node))}, so alarms, overrides and voters may be missing: ${obstacle}.`,
     ];

@@ -25,9 +25,11 @@ afterEach(async () => {
 
 const open = async (keys: ReturnType<typeof keyring> | undefined) => {
   const recorder = new RecordingHandlers();
-  const port = await udpTcp({ discovery: ownDiscovery(), keys }).open(recorder);
+  const connected: string[] = [];
+  const onConnection = (host: string) => connected.push(host);
+  const port = await udpTcp({ discovery: ownDiscovery(), keys, onConnection }).open(recorder);
   closing.push(() => port.close());
-  return { recorder, port };
+  return { recorder, port, connected };
 };
 
 describe('a node with a key', () => {
@@ -43,12 +45,14 @@ describe('a node with a key', () => {
     );
     await other.recorder.until('a loss', () => other.recorder.losses.length > 0);
     expect(one.recorder.texts).toEqual([]);
+    expect(one.connected).toEqual([]);
   });
 
   test('receives frames from a node that uses another key in its keyring', async () => {
     const [one, other] = [await open(keyring(1, 2)), await open(keyring(2, 1))];
     other.port.sendOne(one.port.address, bytesOf('a word'));
     await one.recorder.untilReceived('a word');
+    expect(one.connected).toEqual(['127.0.0.1']);
     one.port.sendOne(other.port.address, bytesOf('an answer'));
     await other.recorder.untilReceived('an answer');
   });

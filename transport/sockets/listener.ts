@@ -25,6 +25,7 @@ export interface ListenerOptions {
   /** Keys for TLS. If set, only peers that have a valid key are accepted. */
   readonly keys: SharedKeys | undefined;
   onFrame(frame: Uint8Array, host: string): void;
+  readonly onConnection?: ((host: string) => void) | undefined;
   readonly onError: ThrottledLog;
 }
 
@@ -118,6 +119,7 @@ export class Listener {
   #read(socket: Socket, isValid?: PeerCheck) {
     const host = socket.remoteAddress;
     if (host === undefined) return void socket.destroy(); // The peer has disconnected.
+    this.#options.onConnection?.(host);
     if (isValid) this.#authenticated.set(socket, isValid);
     socket.on('close', () => this.#authenticated.delete(socket));
     const disconnect = (reason: string) => {

@@ -37,6 +37,11 @@ export interface UdpTcpOptions {
   /** The first TCP port to try. Defaults to `discovery.tcpPort`. */
   readonly tcpPort?: number;
   /**
+   * Called when a peer has connected and, with `keys`, has completed the TLS handshake. On a narrow
+   * link, its first message can follow many seconds later.
+   */
+  readonly onConnection?: (host: string) => void;
+  /**
    * Keys for TLS. If set, connections are encrypted and both ends need a valid key. Datagrams
    * are authenticated by the caller, not by this transport.
    */
@@ -95,6 +100,7 @@ class UdpTcpPort implements Port {
       firstAddress: { host, port: options.tcpPort ?? discovery.tcpPort },
       keys,
       onFrame: (frame, from) => gated.heard(frame, { via: 'one', host: from }),
+      onConnection: options.onConnection,
       onError: throttleLog((message) => gated.troubled(message)),
     });
     const callbacks = {
