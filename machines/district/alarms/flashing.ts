@@ -3,11 +3,14 @@
  * withhold a green, so this watches their common result instead of each rule.
  */
 import type { AlarmKind } from '../../../protocol/alarm-table.ts';
-import { isOutOfService } from '../../../protocol/cabinet/lamp.ts';
+import { isFlashing, isOutOfService } from '../../../protocol/cabinet/lamp.ts';
 import { orderedLamps } from '../../../protocol/cluster/orders.ts';
 import { end, isActive, type NodeView, raise, type Step, type Watcher } from './watcher.ts';
 
-/** After joining, a shared intersection flashes for `rightHorizonMs`. The alarm waits this much longer. */
+/**
+ * After joining, a shared intersection flashes for `rightHorizonMs`. The alarm waits this much
+ * longer.
+ */
 const MARGIN_MS = 15_000;
 /** An alarm that explains the flash can begin or end at any time, so the check is repeated. */
 const CHECK_INTERVAL_MS = 1_000;
@@ -16,6 +19,7 @@ const EXPLANATIONS: readonly AlarmKind[] = [
   'controllerLost',
   'descriptionDiffers',
   'descriptionUnchecked',
+  'driverTooOld',
   'lampsLatched',
   'lampsLost',
   'lampsMismatched',
@@ -32,8 +36,9 @@ const SHARED_EXPLANATIONS: readonly AlarmKind[] = [
 ];
 
 interface Flashing {
-  readonly isOutOfService: boolean;
-  readonly isOrdered: boolean;
+  /** What the node's signals show if they are all out of service. */
+  readonly shown: 'flash' | 'dark' | null;
+  readonly ordered: ReturnType<typeof orderedLamps>;
   /** True while an NTCIP controller runs its own program, which may include a flash. */
   readonly isMonitoring: boolean;
   /** Since when neither an order nor an alarm has explained the flash. */
@@ -60,7 +65,9 @@ const raiseFlashing = (
 
 const check = (node: NodeView, state: Flashing, at: number): Step<Flashing, 'lampsFlashing'> => {
   const ended = [end('lampsFlashing', node.intersection)];
-  if (!state.isOutOfService || state.isOrdered || state.isMonitoring)
+  // A crew that has ordered dark signals does not expect them to flash.
+  const isOrdered = state.ordered === 'amber' || state.ordered === state.shown;
+  if (state.shown === null || isOrdered || state.isMonitoring)
     return { state: { ...state, sinceMs: null }, changes: ended, timeoutMs: null };
   const explanations = node.sharedGroups ? SHARED_EXPLANATIONS : EXPLANATIONS;
   const isExplained = explanations.some((kind) => isActive(node, kind));
@@ -73,8 +80,8 @@ const check = (node: NodeView, state: Flashing, at: number): Step<Flashing, 'lam
 
 export const flashingWatcher: Watcher<'flashing', Flashing> = {
   initial: {
-    isOutOfService: false,
-    isOrdered: false,
+    shown: null,
+    ordered: undefined,
     isMonitoring: false,
     sinceMs: null,
     clockErrorMs: 0,
@@ -83,13 +90,13 @@ export const flashingWatcher: Watcher<'flashing', Flashing> = {
     'lamps.shown': ({ lamps, at }, node, state) => {
       const own = node.sharedGroups?.map((group) => lamps[group]) ?? Object.values(lamps);
       const isOut = own.length > 0 && own.every(isOutOfService);
-      return isOut === state.isOutOfService
-        ? undefined
-        : check(node, { ...state, isOutOfService: isOut }, at);
+      const out = own.some(isFlashing) ? 'flash' : 'dark';
+      const shown = isOut ? out : null;
+      return shown === state.shown ? undefined : check(node, { ...state, shown }, at);
     },
-    'lamps.lost': ({ at }, node, state) => check(node, { ...state, isOutOfService: false }, at),
+    'lamps.lost': ({ at }, node, state) => check(node, { ...state, shown: null }, at),
     'orders.changed': ({ orders, at }, node, state) =>
-      check(node, { ...state, isOrdered: orderedLamps(orders) !== undefined }, at),
+      check(node, { ...state, ordered: orderedLamps(orders) }, at),
     'mode.changed': ({ mode, at }, node, state) =>
       check(node, { ...state, isMonitoring: mode === 'monitoring' }, at),
     'timekeeper.synced': ({ boundMs }, _, state) => ({

@@ -364,6 +364,17 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
       '160 +lampsFlashing x1',
     ],
     [
+      'reports a flash under a dark order, until the signals are dark',
+      [
+        { type: 'orders.changed', orders: [{ ...flash, order: 'dark' }] },
+        flashing,
+        70_000,
+        { type: 'lamps.shown', lamps: { NS: 'dark', walk: 'dark' } },
+        100_000,
+      ],
+      '60 +lampsFlashing x1, 70 -lampsFlashing x1',
+    ],
+    [
       'judges only its own groups at a shared intersection, and names a clock error',
       [
         view({ sharedGroups: ['NS'] }),
