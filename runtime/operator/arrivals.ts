@@ -17,18 +17,6 @@ const PATIENCE_MS_MAX = 12_000;
 const SILENCE_MS_MIN = 4_000;
 const SILENT_HEARTBEATS = 3;
 
-/** A heartbeat is late if it has taken `beatMs` and this much longer than an earlier one. */
-const JITTER_MS = 100;
-/** A queue keeps heartbeats late for this long. After a pause of a process, they arrive at once. */
-const CONGESTION_MS_MIN = 800;
-
-interface HeartbeatDelay {
-  readonly timestampS: number;
-  /** Includes the offset of the sender's clock. */
-  readonly shortestMs: number;
-  readonly lateSinceMs: number | undefined;
-}
-
 const identify = (event: BusEvent): string | undefined => {
   switch (event.type) {
     case 'membership.announce':
@@ -48,9 +36,6 @@ const identify = (event: BusEvent): string | undefined => {
 export class Arrivals {
   /** When the last expected message arrived. */
   latestAtMs = Number.NEGATIVE_INFINITY;
-  /** True if heartbeats have waited in a queue, which a firewall or a wrong MTU does not cause. */
-  isCongested = false;
-  readonly #delays = new Map<string, HeartbeatDelay>();
   #heardAtMs: number | undefined;
   readonly #seen = new Set<string>();
   readonly #startMs = realClock.now();
@@ -62,23 +47,6 @@ export class Arrivals {
 
   recordConnection(host: string): void {
     this.#recordKey(`connection ${host}`, realClock.now());
-  }
-
-  /**
-   * `timestampS` is rounded down to whole seconds, so only the first heartbeat of each second is
-   * measured. The rounding adds less than `beatMs` to its delay.
-   */
-  recordDelay(node: string, timestampS: number, beatMs: number): void {
-    const nowMs = realClock.now();
-    const delayMs = nowMs - timestampS * 1000;
-    const before = this.#delays.get(node);
-    if (before?.timestampS === timestampS) return;
-    const shortestMs = Math.min(delayMs, before?.shortestMs ?? delayMs);
-    const isLate = delayMs - shortestMs >= beatMs + JITTER_MS;
-    const lateSinceMs = isLate ? (before?.lateSinceMs ?? nowMs) : undefined;
-    if (this.#delays.size < MESSAGES_MAX)
-      this.#delays.set(node, { timestampS, shortestMs, lateSinceMs });
-    this.isCongested ||= nowMs - (lateSinceMs ?? nowMs) >= CONGESTION_MS_MIN;
   }
 
   /** True if nodes were heard, but even their heartbeats have stopped. */

@@ -131,15 +131,11 @@ class JoinedObserver implements Observer {
       decode: (bytes) => {
         const decoded = decode(bytes);
         if (!('message' in decoded)) return decoded;
-        const { message, timestamp } = decoded;
+        const { message } = decoded;
         this.reports.recordOtherDistrict(message, name);
         // A heartbeat arrives several round trips before its sender is verified.
-        if (message.type === 'detector.beat') {
-          const { arrivals } = this.reports;
-          arrivals.record(messageAs<'detector.beat'>(message), realClock.now());
-          if (timestamp !== undefined)
-            arrivals.recordDelay(message.from, timestamp, district.timing.beatMs);
-        }
+        if (message.type === 'detector.beat')
+          this.reports.arrivals.record(messageAs<'detector.beat'>(message), realClock.now());
         return decoded;
       },
       id: `operator-${newStoreId()}`,
@@ -175,7 +171,6 @@ class JoinedObserver implements Observer {
       peers: [...peers.values()].sort((a, b) => (a.node < b.node ? -1 : 1)),
       otherDistricts: [...otherDistricts.keys()],
       hasLostContact: arrivals.hasLostContact(timing.beatMs),
-      isCongested: arrivals.isCongested,
       keyRemedy: rejections.remedy,
       silenceAdvice: multicastAdvice(address, discovery, seeds) + formatSilenceAdvice(keyring),
     };
@@ -215,8 +210,7 @@ class JoinedObserver implements Observer {
   #describeJoinTimeout(): string {
     const { name, fallbackCycle } = this.#district;
     const { byNode: reports, rejections } = this.reports;
-    // The state has not arrived in the end, so congestion no longer excuses its absence.
-    const search = { ...this.describeSearch(), isCongested: false };
+    const search = { ...this.describeSearch(), hasGivenUp: true };
     const [obstacle] = findObstacles({ nowMs: realClock.now(), reports, leader: null, search });
     const failure = search.peers.some((peer) => peer.leader === peer.node)
       ? `could not join the district ${name}`

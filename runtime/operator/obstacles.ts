@@ -66,8 +66,8 @@ export interface Search {
   readonly otherDistricts: readonly string[];
   /** True if nothing arrives from `peers` any more. */
   readonly hasLostContact?: boolean;
-  /** True if the link is slow enough to explain why the state has not arrived yet. */
-  readonly isCongested?: boolean;
+  /** True once the command waits no longer. Until then, a slow link looks like a blocked one. */
+  readonly hasGivenUp?: boolean;
   /** Set if messages arrive that need another key. */
   readonly keyRemedy: string | undefined;
   /** What to check if no node responds. */
@@ -115,7 +115,9 @@ const isFault = (obstacle: Obstacle): boolean =>
   ['nodeLost', 'driverLost', 'latched', 'flashing'].includes(obstacle.kind) ||
   isStartUpWait(obstacle);
 
-/** Returns an obstacle that is named, but ends no wait, because the command may succeed despite it. */
+/**
+ * Returns an obstacle that is named, but ends no wait, because the command may succeed despite it.
+ */
 export const tolerate = (obstacle: Obstacle | undefined): Obstacle | undefined =>
   obstacle && { ...obstacle, needsPerson: false };
 
@@ -211,8 +213,11 @@ const findNoState = ({ search }: Evidence): Obstacle[] => {
   const names = formatNames(peers.map(({ node }) => node));
   const leader = peers.find((peer) => peer.leader === peer.node);
   if (leader && search.hasLostContact) return [describeLostContact(peers)];
-  if (leader)
-    return search.isCongested ? [] : [describeNoConnection([leader], 'the district’s state')];
+  if (leader && search.hasGivenUp) return [describeNoConnection([leader], 'the district’s state')];
+  if (leader) {
+    const cause = `this computer hears ${leader.node} at ${leader.address}, but has not received the district’s state yet`;
+    return passing('noConnection', cause, 'Wait, because the link may be slow');
+  }
   const named = peers.find((peer) => peer.leader !== undefined)?.leader;
   return passing(
     'noLeader',

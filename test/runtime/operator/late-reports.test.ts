@@ -1,7 +1,9 @@
 /** On a narrow link, a command draws no conclusion from a report that is still on its way. */
+
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import { formatObstacle } from '../../../protocol/obstacle.ts';
 import { UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
 import { acknowledgeAlarms } from '../../../runtime/operator/alarm-acknowledgement.ts';
 import { Arrivals } from '../../../runtime/operator/arrivals.ts';
@@ -110,8 +112,8 @@ test('only the first connection of a host counts as progress', () => {
   expect([isUnderWayAfterConnection(), isUnderWayAfterConnection()]).toEqual([true, false]);
 });
 
-/** Returns the kinds of obstacle for a command that hears the leader, but lacks the state. */
-const findKinds = (link: Partial<Search>) => {
+/** Returns the obstacles of a command that hears the leader, but lacks the state. */
+const findWithoutState = (link: Partial<Search>) => {
   const search = {
     district: 'town',
     peers: [{ node: 'n1', address: '10.0.0.1:6000', leader: 'n1' }],
@@ -120,8 +122,7 @@ const findKinds = (link: Partial<Search>) => {
     silenceAdvice: '',
     ...link,
   };
-  const obstacles = findObstacles({ nowMs: 0, reports: new Map(), leader: null, search });
-  return obstacles.map(({ kind }) => kind);
+  return findObstacles({ nowMs: 0, reports: new Map(), leader: null, search });
 };
 
 test.each([
@@ -134,25 +135,15 @@ test.each([
     arrivals.record({ type: 'detector.beat', from: 'n1' } as BusEvent, performance.now());
     vi.advanceTimersByTime(pauseMs);
   }
-  expect(findKinds({ hasLostContact: arrivals.hasLostContact(beatMs) })).toEqual([kind]);
+  expect(findWithoutState({ hasLostContact: arrivals.hasLostContact(beatMs) })).toMatchObject([
+    { kind },
+  ]);
 });
 
-test.each([
-  ['a constant delay', 320, () => 900, ['noConnection']],
-  ['a constant delay', 640, () => 900, ['noConnection']],
-  [
-    'one pause of 1.5 s',
-    320,
-    (ms: number) => (ms > 3_000 ? Math.max(0, 4_500 - ms) : 0),
-    ['noConnection'],
-  ],
-  ['a growing queue', 320, (ms: number) => Math.min(ms / 4, 1_500), []],
-])('with %s and beatMs %i, only a queue excuses the missing state', (_, beatMs, delay, kinds) => {
-  const arrivals = new Arrivals();
-  const startMs = performance.now();
-  for (let sentMs = 0; sentMs < 15_000; sentMs += beatMs) {
-    vi.advanceTimersByTime(Math.max(0, startMs + sentMs + delay(sentMs) - performance.now()));
-    arrivals.recordDelay('n1', 3_600 + Math.floor(sentMs / 1000), beatMs);
-  }
-  expect(findKinds({ isCongested: arrivals.isCongested })).toEqual(kinds);
+test('a command names firewalls and the MTU only after it has given up', () => {
+  const advice = /firewall|MTU/;
+  expect(findWithoutState({}).map(formatObstacle)).toEqual([expect.not.stringMatching(advice)]);
+  expect(findWithoutState({ hasGivenUp: true }).map(formatObstacle)).toEqual([
+    expect.stringMatching(advice),
+  ]);
 });
