@@ -3,6 +3,7 @@
  * alone follows what a district must believe: a value is replaced only by a command that has seen it.
  * The ledger reads nothing from the nodes, and shares no code with their merge.
  */
+import { appendTo } from '../../protocol/collections.ts';
 
 /** What a command sets, at one subject. */
 export type Setting =
@@ -39,6 +40,7 @@ export const listCurrent = (holdings: Holdings, subject: Subject): LedgerEntry[]
 export class CommandLedger {
   readonly #entries: LedgerEntry[] = [];
   readonly #holdings = new Map<string, Holdings>();
+  readonly #submitted = new Map<string, LedgerEntry[]>();
 
   /** Returns the entries that at least one of these boards holds. */
   heldBy(nodes: readonly string[]): Holdings {
@@ -49,7 +51,13 @@ export class CommandLedger {
   submit(setting: Setting, nodes: readonly string[], atMs: number): LedgerEntry {
     const entry = { ...setting, atMs, seen: this.heldBy(nodes) };
     this.#entries.push(entry);
+    for (const node of nodes) appendTo(this.#submitted, node, entry);
     return entry;
+  }
+
+  /** Returns the commands that were submitted to a board's cluster, whether confirmed or not. */
+  listSubmitted(node: string): readonly LedgerEntry[] {
+    return this.#submitted.get(node) ?? [];
   }
 
   /** Records that boards share what any of them holds, and the given entries. */

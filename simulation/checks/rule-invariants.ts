@@ -108,10 +108,12 @@ export class RuleChecker {
     const [before, display] = [this.#displays.get(intersection), classifyLamps(observation)];
     this.#displays.set(intersection, display);
     const missing = this.lost.get(node) ?? this.waiting.get(node) ?? [];
-    const orders = [...this.ledger.heldBy([node]), ...missing].filter(
-      (entry) => entry.kind === 'lamps' && entry.intersection === intersection,
-    );
-    for (const order of orders) if (order.value === display) this.#shown.add(order);
+    const isOwnOrder = (entry: LedgerEntry) =>
+      entry.kind === 'lamps' && entry.intersection === intersection;
+    const orders = [...this.ledger.heldBy([node]), ...missing].filter(isOwnOrder);
+    // The lamps may follow an order before its operator has seen the confirmation.
+    for (const order of [...orders, ...this.ledger.listSubmitted(node).filter(isOwnOrder)])
+      if (order.value === display) this.#shown.add(order);
     if (display !== 'green' || before === 'green') return;
     this.#lastGreenMs.set(intersection, this.#options.now());
     for (const order of orders) if (this.#isDue(order)) this.#expired.add(order);

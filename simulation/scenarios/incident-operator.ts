@@ -77,7 +77,9 @@ export const expectRefusal = async (
 ): Promise<void> => {
   const observer = field.startObserver(beside, seal);
   const readLeader = () => observer.observed.replica()?.leader ?? undefined;
-  await field.waitUntil(() => readLeader() !== undefined, ATTEMPT_MS);
+  // Without the state, the observer would get its own entry in a snapshot, and not see the commit.
+  const hasState = () => (observer.observed.replica()?.state.voters.length ?? 0) > 0;
+  await field.waitUntil(() => readLeader() !== undefined && hasState(), ATTEMPT_MS);
   const { id: intersection } = field.intersectionOf(beside);
   const order = { intersection, order: 'sensitivity', of: 'loop', value: 1 } as const;
   const identity = { requestId: field.createId('request'), by: { user: 'operator' } };
@@ -156,7 +158,9 @@ export class Operator {
     await this.#confirmRevocations(this.#nodes.filter((other) => other !== node));
   }
 
-  /** Replaces the operator's key, and returns a thief's copy of the old one. Needs an administrator. */
+  /**
+   * Replaces the operator's key, and returns a thief's copy of the old one. Needs an administrator.
+   */
   async revokeOperator({ voidsAll }: { voidsAll: boolean }): Promise<MessageAuthenticator> {
     const stolen = this.#requireHolderKeys().revokeOperator({ state: this.#readState(), voidsAll });
     await this.#confirmRevocations(this.#nodes);

@@ -5,7 +5,7 @@ import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts'
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { Field, ViolationError } from '../../../simulation/scenarios/incident-field.ts';
 import { foundDistrict } from '../../../simulation/scenarios/incident-founding.ts';
-import { withOperator } from '../../../simulation/scenarios/incident-operator.ts';
+import { type Operator, withOperator } from '../../../simulation/scenarios/incident-operator.ts';
 import { settle } from '../../../simulation/scenarios/incident-settlement.ts';
 import type { OperatorTools } from '../../../simulation/scenarios/operator-tools.ts';
 import { generateRunSchedule, simulate } from '../../../simulation/scenarios/run-seed.ts';
@@ -27,9 +27,12 @@ const findViolation = async (field: Field, script: Promise<unknown>) => {
   return field.simulation.violations[0]?.invariant;
 };
 
-test('a recovery that loses the log violates "settings follow the rule"', async () => {
+test.each<[string, string, (operator: Operator) => Promise<void>]>([
+  ['an order', 'orders hold', (operator) => operator.order(['n2'], 'dark')],
+  ['a change', 'settings follow the rule', (operator) => operator.change('n2')],
+])('a recovery that loses %s violates "%s"', async (_, invariant, give) => {
   const recoverAlone = async (field: Field) => {
-    await withOperator(field, field.nodes, (operator) => operator.order(['n2'], 'dark'));
+    await withOperator(field, field.nodes, give);
     field.switchOff(field.nodes);
     field.recover('n1');
     for (const node of ['n2', 'n3']) field.install(node, { start: 'plain' });
@@ -40,7 +43,7 @@ test('a recovery that loses the log violates "settings follow the rule"', async 
     buildRecoveredStore: (stored, self) =>
       operatorTools.buildRecoveredStore({ ...emptyStoredState, group: stored.group }, self),
   });
-  expect(await findViolation(field, recoverAlone(field))).toBe('settings follow the rule');
+  expect(await findViolation(field, recoverAlone(field))).toBe(invariant);
 });
 
 test('two full disks of three violate "commands are confirmed"', async () => {
