@@ -14,7 +14,10 @@ import { summarise } from '../../visualizer/views/messages/label.ts';
 import { deliveryKey } from '../../visualizer/views/messages/rows.ts';
 import { buildSequenceScene, type SceneOptions } from '../../visualizer/views/messages/scene.ts';
 
-/** Of three real nodes on a busy host, the leader n1 is killed. A response is dated before its request. */
+/**
+ * Of three real nodes on a busy host, the leader n1 is killed. A response is dated before its
+ * request.
+ */
 const file = readFileSync(new URL('replay/journals/early-response.jsonl.gz', import.meta.url));
 const real = parseJournal(gunzipSync(file).toString(), 'real');
 
@@ -73,6 +76,8 @@ test('an arrow has the term and the outcome of its message, also without the con
   const journal = (line: JournalLine) => lines.push(line);
   const simulation = createSimulation({ seed: 3, district: 5, journal, hasContents: true });
   simulation.start();
+  // n5 alone loses the leader, so the others refuse its pre-vote.
+  simulation.at(1500, () => simulation.cut('n1', 'n5'));
   simulation.at(3000, () => simulation.partition([['n1', 'n2']]));
   simulation.at(7000, () => simulation.heal());
   simulation.at(8000, () => simulation.weather({ latencyMsMax: 300 }));
