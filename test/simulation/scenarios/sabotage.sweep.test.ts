@@ -98,8 +98,8 @@ test.each([
     'a command that timed out is reported as refused',
     {
       file: 'actors/requests/command-submitter.ts',
-      replace: 'open.size > 0 ?',
-      by: 'open.size < 0 ?',
+      replace: 'open.size > 0',
+      by: 'open.size < 0',
     },
   ],
   [
