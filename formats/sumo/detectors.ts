@@ -28,6 +28,8 @@ export interface LoopSite extends LoopPart {
   /** Loops on other lanes that are wired in parallel with this one, and report as one sensor. */
   readonly parallel?: readonly LoopPart[];
   readonly distanceM: number;
+  /** The length that a wiring table would state, of which `lengthM` may be only one part. */
+  readonly statedLengthM?: number;
   /** The approach lanes downstream of this loop. `groups` lists their signal groups. */
   readonly lanes: string[];
   readonly groups: string[];

@@ -94,9 +94,11 @@ const placeDetector = (approach: ApproachLane, detector: RecordedDetector): Loop
     detector,
   );
   const served = { lanes: [id], groups: [...groups] };
-  return first
-    ? [{ ...first, parallel, intersection, place, distanceM: detector.positionM, ...served }]
-    : [];
+  const extent = {
+    distanceM: detector.positionM,
+    statedLengthM: roundToHundredths(detector.lengthM),
+  };
+  return first ? [{ ...first, parallel, intersection, place, ...extent, ...served }] : [];
 };
 
 /**

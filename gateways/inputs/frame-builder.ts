@@ -3,6 +3,7 @@ import {
   type DetectorEdge,
   FAILURE_REASON_CHARS_MAX,
   type FailedSensor,
+  type LoopLength,
   type PedestrianReading,
   READINGS_MAX,
   type Reading,
@@ -43,6 +44,7 @@ export const findFailure = (
 export class FrameBuilder {
   readonly #totals = new Map<Channel, Totals>();
   readonly #undetected: string[];
+  readonly #lengths: LoopLength[];
   #edges: { loop: string; isOn: boolean; atMs: number }[] = [];
   #startMs: number;
 
@@ -50,6 +52,11 @@ export class FrameBuilder {
     for (const channel of channels)
       this.#totals.set(channel, { passed: 0, occupiedMs: 0, changedAtMs: nowMs, recentCounts: [] });
     this.#undetected = [...undetected];
+    this.#lengths = channels.flatMap(({ wiring: { sensor } }) =>
+      sensor.kind === 'loop' && sensor.lengthM !== undefined
+        ? { loop: sensor.name, lengthM: sensor.lengthM }
+        : [],
+    );
     this.#startMs = nowMs;
   }
 
@@ -94,6 +101,7 @@ export class FrameBuilder {
       stepS,
       readings,
       people: [...people].flatMap(([name, reading]) => (failed.has(name) ? [] : [reading])),
+      ...(this.#lengths.length > 0 && { lengths: this.#lengths }),
       edges,
       failed: [...failed.values()],
       undetected: this.#undetected,

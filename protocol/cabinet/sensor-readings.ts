@@ -157,6 +157,18 @@ export const edgeSchema = Type.Object(
 );
 export type DetectorEdge = Static<typeof edgeSchema>;
 
+export const loopLengthSchema = Type.Object(
+  {
+    loop: Type.String({ description: 'Name of the loop.' }),
+    lengthM: Type.Number({
+      minimum: 0,
+      description: 'Length of its detection zone along the lane, in metres.',
+    }),
+  },
+  { title: 'Loop length' },
+);
+export type LoopLength = Static<typeof loopLengthSchema>;
+
 /**
  * Sensor faults: no activity, permanent occupancy, or implausible counts. The names are those of
  * the detector diagnostics in NTCIP 1202.
@@ -213,6 +225,14 @@ export const sensorFrameFields = {
       maxItems: READINGS_MAX,
       description:
         'One reading for each crossing with a push button or pedestrian detector, even if no pedestrian is waiting.',
+    }),
+  ),
+  // Likewise, an older node rejects a frame if a loop reading has an unknown field.
+  lengths: Type.Optional(
+    Type.Array(loopLengthSchema, {
+      maxItems: READINGS_MAX,
+      description:
+        'The loops whose length is known. Send it in every frame. A long zone counts a whole platoon as one vehicle, but its reading still gives the measured count.',
     }),
   ),
   edges: Type.Optional(

@@ -79,6 +79,14 @@ const channelSchema = Type.Object(
       }),
     ),
     distanceM: metres('Advance loop: its distance from the stop line. Omit it at the stop line.'),
+    lengthM: Type.Optional(
+      Type.Number({
+        exclusiveMinimum: 0,
+        maximum: SENSOR_RANGE_M,
+        description:
+          'Loop: the length of its detection zone along the lane, in metres. For loops in a row on one channel, the length of the row.',
+      }),
+    ),
     nearM: metres('Zone: the distance of its near end from the stop line. Default: 0.'),
     farM: metres('Zone: the distance of its far end from the stop line.'),
     file: text('The file to read, such as `/sys/class/gpio/gpio17/value`.'),

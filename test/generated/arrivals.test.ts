@@ -38,7 +38,8 @@ const usual = {
   'orders.changed': { type: 'orders.changed', orders: [] },
   'sensors.read': {
     type: 'sensors.read', sensing: 'vehicles', stepS: 1, readings: [],
-    people: [{ group: 'g', waiting: 1 }], edges: [{ loop: 'x', isOn: true, agoS: 1 }], endMs: 0,
+    people: [{ group: 'g', waiting: 1 }], lengths: [{ loop: 'x', lengthM: 1 }],
+    edges: [{ loop: 'x', isOn: true, agoS: 1 }], endMs: 0,
     failed: [{ sensor: 'x', fault: 'noActivity', reason: 'a reason', lanes: ['x'], groups: ['x'] }],
     undetected: ['x'], connectedOnly: true, requestedStage: 'x', placesCalls: true,
   },

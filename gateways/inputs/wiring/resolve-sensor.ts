@@ -37,7 +37,12 @@ const resolveContact = (
 ): Sensor | undefined => {
   const { kind, group } = entry;
   const subject = kind === 'button' ? 'a button' : 'a preemption contact';
-  rejectKeys(entry, ['groups', 'lane', 'lanes', 'distanceM', 'nearM', 'farM'], subject, report);
+  rejectKeys(
+    entry,
+    ['groups', 'lane', 'lanes', 'distanceM', 'lengthM', 'nearM', 'farM'],
+    subject,
+    report,
+  );
   if (group === undefined) {
     report(undefined, `lacks group; ${subject} needs the signal group that it serves`);
     return undefined;
@@ -73,11 +78,18 @@ const resolveDetector = (
   const groups = resolveGroups(entry, lanes, intersection, report);
   if (entry.kind === 'loop') {
     rejectKeys(entry, ['nearM', 'farM'], 'a loop', report);
-    const { distanceM = 0 } = entry;
+    const { distanceM = 0, lengthM } = entry;
     const name = `${distanceM === 0 ? 'stopLine' : 'advance'} ${written.join(' ')}`;
-    return { kind: 'loop', name, lanes, groups, distanceM };
+    return {
+      kind: 'loop',
+      name,
+      lanes,
+      groups,
+      distanceM,
+      ...(lengthM !== undefined && { lengthM }),
+    };
   }
-  rejectKeys(entry, ['distanceM', 'invert', 'debounceMs'], 'a zone', report);
+  rejectKeys(entry, ['distanceM', 'lengthM', 'invert', 'debounceMs'], 'a zone', report);
   const { nearM = 0, farM = 0 } = entry;
   if (farM <= nearM) report('farM', `a zone needs farM, greater than nearM (${nearM})`);
   // The node derives the same name from a lane reading.

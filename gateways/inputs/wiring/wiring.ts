@@ -50,7 +50,12 @@ export type Address = FileAddress | ModbusAddress | MqttAddress;
 
 /** What a channel detects. Several buttons or preemption contacts may share one sensor name. */
 export type Sensor = { readonly name: string; readonly groups: string[] } & (
-  | { readonly kind: 'loop'; readonly lanes: string[]; readonly distanceM: number }
+  | {
+      readonly kind: 'loop';
+      readonly lanes: string[];
+      readonly distanceM: number;
+      readonly lengthM?: number;
+    }
   | {
       readonly kind: 'zone';
       readonly lanes: string[];

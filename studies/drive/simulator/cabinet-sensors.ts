@@ -21,14 +21,17 @@ const wireCabinet = (
 ) => {
   const lanesOf = (site: LoopSite) => renameLaneList(site.lanes, intersection.laneNames);
   const inputs = [...groupBy(sites, (site) => `${site.place} ${lanesOf(site)}`).values()];
-  const loops = inputs.map(
-    (wired): ChannelEntry => ({
+  const loops = inputs.map((wired): ChannelEntry => {
+    // The longest zone of an input decides whether a platoon keeps it occupied.
+    const lengthM = Math.max(...wired.map(({ statedLengthM = 0 }) => statedLengthM));
+    return {
       kind: 'loop',
       lanes: wired.flatMap(lanesOf),
       groups: wired.flatMap(({ groups }) => groups),
       distanceM: wired[0]?.distanceM ?? 0,
-    }),
-  );
+      ...(lengthM > 0 && { lengthM }),
+    };
+  });
   // A signal group without a lane in the network has no traffic, and needs no recall.
   const groups = intersection.groups.filter(({ movements = [] }) => movements.length > 0);
   const undetected = findUndetectedGroups(

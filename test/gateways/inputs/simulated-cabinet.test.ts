@@ -11,7 +11,7 @@ import { createRandom } from '../../../simulation/district/random.ts';
 import { intersection, readTable } from './fixtures.ts';
 
 const LOOPS = [
-  { kind: 'loop', lane: 'S_0' },
+  { kind: 'loop', lane: 'S_0', lengthM: 15.24 },
   { kind: 'loop', lane: 'S_0', distanceM: 28.65 },
   { kind: 'loop', lane: 'N_0' },
 ] as const;
@@ -75,4 +75,10 @@ test('a platoon that keeps a zone occupied counts as one vehicle', () => {
     zone?.kind === 'loop' ? zone.passed : Number.NaN,
   );
   expect(counts.slice(0, 9)).toEqual([0, 0, 0, 0, 0, 0, 0, 1, 0]);
+});
+
+test('a frame lists only the loops that state their length', () => {
+  expect(runStudy([])[0]?.lengths).toEqual([{ loop: 'stopLine S_0', lengthM: 15.24 }]);
+  const setup = { intersection, loops: LOOPS.slice(2), undetected: [], startMs: 0 };
+  expect(createSimulatedCabinet(setup)([], 1000)).not.toHaveProperty('lengths');
 });

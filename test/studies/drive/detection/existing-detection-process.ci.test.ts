@@ -52,7 +52,14 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
       'numDetects,1,1,1,,1,1,,1,2,,1,1',
       'DetectSize1,1,50,50,,50,50,,20,6,,50,50\nDetectPos2,1,,,,,,,,94\nDetectSize2,1,,,,,,,,6',
     );
-    const { built, loops, warnings, codes } = await study(text, 'existing');
+    const { built, frames, loops, warnings, codes } = await study(text, 'existing');
+    const lengths = frames[0]?.lengths ?? [];
+    expect(lengths.map(({ loop }) => loop)).toEqual(loops.map(({ loop }) => loop));
+    expect(lengths.map(({ lengthM }) => lengthM).sort((a, b) => a - b)).toEqual([
+      ...Array(4).fill(1.83),
+      6.1,
+      ...Array(7).fill(15.24),
+    ]);
     const advance = loops.filter(({ place }) => place === 'advance');
     expect(advance.map(({ distanceM }) => distanceM)).toEqual([28.65, 28.65]);
     expect(warnings.join()).not.toContain('cabinet');
@@ -129,7 +136,8 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
     }));
 
   test('a result with `loops` says that it assumes more than the file has', async () => {
-    const { outcome } = await study(editCorridor(), 'loops');
+    const { frames, outcome } = await study(editCorridor(), 'loops');
+    expect(frames[0]).not.toHaveProperty('lengths');
     expect(outcome.detectionNotes?.[0]?.message).toMatch(/more detection.*none an advance loop/);
   });
 
