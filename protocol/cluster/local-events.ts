@@ -50,6 +50,7 @@ const expectedLanes = Type.Array(
     ),
   }),
 );
+const loopGaps = Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }));
 
 /**
  * Local events, which a machine or an I/O actor emits. The bus delivers each event to every machine
@@ -265,7 +266,9 @@ export const facts = {
       }),
     ),
     /** Time since the last vehicle, for each stop-line loop whose lanes have no advance loop. */
-    gaps: Type.Optional(Type.Array(Type.Object({ groups: Type.Array(text), gapS: Type.Number() }))),
+    gaps: Type.Optional(loopGaps),
+    /** The same for every loop, with the signal groups that it extends. 0 if it seems stuck on. */
+    actuations: Type.Optional(loopGaps),
     /** Accepted for compatibility, and ignored. */
     discharging: Type.Optional(Type.Array(text)),
     /** The time until each waiting signal group is `overdue`, earliest first. */

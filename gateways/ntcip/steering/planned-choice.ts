@@ -5,7 +5,7 @@
  * the following ones start early. The choice depends on the time alone, so a controller that a
  * pedestrian or a preemption has delayed is back in step at the next force-off.
  */
-import { hasActuation } from '../../../machines/signals/signal-control/actuated/actuation.ts';
+import { hasActuation } from '../../../machines/signals/signal-control/actuated/detector-calls.ts';
 import {
   type Cycle,
   nextWindow,

@@ -4,6 +4,7 @@ import { timingTableOf } from './timing-table.ts';
 
 interface TurnIndex {
   readonly turnLanes: ReadonlySet<string>;
+  readonly turnGroups: ReadonlySet<string>;
   readonly protectedGroups: ReadonlySet<string>;
   readonly unopposedTurns: ReadonlySet<string>;
   readonly opposedTurns: ReadonlySet<string>;
@@ -27,6 +28,11 @@ const turnIndexOf = (intersection: Intersection): TurnIndex => {
   const opposed = new Set(timingTableOf(intersection).opposing.map(([turn]) => turn));
   const index = {
     turnLanes,
+    turnGroups: new Set(
+      groups.flatMap(({ id, movements: own = [] }) =>
+        own.length > 0 && own.every(({ from }) => turnLanes.has(from)) ? id : [],
+      ),
+    ),
     protectedGroups,
     unopposedTurns: new Set(permissiveTurns.filter((id) => !opposed.has(id))),
     opposedTurns: new Set(permissiveTurns.filter((id) => opposed.has(id))),
@@ -38,6 +44,10 @@ const turnIndexOf = (intersection: Intersection): TurnIndex => {
 /** True if the `movements` of a lane are known, and none goes straight on. */
 export const isTurnLane = (intersection: Intersection, lane: string): boolean =>
   turnIndexOf(intersection).turnLanes.has(lane);
+
+/** True if the `movements` of a signal group are known, and all of them start on turn lanes. */
+export const hasOnlyTurnLanes = (intersection: Intersection, group: string): boolean =>
+  turnIndexOf(intersection).turnGroups.has(group);
 
 /** True if a stage gives a signal group a protected green. */
 export const hasArrow = (intersection: Intersection, group: string): boolean =>

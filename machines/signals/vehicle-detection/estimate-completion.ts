@@ -5,6 +5,7 @@
  */
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import { listActuations } from './actuations.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
 import type { LoopUpdate } from './loop-activity.ts';
 import { pedestrianLanes } from './pedestrian-demand.ts';
@@ -82,6 +83,7 @@ export const completeEstimate = (
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];
   const spillback = findBlockedGroups(observation.fullStreets, neighbourhood, at);
+  const actuations = listActuations(intersection, read, observation.diagnosis);
   const estimate: TrafficEstimate = {
     ...expected,
     lanes,
@@ -90,6 +92,7 @@ export const completeEstimate = (
       completed.inside.map((group) => [group]),
       expected,
     ),
+    ...(actuations.length > 0 && { actuations }),
     ...(coming.length > 0 && { coming }),
     ...(spillback.length > 0 && { spillback }),
     ...describeDetection(unseen),

@@ -2,7 +2,8 @@
  * Detects failed sensors with the vehicle detector diagnostics of NTCIP 1202
  * (`vehicleDetectorNoActivity`, `…MaxPresence`, `…ErraticCounts`) and removes their readings.
  * Arrivals on the affected lanes are then unknown, so their signal groups are put on recall
- * (`recall.ts`). The same applies to a sensor that its source reports as failed. Pure helper functions for `arrivals.ts`.
+ * (`recall.ts`). The same applies to a sensor that its source reports as failed. A loop that seems
+ * stuck on also extends its green (`actuations.ts`). Pure helper functions for `arrivals.ts`.
  *
  * No fixed inactivity threshold suits both a main street and a lane with ten vehicles per hour, so
  * each sensor is compared with its own history. After twenty observed gaps, a sensor fails if it is
@@ -80,7 +81,7 @@ const LONGEST_IDLE_DECAY = 0.995;
 /**
  * A loop detector is considered stuck on (a maximum presence fault) once it has been continuously
  * occupied for `COVERED_S_MAX` seconds, including at least `COVERED_LIT_S_MAX` seconds of green. A
- * real queue would have moved during that much green.
+ * real queue would have moved during that much green, although a long zone need not show that.
  */
 const COVERED_S_MAX = 300;
 const COVERED_LIT_S_MAX = 60;

@@ -33,7 +33,7 @@ import {
   startStage,
 } from '../stages/stage-change.ts';
 import { findDeadlines } from '../stages/waiting-limit.ts';
-import { hasActuation } from './actuation.ts';
+import { hasActuation, listCalls } from './detector-calls.ts';
 import {
   areCompatible,
   type Cycle,
@@ -86,10 +86,7 @@ const demandOf = (
 ): Demand => {
   const { walks } = state;
   const expected = isActuatedCoordination(state) ? state.expected : null;
-  const detected = new Set([
-    ...(expected?.lanes.flatMap(({ vehicles }) => vehicles.flatMap(({ groups }) => groups)) ?? []),
-    ...(expected?.overdue ?? []),
-  ]);
+  const detected = new Set(expected ? [...listCalls(expected).flat(), ...expected.overdue] : []);
   const deadlines = findDeadlines(state, green.times, atMs);
   const transitId = activePriority(state.calls, atMs)?.group;
   const transit = cycle.groups.find(({ timing }) => timing.id === transitId);

@@ -3,7 +3,8 @@
  * arriving within its passage time. It gaps out at the first gap, or maxes out at its maximum green
  * if there is a conflicting call. The next stage with a call is served once all greens that it ends
  * have gapped out or maxed out. Without a conflicting call, the controller rests in green. A green
- * on maximum recall does not gap out.
+ * on maximum recall does not gap out. Cameras and trackers also end a green whose queue cannot move.
+ * A loop cannot tell such a queue from a moving one, so nothing overrules its actuation.
  *
  * An overdue signal group is served next, regardless of the stage order. Otherwise, at an
  * intersection with six saturated approaches, greens that all max out would cause waits of five
@@ -17,18 +18,15 @@
 
 import type { Group, Stage } from '../../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
-import { DEFAULT_PASSAGE_S } from '../../../../protocol/district/signal-rules.ts';
 import { type EndOf, forceOff, GAP_OUT } from '../../intersection-model/green-reasons.ts';
 import type { GreenEnd } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { findContinuingGroups, maxGreenMs } from '../../intersection-model/stage-sequence.ts';
 import { isOpposedTurn, isUnopposedTurn } from '../../intersection-model/turn-index.ts';
-import {
-  MAX_WAIT_AT_RED_S,
-  type TrafficEstimate,
-} from '../../vehicle-detection/traffic-estimate.ts';
+import { MAX_WAIT_AT_RED_S } from '../../vehicle-detection/traffic-estimate.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
+import { hasActuation, isLoopActuated, listCalls } from './detector-calls.ts';
 
 /** Returns the elapsed green time of a signal group, in milliseconds. */
 export type GreenMsOf = (group: string) => number;
@@ -95,7 +93,7 @@ const findActuatedEnd = (
   group: Group,
   greenMsOf: GreenMsOf,
 ): GreenEnd | undefined => {
-  if (group.recall !== 'maximum') {
+  if (group.recall !== 'maximum' && !isLoopActuated(view.expected, group)) {
     if (!hasActuation(view.expected, group)) return GAP_OUT;
     if (isBlocked(view, group)) return forceOff('blockedQueue');
   }
@@ -128,19 +126,7 @@ const findTimingGroups = ({ intersection, stage: from }: TrafficView, to: Stage)
   return own.length > 0 ? own : ending;
 };
 
-/**
- * True if a vehicle is at the stop line of a signal group, or arrives within its passage time. A
- * stop-line loop alone cannot see arrivals, so there the passage time runs from the last vehicle.
- * It ends with the last reading before it expires.
- */
-export const hasActuation = (
-  { lanes, gaps = [], stepS }: TrafficEstimate,
-  { id, passageS = DEFAULT_PASSAGE_S }: Group,
-): boolean =>
-  lanes.some(({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS) ||
-  gaps.some(({ groups, gapS }) => groups.includes(id) && gapS + stepS <= passageS);
-
-/** True if the queue of a signal group cannot move, so that it does not extend the green. */
+/** True if the queue of a signal group cannot move, so that only a loop extends its green. */
 const isBlocked = ({ stage, expected }: TrafficView, { id }: Group): boolean =>
   listBlockedGroups(expected).includes(id) ||
   (expected.barred.includes(id) && !stage.green.includes(id));
@@ -151,10 +137,9 @@ const isBlocked = ({ stage, expected }: TrafficView, { id }: Group): boolean =>
  */
 export const findNextCalledStage = (view: TrafficView): Stage | null => {
   const { stage, expected, walks } = view;
+  const calls = listCalls(expected);
   const lit = new Set(greenGroupsOf(stage));
-  const waiting = expected.lanes.flatMap(({ vehicles }) =>
-    vehicles.flatMap(({ groups }) => (groups.some((group) => lit.has(group)) ? [] : groups)),
-  );
+  const waiting = calls.flatMap((groups) => (groups.some((group) => lit.has(group)) ? [] : groups));
   const pedestrianCalls = walks.filter((group) => !lit.has(group));
   return findNextStageServing(view, new Set([...waiting, ...pedestrianCalls]));
 };

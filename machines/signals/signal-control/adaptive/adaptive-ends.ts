@@ -1,7 +1,7 @@
 /** Maps the end of a green under adaptive control to the event that a controller logs. */
 import { statedMaxGreenS } from '../../../../protocol/district/signal-rules.ts';
 import { type EndOf, forceOff } from '../../intersection-model/green-reasons.ts';
-import { hasActuation } from '../actuated/actuation.ts';
+import { hasActuation } from '../actuated/detector-calls.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
 
 /**
