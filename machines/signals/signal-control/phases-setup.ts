@@ -481,7 +481,9 @@ export const phasesSetup = setup({
         : delayForClearance(state, next, event);
       if (!adjusted) return;
       enqueue.assign({ next: adjusted });
-      const notAfterMs = isCoordinated ? event.at + COMMAND_LEAD_MS : next.fromMs;
+      // After a hang, the sequence that this one amends may have ended, and the lamps may be flashing.
+      const soonMs = Math.min(event.at + COMMAND_LEAD_MS, next.untilMs);
+      const notAfterMs = isCoordinated ? soonMs : next.fromMs;
       sendSequence({ context, event, enqueue }, { current, next: adjusted }, { notAfterMs });
     }),
     /**

@@ -13,7 +13,11 @@
 
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { withRule } from '../../intersection-model/green-reasons.ts';
-import { type GreenTimes, lastGreenOf } from '../../intersection-model/green-times.ts';
+import {
+  type GreenTimes,
+  hasGreenAfter,
+  lastGreenOf,
+} from '../../intersection-model/green-times.ts';
 import type { Green, GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { cancelWalkEndsAfter, endWalksAtMinimum } from '../../intersection-model/walks.ts';
 import {
@@ -172,7 +176,13 @@ export const advanceChange = (
 const followPlan = ({ state, current, atMs, nextAtMs }: Update): Choice => {
   const cycle = findCycle(state);
   // The next update may be late, so look slightly beyond it.
-  const untilOf = () => nextAtMs + TIMER_MARGIN_MS;
+  const soonMs = nextAtMs + TIMER_MARGIN_MS;
+  // The lamp driver treats a sequence without a green left as a node failure. The choice after an
+  // exclusive pedestrian stage therefore cannot wait for an update during its clearance.
+  const untilOf = ({ times }: StartedGreen) =>
+    Object.keys(times).some((group) => hasGreenAfter(times, group, soonMs))
+      ? soonMs
+      : soonMs + (cycle?.cycleMs ?? 0);
   const { green = current, hold = { rule: 'plan' } } = cycle
     ? advance(state, cycle, current, { atMs, untilOf })
     : {};
