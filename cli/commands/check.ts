@@ -12,19 +12,18 @@ import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { processClock } from '../../runtime/process-clock.ts';
-import type { Model as ClusterModel } from '../../simulation/model-checker/model.ts';
-import { models as clusterModels } from '../../simulation/model-checker/models/all-models.ts';
+import {
+  isTimingModel,
+  type CheckedModel as Model,
+  checkedModels as models,
+} from '../../simulation/checked-models.ts';
 import {
   isVerified,
   type ModelResult,
   runModel,
   type SearchProgress,
 } from '../../simulation/model-checker/run-model.ts';
-import {
-  runTimingModel,
-  type TimingModel,
-  timingModels,
-} from '../../simulation/timing-check/timing-model.ts';
+import { runTimingModel, timingModels } from '../../simulation/timing-check/timing-model.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange, jobsOption } from '../options/options.ts';
 import {
@@ -35,10 +34,6 @@ import {
 } from '../output/model-text.ts';
 
 const STATES_MAX = 1_000_000_000;
-
-type Model = ClusterModel | TimingModel;
-
-const models: readonly Model[] = [...clusterModels, ...timingModels];
 
 interface Options {
   readonly list?: true;
@@ -124,7 +119,7 @@ const checkModels = async (selected: readonly Model[], options: Options): Promis
   const runsInProcess = options.jobs === 1 || selected.length === 1;
   const searchOptions = { ...options, clock: processClock };
   const run = (model: Model) =>
-    'scope' in model
+    isTimingModel(model)
       ? runTimingModel(model, searchOptions, report)
       : runModel(model, searchOptions, report);
   if (runsInProcess) for (const model of selected) report(run(model));

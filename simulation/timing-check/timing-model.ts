@@ -28,6 +28,7 @@ export interface TimingModel extends Pick<ModelResult, 'name' | 'title' | 'bound
 }
 
 const DISTURBANCES = 2;
+const VIOLATIONS_MAX = 10;
 const EFFECTS = [
   'preemption',
   'held stage',
@@ -81,18 +82,33 @@ function* listRuns(scope: TimingScope): Generator<{ setup: Setup; run: Disturbed
   }
 }
 
-/** Runs every schedule of the model, and stops at the first that breaks a rule. */
+interface SearchOptions {
+  readonly statesMax?: number;
+  /** The search ends once it has found this many distinct violations. */
+  readonly violationsMax?: number;
+  readonly clock: SearchClock;
+}
+
+/** Two violations count as the same if they differ only in their times. */
+const withoutTimes = (wrong: string): string => wrong.replaceAll(/\d+(\.\d+)?/g, '');
+
+/**
+ * Runs every schedule of the model. Runs are independent, so the search continues after a violation,
+ * and the result shows the first run for each distinct one.
+ */
 export const runTimingModel = (
   { scope, ...description }: TimingModel,
-  { statesMax, clock }: { readonly statesMax?: number; readonly clock: SearchClock },
+  { statesMax, violationsMax = VIOLATIONS_MAX, clock }: SearchOptions,
   onProgress: (progress: SearchProgress) => void,
 ): ModelResult => {
   const startSeconds = clock.cpuSeconds();
   const reached = new Set<string>();
+  const violations = new Map<string, { wrong: string; diagram: string }>();
   const required = [...EFFECTS, ...scope.controls.map((control) => `${control} control`)];
   let [states, transitions, reportedMs] = [0, 0, clock.nowMs()];
   const summarise = (verdict: ModelResult['verdict']): ModelResult => {
     const cpuSeconds = Math.round((clock.cpuSeconds() - startSeconds) * 100) / 100;
+    const found = [...violations.values()];
     return {
       kind: 'model',
       ...description,
@@ -104,15 +120,23 @@ export const runTimingModel = (
       cpuSeconds,
       statesPerCpuSecond: computeRate(states, cpuSeconds),
       sometimes: Object.fromEntries(required.map((effect) => [effect, reached.has(effect)])),
+      ...(found[0] && {
+        verdict: 'violated',
+        wrong: found[0].wrong,
+        diagram: found.map(({ diagram }) => diagram).join('\n\n'),
+      }),
     };
   };
   for (const { setup, run } of listRuns(scope)) {
     if (states === statesMax) return summarise('capped');
-    const [wrong] = run.finish();
+    for (const wrong of run.finish()) {
+      const key = withoutTimes(wrong);
+      if (violations.has(key) || violations.size === violationsMax) continue;
+      violations.set(key, { wrong, diagram: renderRun(setup, run, wrong) });
+    }
     states += 1;
     transitions += run.bench.changes.length;
-    if (wrong !== undefined)
-      return { ...summarise('violated'), wrong, diagram: renderRun(setup, run, wrong) };
+    if (violations.size === violationsMax) return summarise('violated');
     for (const effect of run.effects) reached.add(effect);
     for (const { mode } of run.bench.stages) reached.add(`${mode} control`);
     if (clock.nowMs() - reportedMs < PROGRESS_INTERVAL_MS) continue;

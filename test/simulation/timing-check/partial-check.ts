@@ -11,6 +11,7 @@ export const checkPart = (
   { createTimingModel, runTimingModel }: typeof timing,
   site: SiteName,
   control: Control,
+  violationsMax = 1,
 ) => {
   const scope = {
     site: SITES[site],
@@ -18,5 +19,5 @@ export const checkPart = (
     offsetsMs: [100],
     followingChanges: 0,
   };
-  return runTimingModel(createTimingModel(scope), { clock: processClock }, () => {});
+  return runTimingModel(createTimingModel(scope), { violationsMax, clock: processClock }, () => {});
 };

@@ -61,3 +61,14 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
   const faulty = (await copy.load('simulation/timing-check/timing-model.ts')) as typeof timing;
   expect(checkPart(faulty, site, 'fixed').wrong).toMatch(violation);
 });
+
+test('the check continues after a violation, and shows each distinct one once', async () => {
+  const copy = copyOf(edit('cabinet/flasher.ts', ": lamp === 'flashingAmber';", ': false;'));
+  const faulty = (await copy.load('simulation/timing-check/timing-model.ts')) as typeof timing;
+  const { verdict, wrong, diagram = '' } = checkPart(faulty, 'crossroads', 'fixed', 100);
+  const shown = diagram.match(/^violation: .*/gm) ?? [];
+  expect(verdict).toBe('violated');
+  expect(shown[0]).toBe(`violation: ${wrong}`);
+  expect(shown.length).toBeGreaterThan(1);
+  expect(new Set(shown.map((line) => line.replaceAll(/[\d.]/g, ''))).size).toBe(shown.length);
+});
