@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { type Disturbance, DisturbedRun } from '../../../simulation/timing-check/disturbed-run.ts';
 import { createSetup } from '../../../simulation/timing-check/setup.ts';
 import { SITES } from '../../../simulation/timing-check/sites.ts';
+import type { TestBench } from '../../../simulation/timing-check/test-bench.ts';
 import type { SiteName } from './partial-check.ts';
 
 const startRun = (site: SiteName, disturbances: Disturbance[], hasFallback = true) =>
@@ -24,6 +25,38 @@ test('an armed fallback cycle changes no lamp of a node that serves exclusive wa
     return run.bench.changes;
   });
   expect(armed).toEqual(unarmed);
+});
+
+const BUS = {
+  kind: 'priority.call',
+  id: 'bus',
+  intersection: 'x',
+  group: 'road',
+  forS: 30,
+} as const;
+
+test.each<[string, (bench: TestBench) => void]>([
+  [
+    'a bus calls',
+    (bench) => bench.send({ type: 'replica.committed', index: 1, term: 1, command: BUS }),
+  ],
+  [
+    'the sensors fall silent',
+    (bench) => {
+      const send = bench.send.bind(bench);
+      bench.send = (event) => {
+        if (event.type !== 'sensors.read') send(event);
+      };
+    },
+  ],
+])('the road follows an exclusive walk without delay if %s during it', (_, disturb) => {
+  const { bench } = startRun('crossing', []);
+  bench.clock.run(14_500);
+  expect(bench.driver.lamps()).toEqual({ road: 'red', walk: 'green' });
+  disturb(bench);
+  bench.clock.run(21_500);
+  expect(bench.driver.lamps()).toEqual({ road: 'green', walk: 'red' });
+  expect(bench.faults).toEqual([]);
 });
 
 test.each<[SiteName, number, number]>([

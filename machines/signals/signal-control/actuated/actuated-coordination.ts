@@ -230,11 +230,13 @@ const applyChoice = (
       ...(startMs !== undefined && { startMs }),
     }).next;
   // Under sensor control, a green that has gapped out may still wait for a pedestrian clearance.
-  // The decision is left open until then, because more calls may arrive.
+  // The decision is left open until then, because more calls may arrive. After an exclusive walk it
+  // is not, because the lamp driver treats a sequence without a green left as a node failure.
   const next = changeAt(startMs === undefined ? reviewMs : atMs);
   const canWait =
     startMs === undefined &&
     isActuatedCoordination(state) &&
+    hasVehicleGreen(state.intersection, green.stage) &&
     changeAt(untilMs + STAGE_MS_MIN).fromMs === next.fromMs;
   return canWait ? null : { ...next, fromMs: Math.max(next.fromMs, green.fromMs) };
 };

@@ -12,12 +12,9 @@
  */
 
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import { withRule } from '../../intersection-model/green-reasons.ts';
-import {
-  type GreenTimes,
-  hasGreenAfter,
-  lastGreenOf,
-} from '../../intersection-model/green-times.ts';
+import { type GreenTimes, lastGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green, GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { cancelWalkEndsAfter, endWalksAtMinimum } from '../../intersection-model/walks.ts';
 import {
@@ -110,7 +107,8 @@ export const adaptGreen = (
     const isCovered = current.untilMs > at + EXTEND_WITHIN_LEADS * leadMs;
     if (isCovered && !hasNewWalkEnd && !isDilemma) return { hold };
     const { plan: _, ...unplanned } = current;
-    const untilMs = Math.max(current.untilMs, at + EXTENSION_LEADS * leadMs);
+    const extendedMs = limitEndMs({ ...current, times }, at + EXTENSION_LEADS * leadMs);
+    const untilMs = Math.max(current.untilMs, extendedMs);
     const dilemmaMs = (current.dilemmaMs ?? 0) + update.nextAtMs - atMs;
     const extended = {
       ...unplanned,
@@ -145,11 +143,21 @@ const decideChange = (update: Update): Choice => {
   return change === chosen.change ? chosen : begin('waitingLimit', change);
 };
 
+/**
+ * Limits the provisional end of a stage to the end of its last green, such as an exclusive walk. The
+ * next stage is then sent before the lamp driver runs out of greens and starts the fallback cycle.
+ */
+const limitEndMs = ({ stage, times }: StartedGreen, untilMs: number): number => {
+  const endsMs = greenGroupsOf(stage).map((id) => lastGreenOf(times, id)?.untilMs ?? untilMs);
+  return endsMs.length > 0 ? Math.min(untilMs, Math.max(...endsMs)) : untilMs;
+};
+
 /** Gives a new green a provisional end, which later sensor updates extend. */
 const withFirstEnd = (intersection: Intersection, green: StartedGreen, leadMs: number): Green => {
   const { stage, fromMs, times } = green;
   const greenMs = Math.max(plannedMinGreenMs(intersection, stage), EXTENSION_LEADS * leadMs);
-  return { stage, fromMs, times, untilMs: fromMs + greenMs, hold: { rule: 'minimumGreen' } };
+  const untilMs = limitEndMs(green, fromMs + greenMs);
+  return { stage, fromMs, times, untilMs, hold: { rule: 'minimumGreen' } };
 };
 
 /**
@@ -176,13 +184,7 @@ export const advanceChange = (
 const followPlan = ({ state, current, atMs, nextAtMs }: Update): Choice => {
   const cycle = findCycle(state);
   // The next update may be late, so look slightly beyond it.
-  const soonMs = nextAtMs + TIMER_MARGIN_MS;
-  // The lamp driver treats a sequence without a green left as a node failure. The choice after an
-  // exclusive pedestrian stage therefore cannot wait for an update during its clearance.
-  const untilOf = ({ times }: StartedGreen) =>
-    Object.keys(times).some((group) => hasGreenAfter(times, group, soonMs))
-      ? soonMs
-      : soonMs + (cycle?.cycleMs ?? 0);
+  const untilOf = () => nextAtMs + TIMER_MARGIN_MS;
   const { green = current, hold = { rule: 'plan' } } = cycle
     ? advance(state, cycle, current, { atMs, untilOf })
     : {};
