@@ -8,15 +8,17 @@ import type { Context as Phases } from '../../machines/signals/signal-control/ph
 import { listHolds } from '../../machines/signals/signal-control/phases-reasons.ts';
 import { crossingSensor } from '../../machines/signals/vehicle-detection/sensor-diagnostics.ts';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { Reading, SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { Hold } from '../../protocol/green-reasons.ts';
 import {
   createChangeFilter,
+  type DetectorReading,
   LISTED_DETECTORS_MAX,
   type ListedCall,
   type ListedDetector,
+  readDetector,
 } from '../../protocol/journal/activity-lines.ts';
 import type { NodeBus, NodeEnvironment } from '../bus/node-bus.ts';
 import { computeNodeForecast } from './node-forecast.ts';
@@ -29,8 +31,6 @@ const BATCH_INTERVAL_MS = 100;
  * large intersection, and a simulation or `greenwave up` runs all nodes on one host.
  */
 const FORECAST_INTERSECTIONS_MAX = 12;
-
-type DetectorReading = ListedDetector & { readonly isOccupied: boolean };
 
 /** Starts writing `activity` lines. Does nothing on a node without an intersection. */
 export const attachActivityJournal = (
@@ -158,17 +158,3 @@ class Detection {
     this.occupied = [...occupied].sort();
   }
 }
-
-/** Detectors have the names that their alarms use. Connected vehicles count as one zone a lane. */
-const readDetector = (reading: Reading): DetectorReading[] => {
-  if (reading.kind === 'loop') {
-    const { loop: id, place: kind, groups, occupancy, passed } = reading;
-    return [{ id, kind, groups, isOccupied: occupancy > 0 || passed > 0 }];
-  }
-  if (reading.kind === 'lane') {
-    const { lanes, nearM, groups, vehicles } = reading;
-    return [{ id: [...lanes, nearM].join(' '), kind: 'zone', groups, isOccupied: vehicles > 0 }];
-  }
-  if (reading.place === 'inside') return [];
-  return [{ id: reading.lane, kind: 'zone', groups: [reading.group], isOccupied: true }];
-};

@@ -88,7 +88,7 @@ export class TerminalState {
   constructor(district: District) {
     this.district = district;
     this.#safetyChecker = createSafetyChecker(district.intersections);
-    this.#waitChecker = createWaitingLimitChecker(district.intersections);
+    this.#waitChecker = createWaitingLimitChecker(district.intersections, { seesFrames: false });
     this.#awaitingGreen = new Map(district.intersections.map((one) => [one.id, one]));
     this.#view = createEmptyView(district.name, extractStreets(district));
   }
@@ -136,6 +136,9 @@ export class TerminalState {
       case 'fact':
         this.#count(line.node, line.event);
         this.#recordWaits(this.#waitChecker.seeEvent(line.node, line.event, line.t));
+        return;
+      case 'activity':
+        this.#recordWaits(this.#waitChecker.seeActivity(line));
         return;
       case 'refused':
         this.#refused += 1;

@@ -73,6 +73,7 @@ const GROUP_FIELDS: { readonly [K in keyof Required<Group>]: Judge<Group[K]> } =
   crossingLengthM: other,
   speedMps: other,
   skipWhenEmpty: (_, after) => (after ? 'relaxing' : 'other'),
+  skipWithoutCall: (_, after) => (after ? 'relaxing' : 'other'),
   preemptRanks: other,
   onCall: other,
   recall: other,

@@ -33,6 +33,7 @@ const DESCRIPTIONS = {
   stageAfterFlash: 'stated stages after flash',
   adaptiveSettings: 'settings of adaptive control, such as assumed maximum greens',
   mainStreetPriority: 'intersections with main-street priority',
+  skipWithoutCall: 'signal groups that are skipped without a call',
   roster: 'retirements and changes of nodes',
   registers: 'the origins of commands',
   freePlans: 'plans with free intersections',
@@ -112,6 +113,8 @@ const findDescriptionFeatures = ({ intersection }: Pick<Member, 'intersection'>)
   if (intersection?.stageAfterFlash !== undefined) features.push('stageAfterFlash');
   if (intersection && usesAdaptiveSettings(intersection)) features.push('adaptiveSettings');
   if (intersection?.mainStreetPriority !== undefined) features.push('mainStreetPriority');
+  if (intersection?.groups.some((one) => one.skipWithoutCall !== undefined))
+    features.push('skipWithoutCall');
   return features;
 };
 

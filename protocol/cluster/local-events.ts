@@ -273,6 +273,11 @@ export const facts = {
     discharging: Type.Optional(Type.Array(text)),
     /** The time until each waiting signal group is `overdue`, earliest first. */
     due: Type.Optional(Type.Array(Type.Object({ group: text, inS: Type.Number() }))),
+    /**
+     * For signal groups with `skipWithoutCall`: the time on the node's clock until which their
+     * detectors prove that nobody waits. A group without an entry is never skipped.
+     */
+    trusted: Type.Optional(Type.Array(Type.Object({ group: text, untilMs: Type.Number() }))),
     /** The signal groups that lead only into full links. */
     spillback: Type.Optional(Type.Array(text)),
     /** Accepted for compatibility, and ignored. */

@@ -14,6 +14,7 @@ const VEHICLE_FIELDS = [
   'passageS',
   'speedMps',
   'skipWhenEmpty',
+  'skipWithoutCall',
   'permissiveAmberS',
 ] as const;
 

@@ -204,7 +204,13 @@ export const groupSchema = Type.Object(
     skipWhenEmpty: Type.Optional(
       Type.Boolean({
         description:
-          'If true, the waiting limit (`maxWaitS`) applies only while a vehicle is detected or there are no working sensors. By default, the signal group gets its minimum green at the limit even if none is, and even if the plan or program omits the group.',
+          'If true, the waiting limit (`maxWaitS`) applies only while a vehicle is detected or there are no working sensors. By default, the signal group gets its minimum green at the limit even if none is, and even if the plan or program omits the group. Unlike `skipWithoutCall`, this also skips a group whose detector is dead without an alarm.',
+      }),
+    ),
+    skipWithoutCall: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, the signal group is skipped while no vehicle is detected, as long as its detectors are known to work. The waiting limit (`maxWaitS`) still serves it while a lane has no detector, or one that has failed, has seen nothing yet, or has been silent for half an hour. `recall`, `onCall` and `skipWhenEmpty` take precedence.',
       }),
     ),
     preemptRanks: Type.Optional(

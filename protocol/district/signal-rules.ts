@@ -11,6 +11,8 @@ import { greenGroupsOf, streetOf } from './queries.ts';
 export const DEFAULT_MIN_RED_S = 1;
 export const DEFAULT_PASSAGE_S = 3;
 export const DEFAULT_MAX_WAIT_S = 180;
+/** The longest time for which a silent detector keeps a group with `skipWithoutCall` at red. */
+export const SILENT_DETECTOR_S = 1800;
 
 export type GroupPair = readonly [string, string];
 
@@ -28,6 +30,10 @@ export const DEFAULT_DILEMMA_EXTENSION_S = 15;
 /** Returns the maximum green that an engineer chose, or undefined if an import only assumed it. */
 export const statedMaxGreenS = ({ maxGreenS, assumedMaxGreenS }: Group): number | undefined =>
   maxGreenS === assumedMaxGreenS ? undefined : maxGreenS;
+
+/** True if `skipWithoutCall` decides when a group waits. The other three fields take precedence. */
+export const skipsWhileTrusted = (group: Group): boolean =>
+  group.skipWithoutCall === true && !group.recall && !group.onCall && !group.skipWhenEmpty;
 
 /** True if a crossing's walk lasts until its stage ends, where sensors decide that end. */
 export const restsInWalk = (

@@ -5,6 +5,7 @@
  */
 
 import { isFlashing, type Lamps } from '../cabinet/lamp.ts';
+import type { Reading } from '../cabinet/sensor-readings.ts';
 import { holdSchema, terminationSchema } from '../green-reasons.ts';
 import { type Static, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
@@ -21,6 +22,22 @@ const detectorSchema = Type.Object({
   groups: Type.Array(Type.String(), { description: 'The signal groups that the detector calls.' }),
 });
 export type ListedDetector = Static<typeof detectorSchema>;
+
+export type DetectorReading = ListedDetector & { readonly isOccupied: boolean };
+
+/** Detectors have the names that their alarms use. Connected vehicles count as one zone a lane. */
+export const readDetector = (reading: Reading): DetectorReading[] => {
+  if (reading.kind === 'loop') {
+    const { loop: id, place: kind, groups, occupancy, passed } = reading;
+    return [{ id, kind, groups, isOccupied: occupancy > 0 || passed > 0 }];
+  }
+  if (reading.kind === 'lane') {
+    const { lanes, nearM, groups, vehicles } = reading;
+    return [{ id: [...lanes, nearM].join(' '), kind: 'zone', groups, isOccupied: vehicles > 0 }];
+  }
+  if (reading.place === 'inside') return [];
+  return [{ id: reading.lane, kind: 'zone', groups: [reading.group], isOccupied: true }];
+};
 
 const callSchema = Type.Object({
   kind: Type.Enum(['vehicle', 'pedestrian', 'preemption', 'priority']),

@@ -63,13 +63,14 @@ given('a node', `
     lamps = {}; standstills = []; unseen = {detection: {level: unproven, seen: 0, unseen: 0, stopsS:
       [], frontsM: []}, activity: {elapsedS: 0, active: [], reported: []}, loops: {observedS: 0,
       counts: []}, stopLines: [], balances: [], missed: [], blind: [], turns: [], overloadedS: 0,
-      observedS: 0}; sensors = []; forced = []; recallCalls = []; hasEstimate = false; estimator =
-      {waits: [], waitsInside: [], groups: [{group: p, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0,
-      barredS: 0, flow: 0}, {group: q, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0,
-      flow: 0}, {group: r, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}],
-      lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs
-      = null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
-      linkUse = []; standing = []
+      observedS: 0}; sensors = []; trust = {detections: [], trusted: [], readMs: 0}; forced = [];
+      recallCalls = []; hasEstimate = false; estimator = {waits: [], waitsInside: [], groups:
+      [{group: p, greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}, {group: q,
+      greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}, {group: r, greenS: 0,
+      redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}], lanes: [], steps: 0};
+      greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs = null; platoons = [];
+      fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse = []; standing =
+      []
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -82,10 +83,11 @@ given('a node without lamps', `
     lamps = {}; standstills = []; unseen = {detection: {level: unproven, seen: 0, unseen: 0, stopsS:
       [], frontsM: []}, activity: {elapsedS: 0, active: [], reported: []}, loops: {observedS: 0,
       counts: []}, stopLines: [], balances: [], missed: [], blind: [], turns: [], overloadedS: 0,
-      observedS: 0}; sensors = []; forced = []; recallCalls = []; hasEstimate = false; estimator =
-      {waits: [], waitsInside: [], groups: [], lanes: [], steps: 0}; greenUtilisation = {steps: 0,
-      uses: []}; leader = null; flowsReportedMs = null; platoons = []; fullStreets = [];
-      forecastSentMs = null; emptyForecastSentMs = null; linkUse = []; standing = []
+      observedS: 0}; sensors = []; trust = {detections: [], trusted: [], readMs: 0}; forced = [];
+      recallCalls = []; hasEstimate = false; estimator = {waits: [], waitsInside: [], groups: [],
+      lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs
+      = null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
+      linkUse = []; standing = []
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

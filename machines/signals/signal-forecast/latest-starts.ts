@@ -3,6 +3,7 @@
  * under every control. Rejected alternative: a tighter bound from the maximum greens of actuated
  * control. It lapses when a waiting vehicle leaves the detector or another group becomes overdue.
  */
+import { skipsWhileTrusted } from '../../../protocol/district/signal-rules.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { GREEN_DELAY_MS_MAX } from '../signal-control/stages/clearance-hold.ts';
@@ -29,7 +30,9 @@ export const computeLatestStarts = (
   const turnMs = computeLongestTurnMs(input);
   const latest = new Map<string, number>();
   for (const [k, { group, atMs }] of findDeadlines(input, last.times, at).entries()) {
-    if (input.expected && groups.get(group)?.group.skipWhenEmpty) continue;
+    // Such a wait lapses when the vehicle leaves, or when a doubted detector proves to work.
+    const filed = groups.get(group)?.group;
+    if (input.expected && filed && (filed.skipWhenEmpty || skipsWhileTrusted(filed))) continue;
     // If the limit can no longer be kept, for example after a preemption, the groups are served in
     // the order of their deadlines, or in another order that is less late.
     const queuedMs = isLate

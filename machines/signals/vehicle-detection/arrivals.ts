@@ -29,6 +29,12 @@ import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { listSilenceEvents } from './blind-approaches.ts';
 import { missesVehicles } from './detection-rate.ts';
+import {
+  type DetectorTrust,
+  forgetDetections,
+  initialDetectorTrust,
+  updateDetectorTrust,
+} from './detector-trust.ts';
 import { type CompletionState, completeEstimate } from './estimate-completion.ts';
 import {
   extractForcedSensors,
@@ -94,6 +100,7 @@ export interface Context extends ArrivalsInput, CompletionState {
   readonly flowsReportedMs: number | null;
   /** The state of each sensor, sorted by name. */
   readonly sensors: readonly SensorState[];
+  readonly trust: DetectorTrust;
   /** Sensors that an operator has overridden. */
   readonly forced: readonly ForcedSensor[];
   /** Signal groups with `onCall` that are called at every red, because their sensor has failed. */
@@ -172,7 +179,14 @@ export const arrivalsMachine = setup({
       const platoons = advancePlatoons(context.platoons, { at, stepS });
       const hasEstimate = !lacksVehicleSensors(intersection, read, diagnosis.recalled);
       const recallCalls = findRecallCalls(intersection, diagnosis.recalled, { hasEstimate });
+      const trust = updateDetectorTrust(intersection, context.trust, {
+        at,
+        diagnosis,
+        detected: expected.lanes,
+        isPartial: event.connectedOnly === true || missesVehicles(context.unseen.detection),
+      });
       enqueue.assign({
+        trust,
         hasEstimate,
         recallCalls,
         estimator,
@@ -226,6 +240,7 @@ export const arrivalsMachine = setup({
       enqueue.emit({
         type: 'arrivals.expected',
         ...estimate,
+        ...(trust.trusted.length > 0 && { trusted: trust.trusted }),
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
       if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;
@@ -286,7 +301,8 @@ export const arrivalsMachine = setup({
     storeLeader: assign(({ event }) => ({
       leader: event.type === 'election.elected' ? event.leader : null,
     })),
-    resetEstimate: assign(({ context: { intersection } }) => ({
+    resetEstimate: assign(({ context: { intersection, trust } }) => ({
+      trust: forgetDetections(trust),
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       standing: initialStandingQueues,
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
@@ -316,6 +332,7 @@ export const arrivalsMachine = setup({
     standstills: [],
     unseen: initialUnseenDemand,
     sensors: [],
+    trust: initialDetectorTrust,
     forced: [],
     recallCalls: [],
     hasEstimate: false,

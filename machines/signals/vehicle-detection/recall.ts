@@ -13,6 +13,9 @@ import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { GroupState, TrafficEstimate } from './traffic-estimate.ts';
 
+/** Returns the name of the lane that holds a signal group's virtual vehicle. */
+export const recallLaneOf = (group: string): string => `recall ${group}`;
+
 /**
  * Returns one virtual vehicle for each signal group that is on recall and red. The vehicle's
  * waiting time equals the group's red time.
@@ -29,7 +32,7 @@ export const recallVehicles = (
       ({ group, redS }) => redS > 0 && (configured.includes(group) || undetected.includes(group)),
     )
     .map(({ group, redS }) => ({
-      lane: `recall ${group}`,
+      lane: recallLaneOf(group),
       vehicles: [{ groups: [group], etaS: 0, waitedS: redS }],
     }));
 };

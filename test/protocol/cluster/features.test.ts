@@ -89,3 +89,14 @@ test('main-street priority cannot join a member of a release without it', () => 
   ]);
   expect(findUnreadableDescriptions(stateWith(NODE_FEATURES), joining)).toEqual([]);
 });
+
+test('a group that is skipped without a call cannot join a member of a release without that', () => {
+  const groups = crossroads.groups.map((group) => ({ ...group, skipWithoutCall: true }));
+  const intersection = { ...crossroads, id: 'x3', node: 'n3', groups };
+  const joining = { ...member(3, NODE_FEATURES), intersection };
+  const earlier = NODE_FEATURES.filter((feature) => feature !== 'skipWithoutCall');
+  expect(findUnreadableDescriptions(stateWith(earlier), joining)).toEqual([
+    expect.stringContaining('skipped without a call need a newer release on n2:'),
+  ]);
+  expect(findUnreadableDescriptions(stateWith(NODE_FEATURES), joining)).toEqual([]);
+});

@@ -71,3 +71,56 @@ test('is suspended for as long as an override is active', () => {
   expect(findViolations([...overridden, [270, 'green']])).toEqual([]);
   expect(findViolations([...overridden, [272, 'green']])).toHaveLength(1);
 });
+
+const skipped = junction({ maxWaitS: 60 }, { side: { skipWithoutCall: true } });
+
+/** A frame with one loop of `side` for each count. */
+const frame = (...counts: number[]): Fact => ({
+  type: 'sensors.read',
+  sensing: 'loops',
+  stepS: 1,
+  readings: counts.map((passed, k) => {
+    const place = { kind: 'loop', loop: `loop${k}`, place: 'stopLine', distanceM: 0 } as const;
+    return { ...place, lanes: [`side_${k}`], groups: ['side'], passed, occupancy: 0, gapS: 0 };
+  }),
+});
+const working: Step = [0, frame(1, 1)];
+const failure: Fact = {
+  type: 'sensors.failed',
+  sensor: 'a',
+  fault: 'noActivity',
+  groups: ['side'],
+};
+
+test.each<[string, Step[], number]>([
+  ['it has no detector', [], 0],
+  ['one of its detectors has seen nothing yet', [[0, frame(1, 0)]], 0],
+  ['one of its detectors has been silent for half an hour', [working, [900, frame(1, 0)]], 1800],
+  ['a detector has failed', [working, [500, failure]], 500],
+  ['the readings have stopped', [working, [500, { type: 'arrivals.lost', reason: '' }]], 500],
+  [
+    'a recovered detector has fallen silent',
+    [working, [10, failure], [20, { type: 'sensors.restored', sensor: 'a' }], [20, frame(1, 1)]],
+    1820,
+  ],
+])('a group with skipWithoutCall waits once %s', (_, steps, fromS) => {
+  expect(findViolations([...steps, [fromS + 60, 'green']], skipped)).toEqual([]);
+  expect(findViolations([...steps, [fromS + 62, 'green']], skipped)).toHaveLength(1);
+});
+
+test('a journal proves the silence of a detector only if it has activity lines', () => {
+  const countViolations = (second: number, { hasActivity }: { hasActivity: boolean }) => {
+    const checker = createWaitingLimitChecker([skipped], { seesFrames: false });
+    checker.seeLamps({ t: 0, intersection: 'x', lamps: { side: 'red' } });
+    checker.seeEvent('n1', stage('actuated'), 0);
+    if (hasActivity) {
+      const detectors = [{ id: 'a', kind: 'stopLine' as const, groups: ['side'] }];
+      checker.seeActivity({ t: 0, intersection: 'x', detectors, occupied: ['a'] });
+      checker.seeActivity({ t: 100_000, intersection: 'x', occupied: [] });
+    }
+    return checker.seeEvent('n1', stage('actuated'), second * 1000).length;
+  };
+  expect(countViolations(1960, { hasActivity: true })).toBe(0);
+  expect(countViolations(1962, { hasActivity: true })).toBe(1);
+  expect(countViolations(5000, { hasActivity: false })).toBe(0);
+});

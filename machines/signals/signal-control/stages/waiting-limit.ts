@@ -1,7 +1,9 @@
 /**
  * Keeps the waiting limit under every kind of control. A signal group waits from the end of its
  * last green, even if nothing was detected, because a sensor may miss a road user. A group that is
- * served on call waits from its call. No wait begins before the first green after start-up.
+ * served on call waits from its call. One with `skipWithoutCall` waits from its first detected
+ * vehicle, or from the end of the trust in its detectors (`detector-trust.ts`) if that is earlier.
+ * No wait begins before the first green after start-up.
  *
  * Before a decision is sent, the controller checks that a *recovery* could follow it in time: any
  * number of stages in the order of the deadlines, and then the minimum cycle (`minimum-cycle.ts`).
@@ -23,6 +25,7 @@ import {
   openGreenOf,
 } from '../../intersection-model/green-times.ts';
 import { type GroupTiming, timingTableOf } from '../../intersection-model/timing-table.ts';
+import { recallLaneOf } from '../../vehicle-detection/recall.ts';
 import {
   allStagesOf,
   DECISION_MS,
@@ -69,11 +72,16 @@ const waitingSinceMs = (
   const isCalled = callMs !== undefined && (endMs === undefined || endMs <= callMs);
   if (group.onCall) return isCalled ? Math.max(callMs, startedMs ?? callMs) : undefined;
   const sinceMs = endMs ?? startedMs;
-  if (!group.skipWhenEmpty || !expected || sinceMs === undefined) return sinceMs;
-  const waitsS = expected.lanes.flatMap(({ vehicles }) =>
-    vehicles.flatMap(({ groups, waitedS }) => (groups.includes(id) ? [waitedS] : [])),
+  if (!expected || sinceMs === undefined) return sinceMs;
+  const trust = expected.trusted?.find((one) => one.group === id);
+  if (!group.skipWhenEmpty && !trust) return sinceMs;
+  // The virtual vehicle of a failed detector dates from the last green, when the detector still worked.
+  const lanes = expected.lanes.filter(({ lane }) => !trust || lane !== recallLaneOf(id));
+  const callsMs = lanes.flatMap(({ vehicles }) =>
+    vehicles.flatMap(({ groups, waitedS }) => (groups.includes(id) ? [atMs - waitedS * 1000] : [])),
   );
-  return waitsS.length > 0 ? Math.max(sinceMs, atMs - Math.max(...waitsS) * 1000) : undefined;
+  if (trust && trust.untilMs <= atMs) callsMs.push(trust.untilMs);
+  return callsMs.length > 0 ? Math.max(sinceMs, Math.min(...callsMs)) : undefined;
 };
 
 const listDeadlines = (

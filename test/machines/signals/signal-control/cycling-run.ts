@@ -4,6 +4,7 @@
  */
 import { roundToMs } from '../../../../protocol/arithmetic.ts';
 import { isFlashing } from '../../../../protocol/cabinet/lamp.ts';
+import type { Fact } from '../../../../protocol/cluster/event.ts';
 import { checkIntersection, checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
@@ -11,6 +12,12 @@ import { createWaitingLimitChecker } from '../../../../protocol/journal/waiting-
 import { TestBench } from '../../../../simulation/timing-check/test-bench.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 import type { Random } from '../../any-intersection.ts';
+import {
+  drawDeaths,
+  HALF_HOUR_MS,
+  withoutDeadDetectors,
+  withSkippedGroups,
+} from './dying-detectors.ts';
 import { computeFiledWaitS, randomJoinedLight, runMinimumCycles } from './joined-light.ts';
 import { between } from './random-intersection.ts';
 import type { Second } from './random-run.ts';
@@ -21,6 +28,8 @@ const CONTROLS: readonly Control[] = ['fixed', 'coordinated', 'actuated', 'adapt
 /** The length of a run after the start-up all-red, in multiples of the waiting limit. */
 const LIMITS = 2.2;
 const START_UP_S_MAX = 190;
+/** The share of runs with dead detectors that last until a silent death must have been noticed. */
+const LONG_SHARE = 0.25;
 
 /** Returns the greens of the file's order, and the start of each stage in a settled cycle. */
 const settleCycle = (intersection: Intersection) => {
@@ -86,8 +95,13 @@ export const drawSite = (seed: number) => {
 };
 
 /** Returns what went wrong, and the control modes in which stages ran. */
-export const runJoinedLight = (seed: number) => {
-  const { random, intersection, plan } = drawSite(seed);
+export const runJoinedLight = (seed: number, { hasDeadDetectors = false } = {}) => {
+  const { random, intersection: drawn, plan } = drawSite(seed);
+  const { maxWaitS } = drawn;
+  const intersection = hasDeadDetectors ? withSkippedGroups(random, drawn) : drawn;
+  const deaths = drawDeaths(random, intersection);
+  const extraMs = hasDeadDetectors && random() < LONG_SHARE ? HALF_HOUR_MS + 2000 * maxWaitS : 0;
+  const frames: Frame[] = [];
   const cabinet = new TestBench(intersection);
   const traffic = new RandomTraffic(random, intersection);
   const hasSensors = intersection.control !== 'fixed';
@@ -96,15 +110,23 @@ export const runJoinedLight = (seed: number) => {
   cabinet.connect();
   const seconds: Second[] = [];
   const endMs = () =>
-    (cabinet.stages[0]?.atMs ?? START_UP_S_MAX * 1000) + LIMITS * intersection.maxWaitS * 1000;
+    (cabinet.stages[0]?.atMs ?? START_UP_S_MAX * 1000) + LIMITS * maxWaitS * 1000 + extraMs;
   while (cabinet.clock.now() < endMs() && cabinet.faults.length === 0) {
     cabinet.advance(1000);
     const { frame, pressed, queued } = traffic.step(cabinet.driver.lamps());
-    if (hasSensors) cabinet.send({ type: 'sensors.read', ...frame });
+    const atMs = cabinet.clock.now();
+    const dead = deaths.filter((death) => death.atMs <= atMs);
+    const event = { type: 'sensors.read', ...withoutDeadDetectors(frame, dead) } as const;
+    if (hasSensors) cabinet.send(event);
+    if (hasSensors && hasDeadDetectors) frames.push({ atMs, event });
     for (const group of pressed)
       cabinet.send({ type: 'lamps.input', input: 'call', group, active: true });
-    const called = [...pressed, ...(hasSensors ? queued : [])];
-    const atMs = cabinet.clock.now();
+    // Behind a dead detector, somebody may always wait. A silent death may go unnoticed for a while.
+    const detected = queued.filter((id) => !dead.some(({ group }) => group === id));
+    const presumed = dead
+      .filter((one) => one.atMs === 0 || one.isReported || atMs >= one.atMs + HALF_HOUR_MS)
+      .map(({ group }) => group);
+    const called = [...pressed, ...presumed, ...(hasSensors ? detected : [])];
     seconds.push({ atMs, called, isOutOfService: false, hasManualStage: false, preempted: [] });
   }
   const failures = [
@@ -115,7 +137,7 @@ export const runJoinedLight = (seed: number) => {
     ...cabinet.changes.flatMap(({ atMs, lamps }) =>
       Object.values(lamps).some(isFlashing) ? `flashes at ${atMs} ms` : [],
     ),
-    ...[...cabinet.checker.verdict().unsafe, ...checkWaits(intersection, cabinet)].map(
+    ...[...cabinet.checker.verdict().unsafe, ...checkWaits(intersection, cabinet, frames)].map(
       ({ message }) => message,
     ),
     ...findMissingService({ intersection, plans: [], cabinet, seconds, hasLateTimers: false }),
@@ -123,12 +145,25 @@ export const runJoinedLight = (seed: number) => {
   return { failures, modes: cabinet.stages.map(({ mode }) => mode) };
 };
 
+interface Frame {
+  readonly atMs: number;
+  readonly event: Fact;
+}
+
 /** Applies the checker of journals, which covers the groups that are served without a call. */
-const checkWaits = (intersection: Intersection, { changes, stages, clock, driver }: TestBench) => {
+const checkWaits = (
+  intersection: Intersection,
+  { changes, stages, clock, driver }: TestBench,
+  frames: readonly Frame[],
+) => {
   const checker = createWaitingLimitChecker([intersection]);
   const started = { type: 'phases.changed', stage: '', mode: 'fixed', greenS: 0 } as const;
   checker.seeEvent('n1', started, stages[0]?.atMs ?? 0);
-  return [...changes, { atMs: clock.now(), lamps: driver.lamps() }].flatMap(({ atMs, lamps }) =>
-    checker.seeLamps({ t: atMs, intersection: intersection.id, lamps }),
-  );
+  return [...changes, ...frames, { atMs: clock.now(), lamps: driver.lamps() }]
+    .sort((a, b) => a.atMs - b.atMs)
+    .flatMap((one) =>
+      'event' in one
+        ? checker.seeEvent('n1', one.event, one.atMs)
+        : checker.seeLamps({ t: one.atMs, intersection: intersection.id, lamps: one.lamps }),
+    );
 };

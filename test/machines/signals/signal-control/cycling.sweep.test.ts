@@ -14,3 +14,10 @@ test.each(Array.from({ length: SEEDS }, (_, k) => FIRST_SEED + k))(
     expect(runJoinedLight(seed).failures).toEqual([]);
   },
 );
+
+test.each(Array.from({ length: Math.ceil(SEEDS / 3) }, (_, k) => FIRST_SEED + k))(
+  'the generated light of seed %d keeps its limit while it skips groups and detectors die',
+  (seed) => {
+    expect(runJoinedLight(seed, { hasDeadDetectors: true }).failures).toEqual([]);
+  },
+);

@@ -46,7 +46,9 @@ const isSuspended = ({ isOutOfService, hasManualStage, preempted }: Second) =>
  * suspends the limit until the first stage after it.
  */
 const checkWaitingLimit = ({ intersection, cabinet, seconds }: RandomRun, group: Group) => {
-  const { id, onCall, skipWhenEmpty } = group;
+  const { id, onCall } = group;
+  // The checker of journals judges whether a group with `skipWithoutCall` is served without a call.
+  const skipWhenEmpty = group.skipWhenEmpty || group.skipWithoutCall;
   const limitMs = (intersection.maxWaitS ?? 180) * 1000 + TOLERANCE_MS;
   const greens = listGreens(cabinet.changes, id);
   let sinceMs: number | undefined;
