@@ -4,9 +4,11 @@
  * standard error, so that the district can be written to standard output.
  */
 
+import { basename } from 'node:path';
 import { Option } from 'commander';
 import { type ImportResult, isCity, toImportWarning } from '../../formats/import/import-result.ts';
 import { addMainStreetPriority } from '../../formats/import/main-street-priority.ts';
+import { warnAboutSkippedPhases } from '../../formats/import/skipped-phases.ts';
 import {
   IMPORT_RANGES,
   importSumo,
@@ -152,7 +154,7 @@ export const runImport = async (
     );
   }
   if (output !== '-') withWriteErrors(output, () => assertWritableFile(output));
-  const imported = await importFile(file, options, times);
+  const imported = withSkipWarning(await importFile(file, options, times), file);
   const result = options.mainStreetPriority ? favourMainStreet(imported, file) : imported;
   // If the network is too large for one district, the output does not match the district schema. It
   // is still written, as input for `greenwave split`.
@@ -185,6 +187,11 @@ const hasUnknownHead = (intersection: ImportResult['district']['intersections'][
   intersection.unreviewed === true &&
   (intersection.groups.some(({ head }) => head === 'fiveSection') ||
     findSharedGreens(intersection).length > 0);
+
+const withSkipWarning = (imported: ImportResult, file: string): ImportResult => {
+  const added = warnAboutSkippedPhases(imported.district, basename(file)).map(toImportWarning);
+  return { ...imported, warnings: [...imported.warnings, ...added] };
+};
 
 const favourMainStreet = (imported: ImportResult, file: string): ImportResult => {
   const { district, warnings } = addMainStreetPriority(imported.district, file);

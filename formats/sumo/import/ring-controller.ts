@@ -82,15 +82,27 @@ export const withPhaseAmbers = (group: Group, { program: { phases } }: DualRing)
     : group;
 };
 
-/** Adds the passage time and the recall of a group's phases, and the maximum of a free-running phase. */
-export const withActuation = (group: Group, { program, isCoordinated }: DualRing): Group => {
+/**
+ * Adds the passage time and the recall of a group's phases, and the maximum of a free-running phase.
+ * A group is skipped without a call unless one of its phases is on recall or coordinated.
+ */
+export const withActuation = (group: Group, rings: DualRing): Group => {
+  const { program, isCoordinated } = rings;
   const link = linkOf(group);
   const own = findTimingPhases(program.phases, link);
   if (group.kind === 'pedestrian' || own.length === 0) return group;
-  const isListed = (key: string) => (phase: SumoPhase) =>
-    phase.state[link] === 'G' &&
+  const isNamed = (key: string, phase: SumoPhase) =>
     (program.params?.get(key) ?? '').split(/[\s,]+/).includes(phase.nema?.name ?? '-');
+  const isListed = (key: string) => (phase: SumoPhase) =>
+    phase.state[link] === 'G' && isNamed(key, phase);
   const isRecalled = own.some(isListed('minRecall')) || own.some(isListed('maxRecall'));
+  const awaitsCall = (phase: SumoPhase) =>
+    !isNamed('minRecall', phase) &&
+    !isNamed('maxRecall', phase) &&
+    !listCoordinatedPhases(rings).includes(phase);
+  // Without `minRecall`, SUMO recalls every phase.
+  const isSkipped =
+    group.kind === 'vehicle' && program.params?.has('minRecall') && own.every(awaitsCall);
   const passagesS = own.flatMap(({ nema }) => nema?.gapS ?? []);
   const [only, ...others] = program.phases.filter(({ state }) => /g/i.test(state[link] ?? ''));
   const statedS = isCoordinated || others.length > 0 ? undefined : only?.maxS;
@@ -103,9 +115,15 @@ export const withActuation = (group: Group, { program, isCoordinated }: DualRing
     ...(passagesS.length > 0 && { passageS: Math.min(Math.max(...passagesS), PASSAGE_S_MAX) }),
     // An overlap on maximum recall would extend its actuated phases too.
     ...(isRecalled && { recall: own.every(isListed('maxRecall')) ? 'maximum' : 'minimum' }),
+    ...(isSkipped && { skipWithoutCall: true }),
     ...(movements && { movements }),
   };
 };
+
+const listCoordinatedPhases = ({ program, barriers, isCoordinated }: DualRing): SumoPhase[] =>
+  isCoordinated
+    ? (barriers[0] ?? []).flatMap((ring) => program.phases[ring.at(-1) ?? -1] ?? [])
+    : [];
 
 /**
  * Returns the coordinated groups and the force-off mode. An overlap is coordinated only if its phase
@@ -113,10 +131,10 @@ export const withActuation = (group: Group, { program, isCoordinated }: DualRing
  */
 export const findCoordination = (
   groups: readonly Group[],
-  { program: { phases, params }, barriers, isCoordinated }: DualRing,
+  rings: DualRing,
 ): Coordination | undefined => {
-  if (!isCoordinated) return undefined;
-  const reference = (barriers[0] ?? []).flatMap((ring) => phases[ring.at(-1) ?? -1] ?? []);
+  const { phases, params } = rings.program;
+  const reference = listCoordinatedPhases(rings);
   const vehicles = groups.filter(({ kind }) => kind !== 'pedestrian');
   const protectedIn = (group: Group) => phases.filter(({ state }) => state[linkOf(group)] === 'G');
   const found = reference.flatMap((phase) => {

@@ -6,8 +6,9 @@ import { normaliseName } from '../../../protocol/csv-line.ts';
 import type { Control, Group } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { type Controller, isActuated } from '../utdf/controllers.ts';
+import { type Phase, RECALL } from '../utdf/phases.ts';
 import type { Tables } from '../utdf/tables.ts';
-import { buildSignalGroups, type PhasedGroup } from './signal-groups.ts';
+import { buildSignalGroups, type PhasedGroup, timingPhasesOf } from './signal-groups.ts';
 
 /** A controller as one timing plan describes it. */
 export interface ControllerVersion {
@@ -36,6 +37,51 @@ const withActuationOf = (base: Controller, source: Controller): Controller => ({
   }),
 });
 
+const coordinates = ({ control, referencePhases }: Controller, phase: number): boolean =>
+  control === 'coordinated' && referencePhases.includes(phase);
+
+/**
+ * Returns a phase as the actuated plans that do not coordinate it have it. A plan serves its
+ * coordinated phases in every cycle and holds them until their yield point, whatever their recall.
+ */
+const listUncoordinated = (versions: Versions, number: number): Phase[] =>
+  versions.flatMap(({ controller }) =>
+    isActuated(controller) && !coordinates(controller, number)
+      ? controller.phases.filter((phase) => phase.number === number)
+      : [],
+  );
+
+/** Gives each coordinated phase the recall of the first plan in which its recall has an effect. */
+const withEffectiveRecalls = (controller: Controller, versions: Versions): Controller => ({
+  ...controller,
+  phases: controller.phases.map((phase) => {
+    if (!coordinates(controller, phase.number)) return phase;
+    const [{ recall } = phase] = listUncoordinated(versions, phase.number);
+    return { ...phase, recall };
+  }),
+});
+
+/** True if some plan runs a phase only on call, and no plan recalls it. */
+const awaitsCall = (versions: Versions, number: number): boolean => {
+  const phases = listUncoordinated(versions, number);
+  return phases.length > 0 && phases.every(({ recall }) => recall === RECALL.none);
+};
+
+/** Builds the groups of one plan. A crossing keeps the filed recall, because it may lack a button. */
+const buildPlanGroups = (controller: Controller, versions: Versions): PhasedGroup[] => {
+  const build = (source: Controller) =>
+    buildSignalGroups(withActuationOf(versions[0].controller, source));
+  const filed = build(controller);
+  if (versions.length === 1) return filed;
+  const effective = build(withEffectiveRecalls(controller, versions));
+  return filed.map((phased, k) => (phased.movements.length > 0 && effective[k]) || phased);
+};
+
+const withSkipping = (phased: PhasedGroup, versions: Versions): PhasedGroup =>
+  phased.movements.length > 0 && timingPhasesOf(phased).every((one) => awaitsCall(versions, one))
+    ? { ...phased, group: { ...phased.group, skipWithoutCall: true } }
+    : phased;
+
 const describeService = ({ kind, recall, onCall, restInWalk }: Group): string => {
   if (kind !== 'pedestrian') return `${recall ?? 'no'} recall`;
   if (onCall) return 'walk on call';
@@ -47,16 +93,16 @@ const describePassage = ({ passageS }: Group): string =>
 
 /**
  * Builds the signal groups of all plans. A pretimed plan uses no recall or passage time of a vehicle
- * movement, so these come from the first actuated plan. All else comes from the first plan.
+ * movement, so these come from the first actuated plan. All else comes from the first plan. A
+ * movement whose phases no plan recalls is skipped without a call.
  */
 export const buildSharedGroups = (
   versions: Versions,
 ): { readonly groups: PhasedGroup[]; readonly remarks: string[] } => {
-  const [{ controller: first }] = versions;
   const built = versions.map(({ plan, controller }) => ({
     plan,
     isActuated: isActuated(controller),
-    groups: buildSignalGroups(withActuationOf(first, controller)),
+    groups: buildPlanGroups(controller, versions),
   }));
   const actuated = built.find((one) => one.isActuated);
   const groups = (built[0]?.groups ?? []).map((phased, k): PhasedGroup => {
@@ -84,7 +130,7 @@ export const buildSharedGroups = (
       ? []
       : `plan ${version.plan} cannot have its own recalls or passage times: ${lost.join('; ')}`;
   });
-  return { groups, remarks };
+  return { groups: groups.map((phased) => withSkipping(phased, versions)), remarks };
 };
 
 /** The records that the import reads of a node's streets. */

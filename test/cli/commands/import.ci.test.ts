@@ -335,3 +335,13 @@ describe('greenwave import of several Synchro files', () => {
     expect(await importError(morning, writePlanFile(name, text))).toContain(message);
   });
 });
+
+test('the import says once that phases are skipped, and how to serve them anyway', async () => {
+  const file = fileURLToPath(new URL('../../formats/synchro/main-street.csv', import.meta.url));
+  const { stderr } = await run(file);
+  expect(stderr.match(/.*undetected cyclist.*/g)).toEqual([
+    expect.stringMatching(/at 2 signals, .* delete "skipWithoutCall"/),
+  ]);
+  const { text } = await run(file, { json: true, output: join(folder, 'skipped.json') });
+  expect(text).toContain('undetected cyclist');
+});

@@ -117,6 +117,32 @@ test('recalls and passage times come from the first plan that uses them', () => 
   expect(messages.join()).not.toContain('cannot have its own');
 });
 
+const COORDINATED = ['Control Type,1,3', 'Recall,1,0,3,0,0,0,3,0,0'];
+const free = (recall: number) => ['Control Type,1,2', `Recall,1,0,${recall},0,0,0,${recall},0,0`];
+
+test.each([
+  ['a later free plan with minimum recall', COORDINATED, free(1), { recall: 'minimum' }],
+  ['an earlier free plan with minimum recall', free(1), COORDINATED, { recall: 'minimum' }],
+  ['a free plan with maximum recall', COORDINATED, free(3), { recall: 'maximum' }],
+  ['a free plan without recall', COORDINATED, free(0), { skipWithoutCall: true }],
+  ['another coordinated plan', COORDINATED, COORDINATED, { recall: 'maximum' }],
+  ['a pretimed plan', COORDINATED, ['Control Type,1,0', 'Recall,1,0,1'], { recall: 'maximum' }],
+])('a coordinated phase with Recall 3 has the right recall beside %s', (_, am, pm, expected) => {
+  const { group, messages } = importNode(withPlans(am, pm));
+  const { recall, skipWithoutCall } = group('W-sr') ?? {};
+  expect({ recall, skipWithoutCall }).toEqual(expected);
+  expect(messages.join()).not.toContain('W-sr (phase 2) runs with');
+});
+
+test.each([
+  ['that no plan recalls', 'E-l', [], [], true],
+  ['that a later plan recalls', 'E-l', [], ['Recall,1,1,3,0,0,0,3,0,0'], undefined],
+  ['of a pretimed signal', 'E-l', ['Control Type,1,0'], ['Control Type,1,0'], undefined],
+  ['that every plan coordinates', 'W-sr', ['Recall,1,0,0'], ['Recall,1,0,0'], undefined],
+])('only a phase that awaits a call is skipped: one %s', (_, id, am, pm, expected) => {
+  expect(importNode(withPlans(am, pm)).group(id)?.skipWithoutCall).toBe(expected);
+});
+
 test.each([
   ['Recall,1,3,3,0,0,0,3,0,0', 'E-l (phase 1) runs with no recall instead of maximum recall'],
   ['Recall,1,0,3,0,2,0,3,0,0', '(phase 4) runs with walk on call instead of pedestrian recall'],

@@ -17,14 +17,15 @@ const read = (path: string) => readFileSync(new URL(path, import.meta.url), 'utf
 const streets = read('../export/main-street.net.xml');
 const timing = read('../../synchro/main-street.csv');
 
-const buildRoads = async (utdf = timing) => {
+const buildXml = async (utdf: string) => {
   const { programs } = exportPrograms(
     importUtdf(utdf, { name: 'main' }).district.intersections,
     await readSumoNetwork([streets]),
     readActuatedControllers(utdf),
   );
-  return readSumoNetwork([streets.replace('</net>', `${formatProgramFile(programs)}</net>`)]);
+  return streets.replace('</net>', `${formatProgramFile(programs)}</net>`);
 };
+const buildRoads = async (utdf = timing) => readSumoNetwork([await buildXml(utdf)]);
 const importRoads = async (utdf?: string) =>
   importNetwork(await buildRoads(utdf), { name: 'main', isNumbered: true }).district;
 
@@ -53,6 +54,19 @@ test('each signal group has the passage time, amber and recall of its phase', as
   expect(groupOf(district, 2)).toMatchObject({ passageS: 3, amberS: 3.5, recall: 'maximum' });
   expect(groupOf(district, 1)).toMatchObject({ passageS: 1.5, amberS: 3, minGreenS: 5 });
   expect(statedMaxGreenS(groupOf(district, 2))).toBeUndefined();
+});
+
+test('a phase is skipped without a call unless it is coordinated or SUMO recalls it', async () => {
+  const xml = await buildXml(timing.replace(/^Recall,1,.*/m, 'Recall,1,0,0,1,0,0,3,0,0'));
+  const listSkipped = async (text: string) => {
+    const { district } = importNetwork(await readSumoNetwork([text]), {
+      name: 'main',
+      isNumbered: true,
+    });
+    return [1, 2, 3, 6].filter((phase) => groupOf(district, phase).skipWithoutCall);
+  };
+  expect(await listSkipped(xml)).toEqual([1]);
+  expect(await listSkipped(xml.replaceAll(/<param key="minRecall"[^>]*>/g, ''))).toEqual([]);
 });
 
 test('a free-running controller gets no plan, and its maximum greens are limits', async () => {
