@@ -3,12 +3,18 @@ import { Option } from 'commander';
 import { sensorSocket } from '../../cabinet/host/address.ts';
 import { runInputs } from '../../gateways/inputs/run-inputs.ts';
 import { readWiring } from '../../gateways/inputs/wiring/read-wiring.ts';
+import { listLoopLengths } from '../../gateways/inputs/wiring/wiring.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { parseSocketPath } from '../options/options.ts';
-import { createLineView, createLiveView, summariseWiring } from '../output/inputs-view.ts';
+import {
+  createLineView,
+  createLiveView,
+  formatLoopLengths,
+  summariseWiring,
+} from '../output/inputs-view.ts';
 import { printOutput } from '../output/result.ts';
 
 interface Options {
@@ -66,13 +72,17 @@ export const inputsCommand: DocumentedCommand = new DocumentedCommand('inputs')
     if (check) {
       const { intersection, channels, undetected } = wiring;
       const socket = sensorSocket(district, intersection.id);
+      const lengths = listLoopLengths(channels);
       const result = {
         intersection: intersection.id,
         channels: channels.length,
         undetected,
+        ...(lengths.length > 0 && { lengths }),
         socket,
       };
-      printOutput(json ? JSON.stringify(result) : summariseWiring(wiring));
+      printOutput(
+        json ? JSON.stringify(result) : summariseWiring(wiring) + formatLoopLengths(lengths),
+      );
       return;
     }
     const stopped = waitForStopSignal();

@@ -6,6 +6,10 @@ import {
   describeAddress,
   type Wiring,
 } from '../../gateways/inputs/wiring/wiring.ts';
+import type { LoopLength } from '../../protocol/cabinet/sensor-readings.ts';
+import { groupBy } from '../../protocol/collections.ts';
+import { formatLength } from '../../protocol/length.ts';
+import { formatList } from '../../protocol/list-text.ts';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 
@@ -29,6 +33,12 @@ export const summariseWiring = ({ intersection, channels, undetected }: Wiring):
   const recall = `; served without detection: ${undetected.join(', ')}`;
   return `${intersection.id}: ${count}${undetected.length > 0 ? recall : ''}`;
 };
+
+/** Begins a line for each stated length. */
+export const formatLoopLengths = (lengths: readonly LoopLength[]): string =>
+  [...groupBy(lengths, ({ lengthM }) => formatLength(lengthM))]
+    .map(([length, own]) => `\n  ${length} long: ${formatList(own.map(({ loop }) => loop))}`)
+    .join('');
 
 const formatText = (event: InputEvent): string => {
   const { t, wiring } = event;

@@ -7,9 +7,10 @@
  * the pedestrian clearance.
  */
 
+import { FOOT_M } from '../../protocol/length.ts';
 import type { Derived, Method } from './method.ts';
 import { UNITED_STATES_FLASH } from './national-flash.ts';
-import { FOOT_M, formatNumber, formatSpeed, MPH_MPS, roundUp } from './quantities.ts';
+import { formatNumber, formatSpeed, MPH_MPS, roundUp } from './quantities.ts';
 
 const REACTION_S = 1;
 const DECELERATION_FPS2 = 10;

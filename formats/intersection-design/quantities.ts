@@ -1,7 +1,7 @@
 /** Parses and formats the lengths and speeds of a description, and rounds derived times. */
+import { LENGTH_UNITS } from '../../protocol/length.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 
-export const FOOT_M = 0.3048;
 export const MPH_MPS = 0.44704;
 export const KMH_MPS = 1 / 3.6;
 
@@ -17,7 +17,7 @@ export interface Quantity {
 }
 
 export const lengthBetween = (min: number, max: number): Quantity => ({
-  units: { '': 1, m: 1, ft: FOOT_M },
+  units: LENGTH_UNITS,
   min,
   max,
   unit: 'm',

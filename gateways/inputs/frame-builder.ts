@@ -11,7 +11,7 @@ import {
 } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Channel, Edge, Failure } from './sources/channel.ts';
 import { presenceLanesOf } from './wiring/resolve-sensor.ts';
-import { describeAddress } from './wiring/wiring.ts';
+import { describeAddress, listLoopLengths } from './wiring/wiring.ts';
 
 /** Without a count of moving vehicles, those that stay in a zone for this many frames are queued. */
 const QUEUE_FRAMES = 3;
@@ -52,11 +52,7 @@ export class FrameBuilder {
     for (const channel of channels)
       this.#totals.set(channel, { passed: 0, occupiedMs: 0, changedAtMs: nowMs, recentCounts: [] });
     this.#undetected = [...undetected];
-    this.#lengths = channels.flatMap(({ wiring: { sensor } }) =>
-      sensor.kind === 'loop' && sensor.lengthM !== undefined
-        ? { loop: sensor.name, lengthM: sensor.lengthM }
-        : [],
-    );
+    this.#lengths = listLoopLengths(channels.map(({ wiring }) => wiring));
     this.#startMs = nowMs;
   }
 

@@ -17,7 +17,14 @@ const integer = (minimum: number, maximum: number, description: string) =>
 const seconds = (description: string) =>
   Type.Optional(Type.Number({ minimum: 1, maximum: 604_800, description }));
 const metres = (description: string) =>
-  Type.Optional(Type.Number({ minimum: 0, maximum: SENSOR_RANGE_M, description }));
+  Type.Optional(
+    Type.Unsafe<number | string>({
+      type: ['number', 'string'],
+      minimum: 0,
+      maximum: SENSOR_RANGE_M,
+      description: `${description} In metres, or as text with a unit, such as "50 ft".`,
+    }),
+  );
 
 const sourceSchema = Type.Object(
   {
@@ -79,13 +86,8 @@ const channelSchema = Type.Object(
       }),
     ),
     distanceM: metres('Advance loop: its distance from the stop line. Omit it at the stop line.'),
-    lengthM: Type.Optional(
-      Type.Number({
-        exclusiveMinimum: 0,
-        maximum: SENSOR_RANGE_M,
-        description:
-          'Loop: the length of its detection zone along the lane, in metres. For loops in a row on one channel, the length of the row.',
-      }),
+    lengthM: metres(
+      'Loop: the length of its detection zone along the lane. For several loops in a row on one channel, the length of the row.',
     ),
     nearM: metres('Zone: the distance of its near end from the stop line. Default: 0.'),
     farM: metres('Zone: the distance of its far end from the stop line.'),

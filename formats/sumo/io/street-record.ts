@@ -3,6 +3,7 @@
  * and its units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
  * configuration names that file in a processing instruction, whose target earlier releases ignore.
  */
+import { FOOT_M } from '../../../protocol/length.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { SumoError } from './error.ts';
@@ -77,8 +78,6 @@ export const parseStreetRecord = (text: string): StreetRecord => {
   const [error] = recordCheck.errors(value, 1);
   throw new SumoError(`${error?.instancePath || 'the file'} ${error?.message}; ${REMEDY}`);
 };
-
-const FOOT_M = 0.3048;
 
 export const convertLength = (lengthM: number, unit: LengthUnit): number =>
   unit === 'ft' ? lengthM / FOOT_M : lengthM;

@@ -40,16 +40,23 @@ export const readWiring = (file: string, intersections: readonly Intersection[])
     ? resolveWiring(value as WiringFile, { folder: dirname(file), intersections, problems })
     : undefined;
   if (wiring && problems.length === 0) return wiring;
-  const lines = list(problems.map(suggestPasswordFile));
+  const lines = list(problems.map(suggestKey));
   throw problemsError(file, lines.sort(byPosition), 'no input was read');
 };
 
 const byPosition = new Intl.Collator('en', { numeric: true }).compare;
 
-const suggestPasswordFile = (problem: Problem): Problem =>
-  problem.path.at(-1) === 'password'
-    ? { ...problem, message: 'put the password in a file, and name that file in passwordFile' }
-    : problem;
+/** Keys that users are likely to try in a source or channel, and what to do instead. */
+const KEY_REMEDIES: readonly (readonly [RegExp, string])[] = [
+  [/^password$/, 'put the password in a file, and name that file in passwordFile'],
+  [/^(?!lengthM$)[lL]ength/, 'unknown key; state a loop’s length like "lengthM": "50 ft"'],
+];
+
+const suggestKey = (problem: Problem): Problem => {
+  const [, , key = ''] = problem.path;
+  const remedy = KEY_REMEDIES.find(([pattern]) => pattern.test(`${key}`));
+  return remedy ? { ...problem, message: remedy[1] } : problem;
+};
 
 interface Scope {
   readonly folder: string;

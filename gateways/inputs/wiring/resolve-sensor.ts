@@ -2,7 +2,7 @@
 import { CROSSING_SENSOR_PREFIX } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { ChannelEntry } from '../../../protocol/cabinet/wiring-table.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
-import { type ReportMistake, rejectKeys } from './entry-checks.ts';
+import { type ReportMistake, readMetres, rejectKeys } from './entry-checks.ts';
 import type { Sensor } from './wiring.ts';
 
 /** The longest name that an alarm can carry. */
@@ -77,8 +77,10 @@ const resolveDetector = (
   }
   const groups = resolveGroups(entry, lanes, intersection, report);
   if (entry.kind === 'loop') {
-    rejectKeys(entry, ['nearM', 'farM'], 'a loop', report);
-    const { distanceM = 0, lengthM } = entry;
+    rejectKeys(entry, ['nearM', 'farM'], 'a loop, whose length is lengthM', report);
+    const distanceM = readMetres(entry, 'distanceM', report) ?? 0;
+    const lengthM = readMetres(entry, 'lengthM', report);
+    if (lengthM === 0) report('lengthM', 'must be greater than 0; omit it if it is unknown');
     const name = `${distanceM === 0 ? 'stopLine' : 'advance'} ${written.join(' ')}`;
     return {
       kind: 'loop',
@@ -89,8 +91,15 @@ const resolveDetector = (
       ...(lengthM !== undefined && { lengthM }),
     };
   }
-  rejectKeys(entry, ['distanceM', 'lengthM', 'invert', 'debounceMs'], 'a zone', report);
-  const { nearM = 0, farM = 0 } = entry;
+  rejectKeys(entry, ['distanceM', 'invert', 'debounceMs'], 'a zone', report);
+  if (entry.lengthM !== undefined) {
+    report(
+      'lengthM',
+      'does not apply to a zone, which is a camera’s count; for a detector that is on or off, use the kind loop',
+    );
+  }
+  const nearM = readMetres(entry, 'nearM', report) ?? 0;
+  const farM = readMetres(entry, 'farM', report) ?? 0;
   if (farM <= nearM) report('farM', `a zone needs farM, greater than nearM (${nearM})`);
   // The node derives the same name from a lane reading.
   return { kind: 'zone', name: `${lanes.join(' ')} ${nearM}`, lanes, groups, nearM, farM };

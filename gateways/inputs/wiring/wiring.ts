@@ -1,4 +1,5 @@
 /** A validated wiring table, with its defaults filled in and its names resolved. */
+import type { LoopLength } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 
 export interface ModbusSource {
@@ -82,6 +83,13 @@ export interface Wiring {
   /** Vehicle signal groups that have a lane without a stop-line loop or a zone. */
   readonly undetected: readonly string[];
 }
+
+export const listLoopLengths = (channels: readonly ChannelWiring[]): LoopLength[] =>
+  channels.flatMap(({ sensor }) =>
+    sensor.kind === 'loop' && sensor.lengthM !== undefined
+      ? { loop: sensor.name, lengthM: sensor.lengthM }
+      : [],
+  );
 
 export const describeAddress = (address: Address): string => {
   if (address.kind === 'file') return address.path;

@@ -1,5 +1,7 @@
 /** The result of retiming a Synchro file as plain data: what `--json` prints, and the tables show. */
+
 import { readUnits } from '../../../formats/synchro/utdf/streets.ts';
+import { FOOT_M } from '../../../protocol/length.ts';
 import { computeMean } from '../../comparison/statistics.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
 import { sumVolumes, wholeVolumeOf } from '../analysis/lane-groups.ts';
@@ -33,8 +35,6 @@ export const mapSides = <T, U>(
   before: convert(before),
   after: convert(after),
 });
-
-const FOOT_M = 0.3048;
 
 /** Lengths are shown in the unit of the Synchro file. */
 export const lengthUnitOf = ({ isMetric }: { readonly isMetric: boolean }) => ({

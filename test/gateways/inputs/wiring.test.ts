@@ -29,6 +29,19 @@ describe('a wiring table', () => {
     expect(readTable(channels).undetected).toEqual(undetected);
   });
 
+  test('takes lengths and distances in metres, or as text with a unit', () => {
+    const channels = [
+      { ...loop, distanceM: '0 ft', lengthM: '50ft' },
+      { ...loop, file: 'b', distanceM: '94 FT', lengthM: 1.8 },
+      { ...zone, nearM: '5', farM: '60.5 m' },
+    ];
+    expect(readTable(channels, sources).channels.map(({ sensor }) => sensor)).toMatchObject([
+      { name: 'stopLine S_0', distanceM: 0, lengthM: 15.24 },
+      { name: 'advance S_0', distanceM: 28.65, lengthM: 1.8 },
+      { nearM: 5, farM: 60.5 },
+    ]);
+  });
+
   test('in the examples is valid', () => {
     const { intersections } = readDistrict(shippedDistrict);
     expect(
@@ -51,6 +64,12 @@ describe('a wiring table', () => {
     [{ ...button, source: 'io', input: 1, topic: 't' }, 'does not apply to Modbus'],
     [{ ...zone, topic: 'frigate/+/car' }, 'without + or #'],
     [{ ...zone, nearM: 50 }, 'greater than nearM'],
+    [{ ...zone, farM: '700 ft' }, 'must be a length of up to 200 m'],
+    [{ ...zone, lengthM: 15 }, 'use the kind loop'],
+    [{ ...button, file: 'b', lengthM: 15 }, 'does not apply to a button'],
+    [{ ...loop, file: 'b', lane: 'N_0', lengthM: '1,8' }, 'write it like 15.2'],
+    [{ ...loop, file: 'b', lane: 'N_0', lengthM: 0 }, 'omit it if it is unknown'],
+    [{ ...loop, file: 'b', lane: 'N_0', lengthFt: 50 }, '"lengthM": "50 ft"'],
     [{ ...zone, lane: 'N_2' }, 'no movement starts on lane N_2; use one of N_0, N_1, S_0'],
     [{ ...loop, file: 'b' }, 'covers the same part of a lane'],
     [{ ...loop, file: 'b', lane: 'N_0', distanceM: 40 }, 'also needs a loop at the stop line'],

@@ -135,3 +135,11 @@ test('connected vehicles are marked as such, and missed ones are not', () => {
 test('only the connected share of vehicles is reported', () => {
   expect(Math.abs(countVehicles(run('vehicles,connected=20%')) - 200)).toBeLessThan(40);
 });
+
+test('errors and latency keep the lengths of the loops', () => {
+  const detection = parseDetection('existing,missed=50%,false=100/h,latency=1');
+  const filter = createFrameFilter({ intersection, detection, failures: [], seed: 1 });
+  const lengths = [{ loop: 'stopLine', lengthM: 15 }];
+  const frames = [0, 1].map((second) => filter({ ...FRAMES.loops(second), lengths }));
+  expect(frames.map((frame) => frame?.lengths)).toEqual([undefined, lengths]);
+});
