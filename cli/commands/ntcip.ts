@@ -14,6 +14,7 @@ import {
 import { type Contact, contactController } from '../../gateways/ntcip/first-contact.ts';
 import { buildTimingDistrict } from '../../gateways/ntcip/monitoring/timing-district.ts';
 import { runNtcip } from '../../gateways/ntcip/run-ntcip.ts';
+import type { DetectorLengths } from '../../gateways/ntcip/steering/sensor-frames.ts';
 import { findSteeringProblems } from '../../gateways/ntcip/steering-check.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
@@ -27,6 +28,7 @@ import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
+import { detectorLengthOption } from '../options/detector-length-option.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
 import {
@@ -54,6 +56,7 @@ interface Options extends CredentialOptions, NodeSettings {
   readonly steer?: true;
   readonly maxHold: number;
   readonly advanceDistance: number;
+  readonly detectorLength?: DetectorLengths;
   readonly timeout: number;
   readonly interface: string;
   readonly port?: number;
@@ -103,6 +106,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
     integerInRange(10, 500),
     100,
   )
+  .addOption(detectorLengthOption())
   .addOptions([...networkOptions(), keyFileOption(), insecureOption(), ttlOption()])
   .option(
     '--port <number>',
@@ -308,7 +312,12 @@ const run = async (site: Site & { contact: Contact; name: string }, options: Opt
     ...(peers !== undefined && { peers }),
     ...(tcpPort !== undefined && { tcpPort }),
   };
-  const steering = { holdMaxS: options.maxHold, advanceDistanceM: options.advanceDistance, node };
+  const steering = {
+    holdMaxS: options.maxHold,
+    advanceDistanceM: options.advanceDistance,
+    detectorLengths: options.detectorLength,
+    node,
+  };
   const eventLog = eventLogFolder(district, options);
   try {
     const running = await runNtcip({

@@ -39,7 +39,7 @@ export interface NtcipOptions {
   readonly journal: (line: JournalLine) => void;
   /** Prints a message for the operator that reports no fault. */
   readonly notify: (message: string) => void;
-  readonly steering?: Pick<SteeringOptions, 'holdMaxS' | 'advanceDistanceM'> & {
+  readonly steering?: Pick<SteeringOptions, 'holdMaxS' | 'advanceDistanceM' | 'detectorLengths'> & {
     readonly node: Omit<RunNodeOptions, 'district' | 'id'>;
   };
 }

@@ -4,7 +4,11 @@
  * counts as a stop-line loop of the phase to which the controller assigns it. A stop-line detector
  * that only counts is left out.
  */
-import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import type {
+  LoopLength,
+  LoopReading,
+  SensorFrame,
+} from '../../../protocol/cabinet/sensor-readings.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
 import { formatDetectorName, type PhaseMap } from '../controller/phase-map.ts';
 import type { Status } from '../controller/status.ts';
@@ -53,6 +57,20 @@ export const listLoops = (
   );
 };
 
+/** Lengths in metres, by detector number. `stopLine` applies to all other stop-line detectors. */
+export type DetectorLengths = ReadonlyMap<number | 'stopLine', number>;
+
+/** Returns a warning for each length whose detector has no readings. */
+export const listUnusedLengths = (loops: readonly Loop[], lengths?: DetectorLengths): string[] => {
+  const used = [...new Set(loops.map(({ detector }) => detector))].sort((a, b) => a - b);
+  return [...(lengths?.keys() ?? [])]
+    .filter((key) => key !== 'stopLine' && !used.includes(key))
+    .map(
+      (key) =>
+        `--detector-length names detector ${key}, which steering does not use; it uses ${used.join(', ') || 'none'}`,
+    );
+};
+
 interface Counter {
   readonly loop: Loop;
   passed: number;
@@ -62,10 +80,16 @@ interface Counter {
 
 export class SensorFrames {
   readonly #counters: readonly Counter[];
+  readonly #lengths: LoopLength[];
   #previous: Status | undefined;
   #elapsedMs = 0;
 
-  constructor(loops: readonly Loop[]) {
+  constructor(loops: readonly Loop[], lengths: DetectorLengths = new Map()) {
+    this.#lengths = loops.flatMap(({ loop, detector, place }) => {
+      const lengthM =
+        lengths.get(detector) ?? (place === 'stopLine' ? lengths.get(place) : undefined);
+      return lengthM === undefined ? [] : { loop, lengthM };
+    });
     this.#counters = loops.map((loop) => ({ loop, passed: 0, occupiedMs: 0, gapMs: 0 }));
   }
 
@@ -96,6 +120,7 @@ export class SensorFrames {
       const reading = { ...place, passed, occupancy, gapS: gapMs / 1000 };
       return status.failedDetectors.includes(detector) ? [] : [reading];
     });
-    return { sensing: 'loops', stepS: elapsedMs / 1000, readings };
+    const stated = this.#lengths.length > 0 && { lengths: this.#lengths };
+    return { sensing: 'loops', stepS: elapsedMs / 1000, readings, ...stated };
   }
 }

@@ -10,7 +10,12 @@ import type { Session } from '../controller/session.ts';
 import type { Status } from '../controller/status.ts';
 import { createDetectorFilter } from './detector-filter.ts';
 import { listOverriddenSettings } from './overridden-settings.ts';
-import { listLoops, SensorFrames } from './sensor-frames.ts';
+import {
+  type DetectorLengths,
+  listLoops,
+  listUnusedLengths,
+  SensorFrames,
+} from './sensor-frames.ts';
 import { type DistrictInputs, findMode, type SteeringMode, steeringMachine } from './steering.ts';
 import { type LinkState, STATUS_AGE_MS_MAX, type Suspension } from './suspension.ts';
 import { WriteGate } from './write-gate.ts';
@@ -23,10 +28,11 @@ export type ControlMode = SteeringMode | 'monitoring' | 'suspended';
 export interface SteeringOptions {
   readonly holdMaxS: number;
   readonly advanceDistanceM: number;
+  readonly detectorLengths?: DetectorLengths | undefined;
   /** Receives the detector readings of each second, for the traffic estimate. */
   readonly onFrame: (frame: SensorFrame) => void;
   readonly onMode: (mode: ControlMode, suspension: Suspension | null) => void;
-  /** Called for each setting that steering overrides, whenever the configuration is new. */
+  /** Called for each setting that steering overrides or cannot use, whenever the configuration is new. */
   readonly onWarning: (message: string) => void;
   /** Replaces the statechart, for example with one that has another planner. */
   readonly machine?: typeof steeringMachine;
@@ -58,13 +64,15 @@ export const startSteering = (controller: Controller, options: SteeringOptions):
   const gate = new WriteGate({ ...controller, limits });
   const loops = listLoops(intersection, map, options.advanceDistanceM);
   const advanceGroups = loops.flatMap(({ place, groups }) => (place === 'advance' ? groups : []));
-  const frames = new SensorFrames(loops);
+  const frames = new SensorFrames(loops, options.detectorLengths);
   const listActing = createDetectorFilter(map.detectors);
   // The estimate needs every count of an advance detector, and an unassigned one has no settings.
   const isUnfiltered = (number: number) =>
     loops.some(({ detector, place }) => detector === number && place === 'advance') ||
     !map.detectors.some((one) => one.number === number);
   for (const warning of listOverriddenSettings(map, loops)) options.onWarning(warning);
+  for (const warning of listUnusedLengths(loops, options.detectorLengths))
+    options.onWarning(warning);
   const actor = createActor(options.machine ?? steeringMachine, {
     input: { intersection, map, advanceGroups, limits },
   });

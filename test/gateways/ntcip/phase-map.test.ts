@@ -2,7 +2,12 @@
 import { expect, test } from 'vitest';
 import { createPhaseMap, toLamps } from '../../../gateways/ntcip/controller/phase-map.ts';
 import { createStatusLayout } from '../../../gateways/ntcip/controller/status.ts';
-import { listLoops, SensorFrames } from '../../../gateways/ntcip/steering/sensor-frames.ts';
+import {
+  type DetectorLengths,
+  listLoops,
+  listUnusedLengths,
+  SensorFrames,
+} from '../../../gateways/ntcip/steering/sensor-frames.ts';
 import { VirtualController } from '../../../gateways/ntcip/virtual-controller/controller.ts';
 import { defaultDatabase } from '../../../gateways/ntcip/virtual-controller/database.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
@@ -64,5 +69,36 @@ test('counts the pulses of an advance detector, and leaves out a failed detector
   const counts = { passed: 2, occupancy: 0.3, gapS: 0.5 };
   expect(results.filter(Boolean)).toMatchObject([
     { stepS: 1, readings: [{ place: 'advance', distanceM: 80, groups: ['phase2'], ...counts }] },
+  ]);
+});
+
+test('states the lengths of stop-line detectors, and warns of a detector that is not used', () => {
+  const lanes = [
+    { id: 'detector2', speedMps: 14, number: 2, advanceNumber: 9 },
+    { id: 'detector3', speedMps: 14, number: 3 },
+  ];
+  const intersection = { ...read, lanes };
+  const loops = listLoops(intersection, createPhaseMap(intersection, configuration), 80);
+  const buildFrame = (lengths?: DetectorLengths) => {
+    const frames = new SensorFrames(loops, lengths);
+    frames.update(empty);
+    return frames.update({ ...empty, atMs: 1000 });
+  };
+  const lengths = new Map<number | 'stopLine', number>([
+    ['stopLine', 15],
+    [3, 2],
+    [4, 2],
+  ]);
+  const [first, , last] = loops.map(({ loop }) => loop);
+  expect(buildFrame(lengths)).toEqual({
+    ...buildFrame(),
+    lengths: [
+      { loop: first, lengthM: 15 },
+      { loop: last, lengthM: 2 },
+    ],
+  });
+  expect(buildFrame()).not.toHaveProperty('lengths');
+  expect(listUnusedLengths(loops, lengths)).toEqual([
+    expect.stringMatching(/detector 4, .* it uses 2, 3, 9$/),
   ]);
 });
