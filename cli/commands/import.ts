@@ -195,7 +195,11 @@ const withSkipWarning = (imported: ImportResult, file: string): ImportResult => 
 
 const favourMainStreet = (imported: ImportResult, file: string): ImportResult => {
   const { district, warnings } = addMainStreetPriority(imported.district, file);
-  return { district, warnings: [...warnings.map(toImportWarning), ...imported.warnings] };
+  return {
+    ...imported,
+    district,
+    warnings: [...warnings.map(toImportWarning), ...imported.warnings],
+  };
 };
 
 const SYNCHRO_OPTIONS = [

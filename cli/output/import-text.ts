@@ -6,9 +6,10 @@ import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import { AUTOMATIC_PLAN, formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
+import { formatDetectorLengths } from './detector-length-text.ts';
 
 /** Builds the summary that `--json` prints. */
-export const summariseImport = ({ district, warnings }: ImportResult) => {
+export const summariseImport = ({ district, warnings, detectorLengths }: ImportResult) => {
   const rows = district.intersections.map((intersection) => {
     const {
       id,
@@ -45,6 +46,7 @@ export const summariseImport = ({ district, warnings }: ImportResult) => {
     intersections: rows,
     links,
     plans,
+    detectorLengths,
     warnings: warnings.map(({ location, message }) => ({ place: location, message })),
   };
 };
@@ -67,6 +69,7 @@ export const formatImport = (result: ImportResult, output: string): string => {
   const notes = warnings.map(
     ({ place: location, message }) => `warning: ${location}: ${message}\n`,
   );
+  notes.push(formatDetectorLengths(result));
   notes.push(...formatPlans(result.district).map((line) => `${line}\n`));
   const counts = [
     pluralise(intersections.length, 'intersection'),

@@ -11,7 +11,12 @@ import { formatLines } from '../../protocol/list-text.ts';
 import { unreadableFileError } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { TextFileError } from '../../runtime/files/text-stream.ts';
-import { type ImportedDistrict, toDistrictName, type Warning } from './imported-district.ts';
+import {
+  type DetectorLength,
+  type ImportedDistrict,
+  toDistrictName,
+  type Warning,
+} from './imported-district.ts';
 
 /** A warning about something that an import changed or omitted. */
 export interface ImportWarning {
@@ -32,6 +37,8 @@ export interface ImportResult {
   readonly district: DistrictFile;
   /** One warning for each part of the input that the import changed or omitted. */
   readonly warnings: readonly ImportWarning[];
+  /** Only from a Synchro file: the lanes for which it states a stop-line detector. */
+  readonly detectorLengths?: readonly DetectorLength[];
 }
 
 /** Derives the default district name from the name of the imported file. */
@@ -50,7 +57,7 @@ export const toImportWarning = ({ place, message, code }: Warning): ImportWarnin
 /** Validates the district imported from `file`. Throws an `OperatorError` that lists the problems. */
 export const validateImport = (
   file: string,
-  { district, warnings }: ImportedDistrict,
+  { district, warnings, detectorLengths }: ImportedDistrict,
 ): ImportResult => {
   const result = isCity(district) ? checkCity(district) : checkDistrict(district);
   if ('problems' in result) {
@@ -59,7 +66,11 @@ export const validateImport = (
     );
     throw new OperatorError(`the district imported from ${file} is invalid:${formatLines(list)}`);
   }
-  return { district, warnings: warnings.map(toImportWarning) };
+  return {
+    district,
+    warnings: warnings.map(toImportWarning),
+    ...(detectorLengths && { detectorLengths }),
+  };
 };
 
 /**

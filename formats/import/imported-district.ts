@@ -14,9 +14,20 @@ export interface Warning {
   readonly code?: string;
 }
 
+/** The length of a lane's stop-line detector, for the wiring of its cabinet. */
+export interface DetectorLength {
+  /** The id of the intersection. */
+  readonly intersection: string;
+  /** The id of the lane in the district file. */
+  readonly lane: string;
+  /** The length in metres. For several detectors in a row, it is the length of the row. */
+  readonly lengthM: number;
+}
+
 export interface ImportedDistrict {
   readonly district: DistrictFile;
   readonly warnings: readonly Warning[];
+  readonly detectorLengths?: readonly DetectorLength[];
 }
 
 export interface DistrictNameOptions {

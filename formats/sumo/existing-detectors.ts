@@ -4,6 +4,7 @@
  * fit these inputs are replaced by the nearest layout that does.
  */
 import { roundToHundredths } from '../../protocol/arithmetic.ts';
+import { farEndOf, isAdvanceDetector } from '../synchro/utdf/lane-detectors.ts';
 import {
   computeLoopSites,
   LANE_START_MARGIN_M,
@@ -13,8 +14,6 @@ import {
 import type { RecordedDetector, RecordedLane } from './io/street-record.ts';
 import type { ApproachLane } from './network/approach.ts';
 
-/** Detectors that begin within about two cars of the stop line form the stop-line zone. */
-const STOP_LINE_REACH_M = 15;
 /** A shorter zone would miss the first vehicle, which SUMO stops one metre before the line. */
 const ZONE_M_MIN = 1.8;
 /** SUMO aborts if the floating-point sum of a loop's position and length exceeds its lane's length. */
@@ -29,8 +28,6 @@ export interface LaidLane {
   readonly getsLoop: boolean;
 }
 
-export const farEndOf = ({ positionM, lengthM }: RecordedDetector): number => positionM + lengthM;
-
 export const isSameLayout = (
   one: readonly RecordedDetector[],
   other: readonly RecordedDetector[],
@@ -44,9 +41,6 @@ export const isSameLayout = (
       Math.abs(farEndOf(own) - farEndOf(twin)) <= TOLERANCE_M
     );
   });
-
-export const isAdvanceDetector = ({ positionM }: RecordedDetector): boolean =>
-  positionM > STOP_LINE_REACH_M;
 
 /** Returns no detector, the stop-line zone, or that zone and the farthest advance loop. */
 export const fitToCabinet = (

@@ -1,9 +1,8 @@
 /** Records what a study needs of a Synchro file beyond SUMO's own files. */
-import { farEndOf } from '../../formats/sumo/existing-detectors.ts';
 import type { RecordedLane, StreetRecord } from '../../formats/sumo/io/street-record.ts';
 import { DEFAULT_DETECTOR_DISTANCE_M } from '../../formats/synchro/utdf/actuation.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
-import { readLaneDetectors } from '../../formats/synchro/utdf/lane-detectors.ts';
+import { farEndOf, readLaneDetectors } from '../../formats/synchro/utdf/lane-detectors.ts';
 import { readUnits } from '../../formats/synchro/utdf/streets.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { roundToHundredths } from '../../protocol/arithmetic.ts';

@@ -77,7 +77,11 @@ export const importSynchro = async (
     ...(timeZone !== undefined && { timeZone }),
     ...(rows.length > 0 && { timetable: parseSchedule(rows, plans, imported) }),
   };
-  return validateImport(file, { district, warnings: [...warnings, ...imported.warnings] });
+  return validateImport(file, {
+    ...imported,
+    district,
+    warnings: [...warnings, ...imported.warnings],
+  });
 };
 
 /** Parses the timetable. Throws `OperatorError` with the reasons if it starts a skipped plan. */

@@ -21,6 +21,7 @@ import { formatMovement } from '../utdf/movements.ts';
 import { readStreets, type Streets } from '../utdf/streets.ts';
 import { readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { findUnreadColumns } from '../utdf/unread-columns.ts';
+import { listDetectorLengths } from './detector-lengths.ts';
 import { convertController } from './intersection.ts';
 import { readSignalisedLanes, startOnLanes } from './lanes.ts';
 import { findLinks } from './links.ts';
@@ -70,7 +71,8 @@ export const importUtdf = (text: string, options: UtdfOptions): ImportedDistrict
 /** Like `importUtdf`, for the tables of a file. */
 export const importFileTables = (tables: Tables, options: UtdfOptions): ImportedDistrict => {
   const unread = findUnreadColumns(tables);
-  const { district, warnings } = listingAllDefects(tables, () => importTables(tables, options));
+  const imported = listingAllDefects(tables, () => importTables(tables, options));
+  const { district, warnings } = imported;
   if (district.intersections.length === 0) {
     const reasons = warnings.map(({ place, message }) => ({
       node: place,
@@ -81,7 +83,7 @@ export const importFileTables = (tables: Tables, options: UtdfOptions): Imported
       unread.map(({ message }) => message),
     );
   }
-  return { district, warnings: [...unread, ...warnings] };
+  return { ...imported, warnings: [...unread, ...warnings] };
 };
 
 /** Converts tables in which `plan` is already selected. */
@@ -130,7 +132,10 @@ export const importTables = (
     ),
   );
   const district = { ...buildImportedDistrict(named, { intersections, links }), plans };
-  return { district, warnings: [...warnings.values()] };
+  const detectorLengths = imported.flatMap(({ id, lanes }) =>
+    listDetectorLengths(tables, lanes).map((one) => ({ intersection: id, ...one })),
+  );
+  return { district, warnings: [...warnings.values()], detectorLengths };
 };
 
 const assertControllerCount = (count: number): void => {
@@ -214,7 +219,7 @@ const importController = (filed: Controller, context: ImportContext) => {
   for (const message of [...remarks, ...shared.remarks, ...findStreetDifferences(versions)])
     warn({ place: id, message });
   const detected = lanes.length > 0 && { lanes: lanes.map(({ lane }) => lane) };
-  return { id, nodes, lamps, description: { ...description, ...detected }, parts };
+  return { id, nodes, lamps, lanes, description: { ...description, ...detected }, parts };
 };
 
 /** Turning traffic slows down, so only a through movement has the speed of its approach. */

@@ -8,7 +8,7 @@ import type { Lane } from '../../../protocol/district/lane.ts';
 import { listApproachLanes } from '../utdf/approach-lanes.ts';
 import { readCells, type Warn } from '../utdf/cells.ts';
 import type { Controller } from '../utdf/controllers.ts';
-import { readSharing } from '../utdf/lanes.ts';
+import { type LaneColumn, readSharing } from '../utdf/lanes.ts';
 import { LANE_COUNTS, type Movement, TURNS } from '../utdf/movements.ts';
 import type { Streets } from '../utdf/streets.ts';
 import { approachNameOf, type PhasedGroup } from './signal-groups.ts';
@@ -20,6 +20,8 @@ const ASSUMED_SPEED_MPS = 13.41;
 export interface SignalisedLane {
   readonly lane: Lane;
   readonly movements: readonly Movement[];
+  /** The column of [Lanes] that counts the lane, and states its detectors. */
+  readonly column: Pick<LaneColumn, 'node' | 'key'> | undefined;
 }
 
 /** Lists the lanes of each approach from the kerb. A free turn has no signal, and is omitted. */
@@ -41,7 +43,7 @@ export const readSignalisedLanes = (
       const cells = readCells(streets.tables, column, warn);
       const movement = own.find((one) => one.column === key);
       const lanes = cells.optional('Lanes', LANE_COUNTS) ?? 0;
-      return { turn, movement, lanes, ...readSharing(cells) };
+      return { node, key, turn, movement, lanes, ...readSharing(cells) };
     });
     // Without any lanes in the file, each movement gets one.
     const columns = filed.some(({ lanes }) => lanes > 0)
@@ -56,6 +58,7 @@ export const readSignalisedLanes = (
       .map((lane, k) => ({
         lane: { id: `${approach}_${k}`, speedMps, approach },
         movements: lane.movements.flatMap(({ movement }) => movement ?? []),
+        column: lane.movements[0],
       }))
       .filter((lane) => lane.movements.length > 0);
   });

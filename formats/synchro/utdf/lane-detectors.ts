@@ -11,6 +11,14 @@ export interface LaneDetector {
   readonly lengthM: number;
 }
 
+/** Detectors that begin within about two cars of the stop line form the stop-line zone. */
+const STOP_LINE_REACH_M = 15;
+
+export const farEndOf = ({ positionM, lengthM }: LaneDetector): number => positionM + lengthM;
+
+export const isAdvanceDetector = ({ positionM }: LaneDetector): boolean =>
+  positionM > STOP_LINE_REACH_M;
+
 const DETECTORS_MAX = 10;
 /** A detector may begin beyond the stop line. */
 const POSITIONS = { min: -200, max: 5000 };

@@ -1,12 +1,9 @@
 /** Says how the detection of a run relates to the detectors in the scenario's Synchro file. */
 import type { Warning } from '../../../formats/import/imported-district.ts';
-import {
-  isAdvanceDetector,
-  isSameLayout,
-  type LaidLane,
-} from '../../../formats/sumo/existing-detectors.ts';
+import { isSameLayout, type LaidLane } from '../../../formats/sumo/existing-detectors.ts';
 import type { RecordedLane } from '../../../formats/sumo/io/street-record.ts';
 import { findApproachLanes } from '../../../formats/sumo/network/approach.ts';
+import { isAdvanceDetector } from '../../../formats/synchro/utdf/lane-detectors.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import { isExistingLevel } from '../simulator/detection-levels.ts';
 import {

@@ -1,7 +1,6 @@
 /** Selects the street's own detectors for a run, and says where they had to be changed. */
 import type { Warning } from '../../../formats/import/imported-district.ts';
 import {
-  farEndOf,
   isSameLayout,
   type LaidLane,
   layExistingDetectors,
@@ -15,6 +14,7 @@ import {
 import { findApproachLanes } from '../../../formats/sumo/network/approach.ts';
 import type { PlacedIntersection } from '../../../formats/sumo/placed-intersection.ts';
 import type { SumoScenario } from '../../../formats/sumo/scenario.ts';
+import { farEndOf } from '../../../formats/synchro/utdf/lane-detectors.ts';
 import { groupBy } from '../../../protocol/collections.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
