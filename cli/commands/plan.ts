@@ -5,7 +5,6 @@
  */
 
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
-import { deriveFrom } from '../../machines/district/replicated-state/derived-commands.ts';
 import type { PlanChanges } from '../../machines/signals/coordination/plan-changes.ts';
 import { problemsError, readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -16,11 +15,7 @@ import {
   findUnconfirmed,
   type PlanResult,
 } from '../../runtime/operator/plan-adoption.ts';
-import {
-  buildOperatorPlan,
-  planChangeError,
-  releasePlan,
-} from '../../runtime/operator/plan-change.ts';
+import { changePlan, releasePlan } from '../../runtime/operator/plan-change.ts';
 import { readPlanFile } from '../../runtime/operator/plan-file.ts';
 import { byOption, runInDistrict } from '../options/district-connection.ts';
 import {
@@ -92,6 +87,9 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
         'new name. When the cycle or a split changes, the other stages share the remaining ' +
         'time in the same proportions as before, and never get less than their minimum. The ' +
         'modified plan also counts as manually applied.',
+      '`--cycle` does not affect an intersection that runs free, ignores plans or has an ' +
+        'unrelated cycle of its own. If that leaves none, and nothing else is changed, nothing ' +
+        'is committed: the timetable stays in force, and `--json` prints `"unchanged": true`.',
       'A manually applied plan stays active until it is replaced, or cancelled with ' +
         '`--automatic`. Once it is cancelled, the district again selects plans by time of ' +
         'day and traffic.',
@@ -125,7 +123,7 @@ Active plan: progression.t1.2`,
       },
     ],
     exits: {
-      0: 'done: the plan was committed and is in effect at all signals that follow plans',
+      0: 'done: the plan was committed and is in effect at all signals that follow plans, or `--cycle` reaches no intersection',
       1: 'pending: the plan was committed, but the named intersections have not confirmed it',
       2: `refused: the plan never takes effect (${USAGE_OR_DISTRICT_ERROR})`,
       5: UNKNOWN_OUTCOME,
@@ -149,13 +147,7 @@ Active plan: progression.t1.2`,
     const completion = await runInDistrict(district, options, {
       ...TEXTS,
       file,
-      prepare: async (session) => {
-        await session.client.catchUp?.();
-        const state = session.state();
-        const plan = buildOperatorPlan(state, { cycleS, offsets, splits });
-        const adoption = { plan, ...deriveFrom(state.plan) };
-        return adoptPlan(session, adoption, (problems) => planChangeError(plan, problems));
-      },
+      prepare: (session) => changePlan(session, { cycleS, offsets, splits }),
     });
     finishAdoption(completion);
   });

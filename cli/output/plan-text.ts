@@ -25,7 +25,13 @@ export const formatPlanEffect = (result: PlanResult, id: string): string | undef
 };
 
 export const formatPlanResult = (result: PlanResult): string => {
-  const { nodes } = result;
+  const { plan, nodes, unchanged } = result;
+  if (unchanged) {
+    return (
+      `Nothing was committed, because no intersection runs the common cycle of ${plan}: each runs ` +
+      'free, has a cycle of its own or ignores plans. Plans are selected as before.'
+    );
+  }
   const pending = findUnconfirmed(result);
   const cause = result.replacedBy
     ? `another operator has applied a different plan, ${result.replacedBy}, before this one was confirmed. Check whether it includes your change.`

@@ -49,7 +49,7 @@ export const formatUtdfRetiming = (
     ...summary.signals.map((signal) => [
       signal.id,
       formatCycle(signal),
-      formatPair(signal.offsetS),
+      signal.control === 'actuated' ? '–' : formatPair(signal.offsetS),
       signal.performance
         ? formatPair(
             mapSides(signal.performance, (one) => `${one.delayS.toFixed(1)} ${one.levelOfService}`),

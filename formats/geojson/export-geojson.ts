@@ -6,6 +6,7 @@
  * intersection, and the other intersections are positioned relative to it.
  */
 import { numbersOf } from '../../protocol/district/numbers.ts';
+import { cycleTimingOf } from '../../protocol/district/plan.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readIntersectionStatuses } from './intersection-status.ts';
@@ -50,8 +51,8 @@ export const exportGeojson = (
       plans: plans.flatMap((plan) => {
         const planned = plan.intersections.find((one) => one.id === id);
         if (!planned) return [];
-        const { cycleS = plan.cycleS, offsetS, splits } = planned;
-        return [{ id: plan.id, cycleS, offsetS, splits }];
+        const { free, splits } = planned;
+        return [{ id: plan.id, ...(free && { free }), ...cycleTimingOf(plan, id), splits }];
       }),
       now: statusOf?.(id),
     },

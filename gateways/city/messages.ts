@@ -51,7 +51,7 @@ export const summarySchema = Type.Object({
   nodes: count,
   present: count,
   intersections: count,
-  /** `freeCount` is the number of intersections that run free, to which `cycleS` does not apply. */
+  /** `cycleS` does not apply to the `freeCount` intersections that run free. It is 0 if all do. */
   plan: Type.Optional(
     Type.Object({ id: idSchema, cycleS: Type.Number(), freeCount: Type.Optional(count) }),
   ),

@@ -7,6 +7,7 @@ import { createGapMarker } from '../../formats/event-log/log-gaps.ts';
 import type { CabinetEvent } from '../../formats/event-log/recording/cabinet-event.ts';
 import { createControllerEvents } from '../../formats/event-log/recording/controller-events.ts';
 import { createLampEvents } from '../../formats/event-log/recording/lamp-events.ts';
+import type { Phasing } from '../../formats/event-log/recording/phase-lamps.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { BusEvent, Fact } from '../../protocol/cluster/event.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
@@ -50,10 +51,16 @@ interface LampRecordingOptions extends RecordingOptions {
 
 export interface LampRecorders {
   readonly record: (intersection: string, lamps: Lamps) => void;
-  /** Uses the clearance times of a changed description from now on. */
+  /** Uses the clearance times and stages of a changed description from now on. */
   readonly redescribe: (intersection: Intersection) => void;
   readonly end: () => Promise<void>;
 }
+
+const phasingOf = ({ groups, stages, adaptiveStages = [] }: Intersection): Phasing => ({
+  groups,
+  stages,
+  adaptiveStages,
+});
 
 /** Starts recording the event logs of a lamp driver, one for each of its intersections. */
 export const recordLamps = (
@@ -65,7 +72,7 @@ export const recordLamps = (
   const logs = new Map(
     intersections.map((intersection) => {
       const { id } = intersection;
-      const described = { groups: intersection.groups };
+      const described = phasingOf(intersection);
       const { update, collectDue } = createLampEvents(
         described,
         requireNumbers(district, numbers, intersection).own,
@@ -89,9 +96,9 @@ export const recordLamps = (
       const log = logs.get(id);
       log?.recorder.add(log.shown(Date.now(), lamps));
     },
-    redescribe: ({ id, groups }) => {
-      const log = logs.get(id);
-      if (log) log.described.groups = groups;
+    redescribe: (intersection) => {
+      const log = logs.get(intersection.id);
+      if (log) Object.assign(log.described, phasingOf(intersection));
     },
     end: async () => {
       await Promise.all([...logs.values()].map(({ recorder }) => recorder.end()));

@@ -171,14 +171,41 @@ export const hasCoordinatedGroups = (plans: readonly Plan[], intersection: strin
     intersections.some(({ id, coordinated }) => id === intersection && coordinated),
   );
 
-/** The cycle of a plan, and how many of its intersections run free instead. */
+/** True if a plan lets an intersection run free. */
+export const runsFree = ({ intersections }: Plan, intersection: string): boolean =>
+  intersections.some(({ id, free }) => id === intersection && free);
+
+/** True unless every intersection of a plan runs free. */
+export const hasCycle = ({ intersections }: Plan): boolean =>
+  intersections.length === 0 || intersections.some(({ free }) => !free);
+
+interface CycleTiming {
+  readonly cycleS: number;
+  readonly offsetS: number;
+}
+
+/** How outputs state free operation in numbers, as NTCIP 1202 and event logs do. */
+export const NO_CYCLE: CycleTiming = { cycleS: 0, offsetS: 0 };
+
+/**
+ * Returns the cycle length and offset of an intersection under a plan, for outputs. A free
+ * intersection has none, although its entry states the sum of its splits as a cycle.
+ */
+export const cycleTimingOf = (plan: Plan, intersection: string): CycleTiming => {
+  const planned = plan.intersections.find(({ id }) => id === intersection);
+  if (planned?.free) return NO_CYCLE;
+  return { cycleS: planned?.cycleS ?? plan.cycleS, offsetS: planned?.offsetS ?? 0 };
+};
+
+/** The common cycle of a plan, or 0 if it has none, and how many of its intersections run free. */
 interface PlanCycle {
   readonly cycleS: number;
   readonly freeCount?: number;
 }
 
-export const summariseCycle = ({ cycleS, intersections }: Plan): PlanCycle => {
-  const freeCount = intersections.filter(({ free }) => free).length;
+export const summariseCycle = (plan: Plan): PlanCycle => {
+  const freeCount = plan.intersections.filter(({ free }) => free).length;
+  const { cycleS } = hasCycle(plan) ? plan : NO_CYCLE;
   return { cycleS, ...(freeCount > 0 && { freeCount }) };
 };
 
@@ -188,7 +215,9 @@ export const formatCycle = (
   intersectionCount: number,
 ): string => {
   if (!freeCount) return `cycle ${cycleS} s`;
-  return freeCount >= intersectionCount ? 'free' : `cycle ${cycleS} s, ${freeCount} free`;
+  // A gateway of an earlier release reports a cycle even if all intersections run free.
+  const isFree = cycleS === NO_CYCLE.cycleS || freeCount >= intersectionCount;
+  return isFree ? 'free' : `cycle ${cycleS} s, ${freeCount} free`;
 };
 
 export const describeCycle = (plan: Plan): string =>

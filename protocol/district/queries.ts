@@ -3,7 +3,6 @@
  * are green in a stage.
  */
 import type { Intersection, Stage } from './district.ts';
-import type { Plan } from './plan.ts';
 
 /** Returns the nodes that serve an intersection, sorted by id. */
 export const nodesOf = (intersection: Intersection): string[] =>
@@ -29,10 +28,6 @@ export const intersectionOf = (
   node: string,
 ): Intersection | undefined =>
   intersections.find((intersection) => nodesOf(intersection).includes(node));
-
-/** Returns the cycle length that a plan gives an intersection, in seconds. */
-export const cycleSecondsOf = (plan: Plan, intersection: string): number =>
-  plan.intersections.find(({ id }) => id === intersection)?.cycleS ?? plan.cycleS;
 
 /** Returns the signal groups that have a protected or permissive green in a stage. */
 export const greenGroupsOf = (stage: Stage): string[] => [

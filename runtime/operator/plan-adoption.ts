@@ -10,7 +10,7 @@ import { createAdoptCommand, planOf } from '../../protocol/compatibility/free-pl
 import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';
-import type { Plan } from '../../protocol/district/plan.ts';
+import { type Plan, runsFree } from '../../protocol/district/plan.ts';
 import { listUncoordinated } from '../../protocol/district/schedule-status.ts';
 import type { SuggestedCommand } from '../../protocol/suggested-command.ts';
 import type { Dispatch } from './command-runner.ts';
@@ -64,10 +64,12 @@ export interface PlanResult {
    * node has confirmed this plan, because nodes report only the id.
    */
   readonly replacedBy?: string;
+  /** Set if nothing was committed, because the change reaches no intersection. `index` is then 0. */
+  readonly unchanged?: true;
 }
 
-const isConfirmed = ({ takenMs, litMs, onCall, ignoresPlan, runsFree }: NodeResult): boolean =>
-  onCall || litMs !== null || ((ignoresPlan || !!runsFree) && takenMs !== null);
+const isConfirmed = ({ takenMs, litMs, onCall, ...node }: NodeResult): boolean =>
+  onCall || litMs !== null || ((node.ignoresPlan || !!node.runsFree) && takenMs !== null);
 
 /** Returns the intersections at which a committed plan has not been seen to take effect. */
 export const findUnconfirmed = ({ plan, nodes, replacedBy }: PlanResult): string[] => [
@@ -128,7 +130,7 @@ export const adoptPlan = (
     ignoresPlan: listUncoordinated([site]).some(
       ({ control }) => control !== 'adaptive' || modes.get(node) === 'adaptive',
     ),
-    ...(plan.intersections.some(({ id, free }) => id === site.id && free) && { runsFree: true }),
+    ...(runsFree(plan, site.id) && { runsFree: true }),
   });
   const { send, readCommit } = session.prepareEntries({ ...adoption, ...createAdoptCommand(plan) });
   return {

@@ -4,12 +4,14 @@
  */
 
 import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
+import { deriveFrom } from '../../machines/district/replicated-state/derived-commands.ts';
 import {
   isAutomaticPlan,
   markPlanReleased,
 } from '../../machines/district/replicated-state/plan-ids.ts';
 import {
   applyPlanChanges,
+  isIneffectiveCycleChange,
   type PlanChanges,
 } from '../../machines/signals/coordination/plan-changes.ts';
 import type { Problem } from '../../protocol/assert.ts';
@@ -20,7 +22,7 @@ import { OperatorError } from '../files/operator-error.ts';
 import { pluralise } from '../pluralise.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictSession } from './district-session.ts';
-import { listPlanUndo } from './plan-adoption.ts';
+import { adoptPlan, listPlanUndo, type PlanResult } from './plan-adoption.ts';
 
 /**
  * Timeout for the leader to select a plan after the operator has restored automatic plan selection.
@@ -37,7 +39,7 @@ const requireActivePlan = (state: State): Plan => {
  * Returns the active plan with the changes applied. Throws an `OperatorError` that lists the valid
  * choices if an intersection or stage is unknown.
  */
-export const buildOperatorPlan = (state: State, changes: PlanChanges): Plan => {
+const buildOperatorPlan = (state: State, changes: PlanChanges): Plan => {
   const plan = requireActivePlan(state);
   for (const { intersection } of [...changes.offsets, ...changes.splits]) {
     if (plan.intersections.some(({ id }) => id === intersection)) continue;
@@ -59,7 +61,7 @@ export const buildOperatorPlan = (state: State, changes: PlanChanges): Plan => {
  * Creates the error for an invalid plan change. Problems are located by intersection and stage,
  * because there is no file with line numbers.
  */
-export const planChangeError = (plan: Plan, problems: readonly Problem[]): OperatorError => {
+const planChangeError = (plan: Plan, problems: readonly Problem[]): OperatorError => {
   const lines = problems.map(({ path, message }) => {
     const [, k, , s] = path;
     const planned = typeof k === 'number' ? plan.intersections[k] : undefined;
@@ -70,6 +72,23 @@ export const planChangeError = (plan: Plan, problems: readonly Problem[]): Opera
   return new OperatorError(
     `the changed plan has ${pluralise(lines.length, 'problem')}; nothing was proposed:\n${lines.join('\n')}`,
   );
+};
+
+/** Commits a changed copy of the active plan, unless the change would reach no intersection. */
+export const changePlan = async (
+  session: DistrictSession,
+  changes: PlanChanges,
+): Promise<Dispatch<PlanResult>> => {
+  await session.client.catchUp?.();
+  const state = session.state();
+  const active = requireActivePlan(state);
+  if (isIneffectiveCycleChange(active, changes, intersectionsOf(state))) {
+    const noCommit = { index: 0, term: 0, commitMs: 0, nodes: [], uncoordinated: [] };
+    return { result: () => ({ plan: active.id, ...noCommit, unchanged: true }) };
+  }
+  const plan = buildOperatorPlan(state, changes);
+  const adoption = { plan, ...deriveFrom(state.plan) };
+  return adoptPlan(session, adoption, (problems) => planChangeError(plan, problems));
 };
 
 /** The result of `--automatic`, as printed with `--json`. */

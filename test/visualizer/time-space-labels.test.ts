@@ -4,6 +4,7 @@ import { createDistrict } from '../../simulation/district/generated-district.ts'
 import { type Corridor, findCorridors } from '../../simulation/time-space/corridor.ts';
 import { findMainStreet, nameStops } from '../../visualizer/model/time-space/street-names.ts';
 import { computeDisplaySpan } from '../../visualizer/views/time-space/scene.ts';
+import { createFreePlan } from '../simulation/time-base/town.ts';
 
 test('the shared street names a corridor, and the cross streets name its intersections', () => {
   const district = createDistrict(4, { shape: 'line' });
@@ -18,4 +19,10 @@ test('the displayed range has a constant length, and does not begin before the j
   const plan = { id: 'p', cycleS: 70, intersections: [] };
   expect(computeDisplaySpan(15_000, 2, plan, 5000)).toEqual({ fromMs: 5000, toMs: 215_000 });
   expect(computeDisplaySpan(200_000, 2, plan, 5000)).toEqual({ fromMs: 60_000, toMs: 270_000 });
+});
+
+test('a free plan does not set the displayed range', () => {
+  expect(computeDisplaySpan(200_000, 2, createFreePlan(2))).toEqual(
+    computeDisplaySpan(200_000, 2, undefined),
+  );
 });

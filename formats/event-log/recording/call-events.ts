@@ -11,11 +11,13 @@ import {
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import { createPhaseLamps } from './phase-lamps.ts';
 
 export const createCallEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {
   const vehicles = new Set(
     intersection.groups.flatMap(({ id, kind }) => (kind === 'pedestrian' ? [] : [id])),
   );
+  const toPhaseLamps = createPhaseLamps(intersection);
   let lamps: Lamps = {};
   let activeCalls: ReadonlySet<string> = new Set();
 
@@ -44,7 +46,7 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
     handle: (fact, at) => {
       switch (fact.type) {
         case 'lamps.shown':
-          lamps = fact.lamps;
+          lamps = toPhaseLamps(fact.lamps);
           return updateCalls(
             new Set([...activeCalls].filter((group) => !isGreen(lamps[group]))),
             at,
@@ -57,7 +59,7 @@ export const createCallEvents = ({ intersection, numbers }: RecordingContext): L
             at,
           );
         case 'arrivals.expected': {
-          // A vehicle places no call if a signal group that serves it is already green.
+          // A vehicle places no call if a phase that serves it is already green.
           const waiting = fact.lanes.flatMap((lane) =>
             lane.vehicles.flatMap(({ groups }) =>
               groups.some((group) => isGreen(lamps[group])) ? [] : groups,

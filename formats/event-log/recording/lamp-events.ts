@@ -6,7 +6,7 @@
  * file, and `collectDue` returns it once it is due.
  */
 import { isFlashing, isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Group, Intersection } from '../../../protocol/district/district.ts';
+import type { Group } from '../../../protocol/district/district.ts';
 import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
 import {
   DONT_WALK,
@@ -24,6 +24,7 @@ import {
 } from '../event-codes.ts';
 import { createGapMarker } from '../log-gaps.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
+import { createPhaseLamps, type Phasing } from './phase-lamps.ts';
 
 /** Values of NTCIP 1202 `unitFlashStatus`. */
 const FLASH_STATUS_OTHER = 1;
@@ -37,10 +38,11 @@ export interface LampEvents {
 }
 
 export const createLampEvents = (
-  intersection: Pick<Intersection, 'groups'>,
+  intersection: Phasing,
   numbers: Pick<IntersectionNumbers, 'groups'>,
 ): LampEvents => {
   const marker = createGapMarker('signals');
+  const toPhaseLamps = createPhaseLamps(intersection);
   let previous: Lamps = {};
   let wasFlashing: boolean | undefined;
   /** The end time of each red clearance interval in progress, keyed by phase. */
@@ -55,14 +57,19 @@ export const createLampEvents = (
         return [RED_CLEARANCE_END, PHASE_OFF].map((code) => ({ at, code, parameter: phase }));
       });
 
-  const groupEvents = (group: Group, to: Lamp, at: number): CabinetEvent[] => {
+  const groupEvents = (group: Group, to: Lamp, shown: Lamps, at: number): CabinetEvent[] => {
     const phase = numbers.groups.get(group.id);
     const from = previous[group.id];
     // Do not log the first observed lamp state as a change, because recording may start in the
     // middle of a green.
     if (phase === undefined || from === undefined || from === to) return [];
     const isWalk = group.kind === 'pedestrian';
-    const codes = isWalk ? walkCodes(from, to) : phaseCodes(from, to);
+    // An arrow that turns permissive at once has a yellow of 0 s, so that measures count its green.
+    const hasNoYellow = isGreen(from) && !isGreen(to) && isGreen(shown[group.id]);
+    const steps = hasNoYellow
+      ? [...phaseCodes(from, 'amber'), ...phaseCodes('amber', to)]
+      : phaseCodes(from, to);
+    const codes = isWalk ? walkCodes(from, to) : steps;
     if (codes.includes(RED)) clearances.set(phase, at + group.redClearanceS * 1000);
     // If a phase turns green again immediately, log the end of its red clearance at the start of
     // the new green.
@@ -73,7 +80,8 @@ export const createLampEvents = (
 
   return {
     collectDue,
-    update: (at, lamps) => {
+    update: (at, shown) => {
+      const lamps = toPhaseLamps(shown);
       const due = collectDue(at);
       // A journal has no lamp states while its NTCIP controller is lost.
       if (Object.keys(lamps).length === 0) {
@@ -81,7 +89,7 @@ export const createLampEvents = (
         return [...due, ...marker.start(at)];
       }
       const changes = intersection.groups.flatMap((group) =>
-        groupEvents(group, lamps[group.id] ?? 'dark', at),
+        groupEvents(group, lamps[group.id] ?? 'dark', shown, at),
       );
       // Dark counts as flash, so that measures do not take it for a long red.
       const isDark = intersection.groups.every(({ id }) => lamps[id] === 'dark');

@@ -1,5 +1,6 @@
 /** Derives coordination events from the active plan: pattern, cycle length, offset and splits. */
-import type { Plan } from '../../../protocol/district/plan.ts';
+import { planOf } from '../../../protocol/compatibility/free-plans.ts';
+import { cycleTimingOf, NO_CYCLE, type Plan, runsFree } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import {
   ADDITIONAL_CYCLE_LENGTH,
@@ -11,8 +12,9 @@ import {
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import { hasArrow } from './phase-lamps.ts';
 
-/** The NTCIP 1202 pattern number for free operation, used when no plan is active. */
+/** The NTCIP 1202 pattern number for free operation, also used when no plan is active. */
 const FREE_PATTERN = 254;
 /** Maximum value of an event parameter, because many log formats store it in one byte. */
 const PARAMETER_MAX = 255;
@@ -31,43 +33,50 @@ export const createPlanEvents = ({
    */
   const last = new Map([[ADDITIONAL_CYCLE_LENGTH, 0]]);
 
+  /** Without a plan, every value is 0. Tools recognise free operation by a cycle length of 0. */
   const computeParameters = (plan: Plan | undefined): [code: number, parameter: number][] => {
-    const planned = plan?.intersections.find(({ id }) => id === intersection.id);
-    if (!plan || !planned) return [];
-    const { cycleS = plan.cycleS } = planned;
+    const { cycleS, offsetS } = plan ? cycleTimingOf(plan, intersection.id) : NO_CYCLE;
+    const planned = plan?.intersections.find(({ id }) => id === intersection.id)?.splits ?? [];
     const splits = intersection.groups.flatMap(({ id }): [number, number][] => {
       const phase = numbers.groups.get(id) ?? Infinity;
-      const stages = intersection.stages.filter((stage) => greenGroupsOf(stage).includes(id));
-      const own = planned.splits.filter(({ stage }) => stages.some((one) => one.id === stage));
+      const stages = intersection.stages.filter((stage) =>
+        (hasArrow(intersection, id) ? stage.green : greenGroupsOf(stage)).includes(id),
+      );
+      const own = planned.filter(({ stage }) => stages.some((one) => one.id === stage));
       const splitS = own.reduce((sum, one) => sum + one.splitS, 0);
-      return splitS > 0 && phase <= SPLITS_MAX ? [[splitCode(phase), splitS]] : [];
+      return phase <= SPLITS_MAX ? [[splitCode(phase), splitS]] : [];
     });
     return [
       [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
       [ADDITIONAL_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
-      [OFFSET_CHANGE, planned.offsetS],
+      [OFFSET_CHANGE, offsetS],
       // If a pedestrian signal group and a vehicle signal group share a phase number, use the
       // vehicle split.
       ...new Map(splits.reverse()),
     ];
   };
 
+  const describePlan = (id: string | null): [code: number, parameter: number][] => {
+    const plan = adopted?.id === id ? adopted : undefined;
+    if (id === null || (plan && runsFree(plan, intersection.id)))
+      return [[PATTERN_CHANGE, FREE_PATTERN], ...computeParameters(undefined)];
+    const isKnown = plan?.intersections.some((one) => one.id === intersection.id);
+    return [[PATTERN_CHANGE, planNumber(id)], ...(isKnown ? computeParameters(plan) : [])];
+  };
+
   return {
     handle: (fact, at): CabinetEvent[] => {
-      if (fact.type === 'replica.restored') adopted = fact.state.plan ?? adopted;
+      if (fact.type === 'replica.restored') adopted = planOf(fact.state) ?? adopted;
       if (fact.type === 'timetable.selected') adopted = fact.plan;
       if (fact.type === 'replica.committed' && fact.command.kind === 'plan.adopt') {
-        adopted = fact.command.plan;
+        adopted = planOf(fact.command);
       }
       if (fact.type !== 'phases.changed') return [];
       const id = fact.plan ?? null;
       // A preemption interrupts the plan but does not end it.
       if (id === activePlanId || fact.mode === 'preempted') return [];
       activePlanId = id;
-      const pattern = id === null ? FREE_PATTERN : planNumber(id);
-      const plan = adopted?.id === id ? adopted : undefined;
-      const all: [number, number][] = [[PATTERN_CHANGE, pattern], ...computeParameters(plan)];
-      return all.flatMap(([code, exact]) => {
+      return describePlan(id).flatMap(([code, exact]) => {
         const parameter = Math.round(exact);
         const hasChanged = last.get(code) !== parameter;
         last.set(code, parameter);

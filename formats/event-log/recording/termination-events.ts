@@ -9,6 +9,7 @@ import type { Termination } from '../../../protocol/green-reasons.ts';
 import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import { createPhaseLamps } from './phase-lamps.ts';
 
 type Reason = Termination['reason'];
 
@@ -25,6 +26,7 @@ export const createTerminationEvents = ({
   // At an intersection that several nodes control, each green has an end time that is fixed in
   // advance, so every termination is logged as a force-off.
   const isForced = isShared(intersection);
+  const toPhaseLamps = createPhaseLamps(intersection);
   let previous: Lamps = {};
   let ended: { readonly id: string; readonly at: number; readonly parameter: number }[] = [];
   const reported = new Map<string, Reason>();
@@ -47,10 +49,12 @@ export const createTerminationEvents = ({
     handle: (fact, at): CabinetEvent[] => {
       switch (fact.type) {
         case 'lamps.shown': {
-          const { lamps } = fact;
-          const justEnded = phases.filter(({ id }) => isGreen(previous[id]) && !isGreen(lamps[id]));
+          // The controller gives no reason for an arrow that turns permissive without amber.
+          const justEnded = phases.filter(
+            ({ id }) => isGreen(previous[id]) && !isGreen(fact.lamps[id]),
+          );
           ended.push(...justEnded.map(({ id, phase }) => ({ id, at, parameter: phase })));
-          previous = lamps;
+          previous = toPhaseLamps(fact.lamps);
           return collect(isForced ? 'forceOff' : undefined);
         }
         case 'phases.terminated':

@@ -63,7 +63,9 @@ const mergeLinks = (links: readonly Link[]): Link[] => {
  */
 export const planCorridor = (parts: CorridorParts): Pick<CorridorPlan, 'cycleS' | 'districts'> => {
   const sorted = [...parts].sort(([a], [b]) => (a < b ? -1 : 1));
-  const cycleS = Math.max(...sorted.map(([, part]) => part.cycleS));
+  // A district without a timed intersection on the corridor, such as a free one, imposes no cycle.
+  const timed = sorted.filter(([, part]) => part.planned.length > 0);
+  const cycleS = Math.max(...(timed.length > 0 ? timed : sorted).map(([, part]) => part.cycleS));
   const qualifiedParts = sorted.map(qualifyPart);
   const intersections = qualifiedParts.flatMap((one) => one.intersections);
   const links = mergeLinks(qualifiedParts.flatMap((one) => one.links));

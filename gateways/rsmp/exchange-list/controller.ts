@@ -78,6 +78,7 @@ export interface TrafficCount {
 
 export interface TimePlan {
   readonly number: number;
+  /** 0 if the intersection runs free. */
   readonly cycleS: number;
   /** The time by which the local cycle is ahead of the base cycle. */
   readonly offsetS: number;

@@ -179,7 +179,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     how:
       'The state of each signal group, ordered by group number. During a yellow flash override, all ' +
       'groups report `c`, including those that flash red or are dark. The base cycle counter is common ' +
-      'to the district, and the cycle counter is local to the intersection.',
+      'to the district, and the cycle counter is local to the intersection. Both are 0 while it runs free.',
     values: {
       signalgroupstatus: ({ groups, position }) =>
         position && groups.some(({ lamp }) => lamp)
@@ -417,7 +417,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     componentKind: 'controller',
     needsDistrictState: true,
     title: 'Offsets',
-    how: 'The offset of this intersection in each plan. An RSMP offset advances the local cycle and `offsetS` delays it, so the value is the cycle time minus `offsetS`.',
+    how: 'The offset of this intersection in each plan. An RSMP offset advances the local cycle and `offsetS` delays it, so the value is the cycle time minus `offsetS`. It is 0 if the intersection runs free.',
     since: '1.0.13',
     values: { status: planList(({ number, offsetS }) => `${number}-${Math.round(offsetS)}`) },
   },
@@ -460,7 +460,7 @@ export const statuses: Readonly<Record<string, StatusRow>> = {
     componentKind: 'controller',
     needsDistrictState: true,
     title: 'Cycle times',
-    how: 'The cycle time of each plan.',
+    how: 'The cycle time of this intersection in each plan, or 0 if it runs free.',
     since: '1.0.13',
     values: { status: planList(({ number, cycleS }) => `${number}-${Math.round(cycleS)}`) },
   },

@@ -6,12 +6,12 @@
 import { createHash } from 'node:crypto';
 import { isAutomaticPlan } from '../../../machines/district/replicated-state/plan-ids.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
-import { mod } from '../../../protocol/arithmetic.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/orders.ts';
+import { planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
@@ -19,7 +19,8 @@ import {
   type IntersectionNumbers,
   numbersOf,
 } from '../../../protocol/district/numbers.ts';
-import { cycleSecondsOf, nodesOf } from '../../../protocol/district/queries.ts';
+import { cycleTimingOf } from '../../../protocol/district/plan.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ExpectedChange, GroupForecast } from '../../../protocol/signal-forecast.ts';
 import { VERSION } from '../../../runtime/version.ts';
@@ -37,7 +38,7 @@ import { type DetectorLogic, deriveDetectorLogics, findSensorLogic } from './det
 import { deriveInputs, type Input } from './inputs.ts';
 import { NodeReports } from './node-reports.ts';
 import { PositionTracker } from './position-tracker.ts';
-import { numberOfPlan, toTimePlans } from './time-plans.ts';
+import { numberOfPlan, toCycleSecond, toTimePlans } from './time-plans.ts';
 import { getCurrentTables } from './timetables.ts';
 import { TrafficCounts } from './traffic-counts.ts';
 
@@ -295,12 +296,11 @@ export class IntersectionView {
 
   #planStatus() {
     const { district, state, planTimeMs } = this.#options;
-    const { plan } = state();
+    const plan = planOf(state());
     const { id: intersection } = this.intersection;
     const plans = toTimePlans(district, this.numbers, { intersection, plan });
     if (!plan) return { plans, isPlanForced: false };
-    const cycleS = cycleSecondsOf(plan, intersection);
-    const offsetS = plan.intersections.find(({ id }) => id === intersection)?.offsetS ?? 0;
+    const { cycleS, offsetS } = cycleTimingOf(plan, intersection);
     const timeMs = planTimeMs();
     return {
       plans,
@@ -308,8 +308,8 @@ export class IntersectionView {
       cycleS,
       plan: numberOfPlan(this.numbers, plan),
       ...(timeMs !== undefined && {
-        baseCycleS: mod(timeMs / 1000, cycleS),
-        ownCycleS: mod(timeMs / 1000 - offsetS, cycleS),
+        baseCycleS: toCycleSecond(timeMs / 1000, cycleS),
+        ownCycleS: toCycleSecond(timeMs / 1000 - offsetS, cycleS),
       }),
     };
   }

@@ -12,6 +12,7 @@ import {
 } from '../../../machines/district/replicated-state/plan-ids.ts';
 import {
   applyPlanChanges,
+  isIneffectiveCycleChange,
   type PlanChanges,
 } from '../../../machines/signals/coordination/plan-changes.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
@@ -84,11 +85,13 @@ export const buildChangePlanCommand = (number: number, change: PlanChangeRequest
   }
   const configuredPlan = district.plans.find(({ id }) => numbers.plans.get(id) === activeNumber);
   const intersections = intersectionsOf(state);
-  const changed = applyPlanChanges(
-    plan,
-    { offsets: [], splits: [], ...changes(plan, configuredPlan) },
-    intersections,
-  );
+  const requested = { offsets: [], splits: [], ...changes(plan, configuredPlan) };
+  if (isIneffectiveCycleChange(plan, requested, intersections)) {
+    throw new OperatorError(
+      `No intersection runs the common cycle of time plan ${number}; nothing was changed`,
+    );
+  }
+  const changed = applyPlanChanges(plan, requested, intersections);
   const [problem] = checkPlan(changed, intersections);
   if (problem) throw new OperatorError(`Invalid time plan: ${problem.message}`);
   return { ...createAdoptCommand(changed), ...deriveFrom(state.plan) };

@@ -4,9 +4,10 @@
  */
 
 import { planNameOf } from '../../../machines/district/replicated-state/plan-ids.ts';
+import { mod } from '../../../protocol/arithmetic.ts';
 import { type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
-import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
+import { type ConfiguredPlan, cycleTimingOf, type Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
 import type { TimePlan, TimeTableEntry } from '../exchange-list/controller.ts';
@@ -29,18 +30,19 @@ export const numberOfPlan = ({ plans }: DistrictNumbers, plan: Plan): number =>
  * delays the local cycle, whereas the SXL defines the cycle counter as base counter plus offset.
  */
 export const invertOffset = (offsetS: number, cycleS: number): number =>
-  (cycleS - (offsetS % cycleS)) % cycleS;
+  toCycleSecond(-offsetS, cycleS);
 
-const timingsAt = (
-  id: string,
-  { cycleS, intersections }: Plan,
-  configuredPlan: ConfiguredPlan | undefined,
-) => {
-  const planned = intersections.find((one) => one.id === id);
+/** Returns the position of a time in the cycle. A free intersection has a cycle of 0, and stays at 0. */
+export const toCycleSecond = (timeS: number, cycleS: number): number =>
+  cycleS > 0 ? mod(timeS, cycleS) : 0;
+
+const timingsAt = (id: string, plan: Plan, configuredPlan: ConfiguredPlan | undefined) => {
+  const { cycleS, offsetS } = cycleTimingOf(plan, id);
+  const planned = plan.intersections.find((one) => one.id === id);
   const baseSplits = configuredPlan?.intersections.find((one) => one.id === id)?.splits ?? [];
   return {
-    cycleS: planned?.cycleS ?? cycleS,
-    offsetS: invertOffset(planned?.offsetS ?? 0, planned?.cycleS ?? cycleS),
+    cycleS,
+    offsetS: invertOffset(offsetS, cycleS),
     extensionsS: (planned?.splits ?? []).map(({ stage, splitS }) => {
       const baseSplitS = baseSplits.find((split) => split.stage === stage)?.splitS ?? splitS;
       return Math.max(0, Math.round(splitS - baseSplitS));

@@ -13,9 +13,10 @@ import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
+import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
 import { planNameOf } from '../../district/replicated-state/plan-ids.ts';
 import { fitToCycle } from './minimum-splits.ts';
-import { rescaleOwnCycleS } from './own-cycle.ts';
+import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 
 /** The changes to the cycle length, offsets and splits that an operator requested, in seconds. */
 export interface PlanChanges {
@@ -52,6 +53,26 @@ export const applyPlanChanges = (
       return { ...planned, ...(ownS !== undefined && { cycleS: ownS }), offsetS, splits };
     }),
   };
+};
+
+/**
+ * True if the changes consist of a cycle length that reaches no intersection, because each runs
+ * free, has an unrelated cycle of its own, or ignores plans. Committing them would only suspend the
+ * timetable.
+ */
+export const isIneffectiveCycleChange = (
+  plan: Plan,
+  { cycleS, offsets, splits }: PlanChanges,
+  intersections: readonly Intersection[],
+): boolean => {
+  if (cycleS === undefined || offsets.length + splits.length > 0) return false;
+  const followers = intersections.filter((one) => isShared(one) || followsPlan(one));
+  return !plan.intersections.some(
+    ({ id, free, cycleS: ownS = plan.cycleS }) =>
+      !free &&
+      findCommonCycleS(ownS, plan.cycleS) !== undefined &&
+      followers.some((one) => one.id === id),
+  );
 };
 
 const applyFreeChanges = (planned: IntersectionPlan, changes: PlanChanges): IntersectionPlan => {

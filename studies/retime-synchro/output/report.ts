@@ -157,7 +157,7 @@ const renderOverview = ({ signals }: UtdfSummary): Markup =>
       row([
         html`<a href="#sheet-${signal.id}">${labelSignal(signal)}</a>`,
         formatCycle(signal),
-        renderPair(signal.offsetS, String),
+        signal.control === 'actuated' ? '–' : renderPair(signal.offsetS, String),
         ...renderGrades(signal.performance),
         signal.pedestrianDelayS
           ? renderPair(signal.pedestrianDelayS, (one) => one.toFixed(0))

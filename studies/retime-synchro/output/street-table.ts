@@ -87,9 +87,6 @@ export const describeProgression = (summary: UtdfSummary): string | undefined =>
     : `No timing was found that meets the requirements and keeps the progression: ${worse}. Limiting that loss costs ${cost}.`;
 };
 
-/** Adds the average cycle of a signal that has no fixed one. */
-export const formatCycle = ({ cycleS, averageCycleS }: SignalSummary): string =>
-  formatPair(cycleS) +
-  (Math.abs(averageCycleS.after - cycleS.after) >= 0.5
-    ? ` (average ${averageCycleS.after.toFixed(0)})`
-    : '');
+/** A signal that runs free has only an average cycle. */
+export const formatCycle = ({ control, cycleS, averageCycleS }: SignalSummary): string =>
+  control === 'actuated' ? `free (average ${averageCycleS.after.toFixed(0)})` : formatPair(cycleS);

@@ -94,3 +94,12 @@ test.each([undefined, '', '50', '91,8', '50,8,3', 'north,west'])(
     );
   },
 );
+
+test('an intersection that runs free has no cycle and no offset', () => {
+  const plans = district.plans.map((plan) => ({
+    ...plan,
+    intersections: plan.intersections.map((one) => ({ ...one, offsetS: 5, free: true })),
+  }));
+  const { features } = JSON.parse(exportGeojson({ ...district, plans }, { origin: '50, 8' }).text);
+  expect(features[0].properties.plans).toMatchObject([{ free: true, cycleS: 0, offsetS: 0 }]);
+});

@@ -9,7 +9,11 @@ import type {
   CorridorMessage,
   CorridorPlan,
 } from '../../../gateways/city/corridor/corridor-messages.ts';
-import { computeOwnPlan } from '../../../gateways/city/corridor/district-plan.ts';
+import { planCorridor } from '../../../gateways/city/corridor/corridor-plan.ts';
+import {
+  computeCorridorPart,
+  computeOwnPlan,
+} from '../../../gateways/city/corridor/district-plan.ts';
 import { markPlanReleased } from '../../../machines/district/replicated-state/plan-ids.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
@@ -227,4 +231,19 @@ test('an intersection next to the corridor keeps its offset relative to its neig
   pair.pass(4);
   expect(pair.west.adopted).toHaveLength(1);
   expect(betweenS()).toBeCloseTo(before, 1);
+});
+
+test('a district that runs free imposes no cycle on the corridor', () => {
+  const { filed, state } = createStubDistrict(splitStreet(['east', 'west'])[0] as DistrictOnStreet);
+  const own = computeOwnPlan(filed, { state: state(), ...clock });
+  const others = (filed.borders ?? []).map(({ district }) => district);
+  const intersections = own.intersections.map((one) => ({ ...one, free: true }));
+  const partOf = (plan: Plan) => computeCorridorPart(filed, plan, { state: state(), others });
+  const night = partOf({ ...own, cycleS: 200, intersections });
+  expect(
+    planCorridor([
+      [filed.name, partOf(own)],
+      ['night', night],
+    ]).cycleS,
+  ).toBe(own.cycleS);
 });

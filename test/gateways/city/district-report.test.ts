@@ -45,6 +45,7 @@ const latched: DistrictAlarm = { node: 'n2', alarm: 'lampsLatched', about: 'x2',
 test.each([
   [0, { id: 'night', cycleS: 60 }],
   [2, { id: 'night', cycleS: 60, freeCount: 2 }],
+  [3, { id: 'night', cycleS: 0, freeCount: 3 }],
 ])('a summary counts the %i intersections that run free', (freeCount, expected) => {
   const intersections = ['x1', 'x2', 'x3'].map((id, k) => ({
     id,

@@ -1,11 +1,13 @@
 /** `greenwave plan` waits only for what a node's control mode lets it confirm. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { encodePlan } from '../../../protocol/compatibility/free-plans.ts';
 import type { Control } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { DistrictClient, LampStatus } from '../../../runtime/operator/district-client.ts';
 import { DistrictReports } from '../../../runtime/operator/district-reports.ts';
 import { runWithClient } from '../../../runtime/operator/district-session.ts';
 import { adoptPlan, findUnconfirmed } from '../../../runtime/operator/plan-adoption.ts';
+import { changePlan } from '../../../runtime/operator/plan-change.ts';
 import { crossroads, plan } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'performance'] }));
@@ -83,4 +85,31 @@ test('a command stops waiting once another operator has replaced its plan', asyn
   const other = { ...plan(20, 40), id: 'q' };
   const result = await adopt('coordinated', 'coordinated', 'taken', other);
   expect(result).toEqual({ unconfirmed: ['x'], waitedMs: 0 });
+});
+
+test('a change of cycle under a free plan is done, and commits nothing', async () => {
+  const day = plan(30, 30);
+  const night = { ...day, intersections: day.intersections.map((one) => ({ ...one, free: true })) };
+  const members = [{ node: 'n1', store: 's', links: [], intersection: crossroads }];
+  const commit = vi.fn<DistrictClient['commit']>();
+  const client: DistrictClient = {
+    joined: Promise.resolve(),
+    reports: new DistrictReports(),
+    author: () => ({}),
+    state: () => ({ voters: [], members, ...encodePlan(night) }),
+    leader: () => 'n1',
+    commit,
+    onLampStatus: () => {},
+    acknowledge: () => {},
+    onCommit: () => {},
+    survey: () => {},
+    close: () => {},
+  };
+  const change = runWithClient(client, { name: 'town', intersections: [], plans: [] }, (session) =>
+    changePlan(session, { cycleS: 80, offsets: [], splits: [] }),
+  );
+  await vi.runAllTimersAsync();
+  expect(await change).toMatchObject({ plan: night.id, unchanged: true });
+  expect(findUnconfirmed(await change)).toEqual([]);
+  expect(commit).not.toHaveBeenCalled();
 });

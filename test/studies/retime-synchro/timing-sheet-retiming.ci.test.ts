@@ -64,5 +64,5 @@ test.each([
 test('the terminal shows the average cycle of a free-running signal', () => {
   const result = retime(example.replace('Control Type,1,3', 'Control Type,1,2'));
   const averageS = result.signals[0]?.averageCycleS.after ?? 0;
-  expect(formatUtdfRetiming(result, [])).toContain(`120 (average ${averageS.toFixed(0)})`);
+  expect(formatUtdfRetiming(result, [])).toContain(`free (average ${averageS.toFixed(0)})`);
 });

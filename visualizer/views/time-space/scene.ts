@@ -9,7 +9,7 @@
  * not inferred from stage changes, because every district would then appear to follow its plan.
  */
 
-import type { Plan } from '../../../protocol/district/plan.ts';
+import { hasCycle, type Plan } from '../../../protocol/district/plan.ts';
 import type { Corridor, CorridorDirection, Stop } from '../../../simulation/time-space/corridor.ts';
 import {
   computePlannedBand,
@@ -27,7 +27,7 @@ import {
 } from '../../../simulation/traffic/lamp-strip.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 
-/** Cycle length to assume if there is no plan. */
+/** Cycle length to assume if there is no plan, or a free one. */
 const DEFAULT_CYCLE_S = 60;
 /**
  * If no signal plan is known, the diagram extends past the displayed time by this fraction of a
@@ -104,8 +104,8 @@ export const findSchedule = (district: DistrictView): Schedule | undefined => {
 };
 
 /**
- * Returns the time range to display: `cycles` past cycles, plus one future cycle if there is a
- * plan. The range does not begin before `firstMs`, so a young journal shows more of the plan.
+ * Returns the time range to display: `cycles` past cycles, plus one future cycle if a plan has
+ * one. The range does not begin before `firstMs`, so a young journal shows more of the plan.
  */
 export const computeDisplaySpan = (
   nowMs: number,
@@ -113,9 +113,10 @@ export const computeDisplaySpan = (
   plan: Plan | undefined,
   firstMs = Number.NEGATIVE_INFINITY,
 ): TimeRange => {
-  const cycleMs = (plan?.cycleS ?? DEFAULT_CYCLE_S) * 1000;
+  const isCycling = plan !== undefined && hasCycle(plan);
+  const cycleMs = (isCycling ? plan.cycleS : DEFAULT_CYCLE_S) * 1000;
   const fromMs = Math.max(nowMs - cycles * cycleMs, Math.min(firstMs, nowMs));
-  return { fromMs, toMs: fromMs + cycleMs * (cycles + (plan ? 1 : MARGIN_RATIO)) };
+  return { fromMs, toMs: fromMs + cycleMs * (cycles + (isCycling ? 1 : MARGIN_RATIO)) };
 };
 
 /**
@@ -220,7 +221,7 @@ const clipToFuture = (interval: LampInterval, nowMs: number): LampInterval[] =>
   interval.toMs > nowMs ? [{ ...interval, fromMs: Math.max(interval.fromMs, nowMs) }] : [];
 
 const listCycleStarts = ({ plan, aheadMs }: Schedule, { fromMs, toMs }: TimeRange): number[] => {
-  if (plan.intersections.every(({ free }) => free)) return [];
+  if (!hasCycle(plan)) return [];
   const cycleMs = plan.cycleS * 1000;
   const first = Math.ceil((fromMs + aheadMs) / cycleMs);
   const count = Math.floor((toMs + aheadMs) / cycleMs) - first + 1;

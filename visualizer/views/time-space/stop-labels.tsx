@@ -99,7 +99,7 @@ const describeControl = (district: DistrictView, id: string): string | undefined
   if (node?.standing === 'down') return 'node down';
   const { free, offsetS } =
     district.plan?.plan.intersections.find((entry) => entry.id === id) ?? {};
-  if (free && node?.mode === 'actuated') return 'free';
+  if (free && (node?.mode ?? 'actuated') === 'actuated') return 'free';
   if (node?.mode !== undefined && node.mode !== 'coordinated') return node.mode;
   return offsetS === undefined ? undefined : `offset ${Math.round(offsetS)} s`;
 };

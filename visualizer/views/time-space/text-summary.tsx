@@ -3,6 +3,7 @@
  * screen readers, and the legend.
  */
 
+import { hasCycle } from '../../../protocol/district/plan.ts';
 import { findLampAt } from '../../../simulation/traffic/lamp-strip.ts';
 import type { TimeSpaceScene, WayScene } from './scene.ts';
 
@@ -47,6 +48,7 @@ const fullBandwidthMs = ({ planned, way }: WayScene): number =>
 const describePlannedBand = (wayScene: WayScene, { schedule }: TimeSpaceScene) => {
   const { planned, way } = wayScene;
   if (!planned) return 'no plan available';
+  if (schedule && !hasCycle(schedule.plan)) return 'no planned band: the signals run free';
   const unknown = way.stops.find(({ groups }) => groups.length === 0)?.intersection.id;
   if (unknown !== undefined) return `band unknown: no through group is known at ${unknown}`;
   const count = way.stops.length;

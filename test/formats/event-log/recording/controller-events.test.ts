@@ -5,6 +5,7 @@
 import { expect, test } from 'vitest';
 import { createControllerEvents } from '../../../../formats/event-log/recording/controller-events.ts';
 import type { Fact } from '../../../../protocol/cluster/event.ts';
+import { createAdoptCommand } from '../../../../protocol/compatibility/free-plans.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { createPlanNumberLookup, numbersOf } from '../../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
@@ -63,6 +64,10 @@ const plan: Plan = {
   ],
 };
 
+/** The events of free operation: its pattern, and a cycle length, offset and splits of 0. */
+const free = (atS: number): string[] =>
+  ['131:254', '132:0', '133:0', '136:0', '135:0', '134:0'].map((event) => `${atS} ${event}`);
+
 const green = (group: string): Fact => ({
   type: 'lamps.shown',
   lamps: { NS: 'red', EW: 'red', walk: 'red', [group]: 'green' },
@@ -97,7 +102,7 @@ test('each green is logged once with its own reason, reported before or after it
     [21, terminated('walk', 'gapOut')],
     [24, changed({ endedBy: 'maxOut' })],
   ];
-  expect(eventsOf(steps)).toEqual(['20 5:1', '20 4:2', '24 131:254']);
+  expect(eventsOf(steps)).toEqual(['20 5:1', '20 4:2', ...free(24)]);
 });
 
 test('a green that the lamp driver ends without the node has no termination event', () => {
@@ -110,7 +115,7 @@ test('a green that the lamp driver ends without the node has no termination even
     [54, red],
     [58, changed({ mode: 'actuated' })],
   ];
-  expect(eventsOf(steps)).toEqual(['20 4:1', '58 131:254']);
+  expect(eventsOf(steps)).toEqual(['20 4:1', ...free(58)]);
 });
 
 test('in a journal of an earlier release, the next stage gives the reason of a green', () => {
@@ -126,7 +131,7 @@ test('in a journal of an earlier release, the next stage gives the reason of a g
     [70, red],
     [74, changed({ stage: 'ew' })],
   ];
-  expect(eventsOf(steps)).toEqual(['0 131:254', '20 4:1', '54 5:2', '70 6:1']);
+  expect(eventsOf(steps)).toEqual([...free(0), '20 4:1', '54 5:2', '70 6:1']);
 });
 
 test('a plan is logged once, with its cycle, offset and splits, when it takes effect', () => {
@@ -144,8 +149,33 @@ test('a plan is logged once, with its cycle, offset and splits, when it takes ef
     '5 136:180',
     '5 135:120',
     '5 134:180',
-    '80 131:254',
+    ...free(80).toSpliced(2, 0, '80 156:0'),
   ]);
+});
+
+test('a free plan has no cycle, even if its splits run as fixed times', () => {
+  const intersections = plan.intersections.map((one) => ({ ...one, free: true }));
+  const steps: Step[] = [
+    [0, committed(createAdoptCommand({ ...plan, intersections }))],
+    [5, changed({ mode: 'free', plan: plan.id })],
+  ];
+  expect(eventsOf(steps)).toEqual(free(5));
+});
+
+test('the permissive green of a turn adds neither a termination nor a split to its arrow', () => {
+  const stages = [
+    { id: 'ns', green: ['NS'] },
+    { id: 'ew', green: ['EW'], permissive: ['NS'] },
+  ];
+  const steps: Step[] = [
+    [0, committed({ kind: 'plan.adopt', plan })],
+    [1, { type: 'lamps.shown', lamps: { NS: 'greenPermissive', EW: 'green' } }],
+    [19, terminated('NS', 'maxOut')],
+    [20, red],
+    [24, changed({ mode: 'coordinated', plan: plan.id })],
+  ];
+  const events = eventsOf(steps, { intersection: { ...x1, stages } });
+  expect(events.filter((event) => / ([456]|134):/.test(event))).toEqual(['20 6:2', '24 134:180']);
 });
 
 test('a preemption logs its call, entry, dwell and exit', () => {
@@ -165,7 +195,7 @@ test('a preemption logs its call, entry, dwell and exit', () => {
     '16 107:2',
     '30 104:2',
     '40 111:2',
-    '40 131:254',
+    ...free(40),
   ]);
 });
 

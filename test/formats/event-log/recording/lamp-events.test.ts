@@ -1,8 +1,8 @@
 /** Tests how lamp state changes are converted to controller event log entries. */
 import { expect, test } from 'vitest';
 import { createLampEvents } from '../../../../formats/event-log/recording/lamp-events.ts';
-import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
-import type { Group } from '../../../../protocol/district/district.ts';
+import type { Lamp, Lamps } from '../../../../protocol/cabinet/lamp.ts';
+import type { Group, Stage } from '../../../../protocol/district/district.ts';
 
 const group = (id: string, kind: Group['kind']): Group => ({
   id,
@@ -24,8 +24,12 @@ const numbers = {
  * Returns the log events for a sequence of lamp states, as `time code:parameter` with times in
  * seconds.
  */
-const eventsOf = (changes: readonly (readonly [number, Lamps])[], endS: number): string[] => {
-  const log = createLampEvents({ groups }, numbers);
+const eventsOf = (
+  changes: readonly (readonly [number, Lamps])[],
+  endS: number,
+  stages: Stage[] = [],
+): string[] => {
+  const log = createLampEvents({ groups, stages }, numbers);
   const events = changes.flatMap(([atS, lamps]) => log.update(atS * 1000, lamps));
   return [...events, ...log.collectDue(endS * 1000)].map(
     ({ at, code, parameter }) => `${at / 1000} ${code}:${parameter}`,
@@ -77,3 +81,46 @@ test('dark signals are logged as flash, and their amber as a yellow without a gr
   ];
   expect(eventsOf(shown, 11)).toEqual(['0 173:1', '10 173:2', `10 8:${numbers.groups.get('NS')}`]);
 });
+
+const LEADING_TURN: Stage[] = [
+  { id: 'arrow', green: ['NS'] },
+  { id: 'through', green: [], permissive: ['NS'] },
+];
+const ONE_GREEN = '1 0:2, 1 1:2, 2 7:2, 2 8:2, 3 9:2, 3 10:2, 5 11:2, 5 12:2';
+
+test.each<[string, Stage[], Lamp[], string]>([
+  ['a skipped arrow', LEADING_TURN, ['greenPermissive', 'flashingGreen', 'amber', 'red'], ''],
+  [
+    'a leading arrow',
+    LEADING_TURN,
+    ['green', 'amber', 'greenPermissive', 'amber', 'red'],
+    ONE_GREEN,
+  ],
+  [
+    'a lagging arrow',
+    LEADING_TURN,
+    ['greenPermissive', 'green', 'amber', 'red'],
+    '2 0:2, 2 1:2, 3 7:2, 3 8:2, 4 9:2, 4 10:2, 6 11:2, 6 12:2',
+  ],
+  [
+    'an arrow without amber',
+    LEADING_TURN,
+    ['green', 'greenPermissive', 'amber', 'red'],
+    '1 0:2, 1 1:2, 2 7:2, 2 8:2, 2 9:2, 2 10:2, 4 11:2, 4 12:2',
+  ],
+  [
+    'a turn without an arrow',
+    LEADING_TURN.slice(1),
+    ['greenPermissive', 'amber', 'red'],
+    ONE_GREEN,
+  ],
+])(
+  'a permissive green is logged only for a turn without an arrow: %s',
+  (_, stages, lamps, expected) => {
+    const shown = ['red' as const, ...lamps].map((NS, s): [number, Lamps] => [
+      s,
+      { NS, walk: 'red' },
+    ]);
+    expect(eventsOf(shown, 60, stages).slice(1).join(', ')).toBe(expected);
+  },
+);

@@ -13,6 +13,7 @@ import {
 import { PositionReturn } from '../../../../gateways/rsmp/gateway/position-return.ts';
 import { PriorityRequests } from '../../../../gateways/rsmp/gateway/priority-requests.ts';
 import { UncertainOutcomeError } from '../../../../gateways/rsmp/session/equipment.ts';
+import { createAdoptCommand } from '../../../../protocol/compatibility/free-plans.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../../runtime/files/operator-error.ts';
 import { names } from '../sample-equipment.ts';
 import { district, SampleSite } from './sample-site.ts';
@@ -233,4 +234,21 @@ test('a change with an unknown outcome is not derived again, although the plan h
   });
   await expect(send('M0015', { plan: '1', status: '0' })).rejects.toThrow('no answer');
   expect(commit).toHaveBeenCalledOnce();
+});
+
+test('a free plan reports no cycle, and a change of its cycle or offset commits nothing', async () => {
+  const { site, send } = createSite();
+  const day = district.plans[0]!;
+  const intersections = day.intersections.map((one) => ({ ...one, free: true }));
+  site.apply(createAdoptCommand({ ...day, id: 'day.t1.2', intersections }));
+  site.nowMs = 7_000;
+  const { state } = site;
+  await expect(send('M0018', { plan: '1', status: '40' })).rejects.toThrow('nothing was changed');
+  await expect(send('M0015', { plan: '1', status: '5' })).rejects.toThrow('has no offset');
+  expect(site.state).toBe(state);
+  expect([site.read('S0028', 'status'), site.read('S0024', 'status')]).toEqual(['1-0', '1-0']);
+  expect([site.read('S0001', 'cyclecounter'), site.read('S0001', 'basecyclecounter')]).toEqual([
+    '0',
+    '0',
+  ]);
 });

@@ -1,6 +1,9 @@
 /** The `free` marks of a plan in the log, and under an operator's changes. */
 import { expect, test } from 'vitest';
-import { applyPlanChanges } from '../../../../machines/signals/coordination/plan-changes.ts';
+import {
+  applyPlanChanges,
+  isIneffectiveCycleChange,
+} from '../../../../machines/signals/coordination/plan-changes.ts';
 import { createAdoptCommand, planOf } from '../../../../protocol/compatibility/free-plans.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import { createFreePlan, createTown } from '../../../simulation/time-base/town.ts';
@@ -30,3 +33,25 @@ test('a changed split of a free intersection changes no other, and neither does 
   ]);
   expect(checkPlan(changed, intersections)).toEqual([]);
 });
+
+test.each([
+  ['runs free', {}, 'coordinated', true],
+  ['runs the common cycle', { free: false }, 'coordinated', false],
+  ['runs half of it', { free: false, cycleS: night.cycleS / 2 }, 'coordinated', false],
+  ['runs an unrelated cycle', { free: false, cycleS: 57 }, 'coordinated', true],
+  ['ignores plans', { free: false }, 'actuated', true],
+] as const)(
+  'whether a change of cycle is ineffective if the only intersection %s',
+  (_, timing, control, expected) => {
+    const town = createTown({ count: 1, timeZone: 'UTC', hours: { from: '07:00', to: '09:00' } });
+    const intersections = town.intersections.map((one) => ({ ...one, control }));
+    const plan = {
+      ...night,
+      intersections: night.intersections.map((one) => ({ ...one, ...timing })),
+    };
+    const changes = { cycleS: 80, offsets: [], splits: [] };
+    expect(isIneffectiveCycleChange(plan, changes, intersections)).toBe(expected);
+    const splits = [{ intersection: 'x1', stage: 'ew', splitS: 20 }];
+    expect(isIneffectiveCycleChange(plan, { ...changes, splits }, intersections)).toBe(false);
+  },
+);
