@@ -1,15 +1,20 @@
 /**
  * Writes the event log of all intersections of a run, and the matching detector file, in the format
  * that `greenwave measures` reads. SUMO time has no date, so timestamps start at 1 January 2001.
+ *
+ * The log covers only the time that SUMO simulates. The nodes start earlier, and their greens on empty
+ * streets would distort every measure.
  */
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { compareEvents, type LogEvent } from '../../formats/event-log/log-event.ts';
+import { createGapMarker, GAP_PERIOD_MS } from '../../formats/event-log/log-gaps.ts';
 import {
   createJournalEvents,
   type JournalEvents,
 } from '../../formats/event-log/recording/journal-events.ts';
 import { LATE_MS_MAX } from '../../formats/event-log/recording/merge-records.ts';
+import { listOpeningEvents } from '../../formats/event-log/recording/opening-events.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../formats/event-log/writing/csv-text.ts';
 import { formatDetectorsCsv } from '../../formats/event-log/writing/detectors-text.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -28,8 +33,9 @@ export class DriveLog {
   readonly #events: JournalEvents;
   readonly #nodes: ReadonlyMap<string, readonly string[]>;
   #buffer: LogEvent[] = [];
-  /** Offset that converts the nodes' virtual time to SUMO time. */
-  #offsetMs = 0;
+  readonly #devices: readonly string[];
+  /** The virtual time at which SUMO begins, and the offset that converts virtual time to log time. */
+  #start: { readonly virtualMs: number; readonly offsetMs: number } | undefined;
 
   constructor(folder: string, district: District) {
     makeWritableFolder(folder);
@@ -40,15 +46,17 @@ export class DriveLog {
     const [header = ''] = (tables[0] ?? '').split('\n');
     const rows = tables.flatMap((table) => table.trim().split('\n').slice(1));
     writeFileSync(join(folder, 'detectors.csv'), [header, ...rows, ''].join('\n'));
-    this.#events = createJournalEvents(district, numbersOf(district));
+    const numbers = numbersOf(district);
+    this.#events = createJournalEvents(district, numbers);
+    this.#devices = [...numbers.intersections.values()].map(({ device }) => `${device}`);
     this.#nodes = new Map(intersections.map((one) => [one.id, nodesOf(one)]));
   }
 
-  /**
-   * Aligns the nodes' virtual time with SUMO's begin time. Warm-up events get earlier timestamps.
-   */
+  /** Aligns the nodes' virtual time with SUMO's begin time, and logs the state at that time. */
   begin(virtualMs: number, sumoS: number): void {
-    this.#offsetMs = EPOCH_MS + sumoS * 1000 - virtualMs;
+    this.#start = { virtualMs, offsetMs: EPOCH_MS + sumoS * 1000 - virtualMs };
+    this.#buffer = listOpeningEvents(this.#buffer, virtualMs);
+    this.#markPartialPeriod(virtualMs, sumoS);
   }
 
   addJournalLine(line: JournalLine): void {
@@ -64,14 +72,33 @@ export class DriveLog {
     }
   }
 
-  end(): void {
+  end(sumoS: number): void {
+    const endMs = EPOCH_MS + sumoS * 1000 - (this.#start?.offsetMs ?? 0);
+    this.#flush(endMs);
+    this.#buffer = [];
+    this.#markPartialPeriod(endMs, sumoS);
     this.#flush(Number.POSITIVE_INFINITY);
   }
 
+  /**
+   * Logs a gap where the run begins or ends within a period of the clock. A few events are enough
+   * for such a period, and for its bin, to count as complete.
+   */
+  #markPartialPeriod(virtualMs: number, sumoS: number): void {
+    if (Math.round(sumoS * 1000) % GAP_PERIOD_MS === 0) return;
+    const { start, end } = createGapMarker('signals');
+    for (const event of [...start(virtualMs), ...end(virtualMs)])
+      this.#buffer.push(...this.#devices.map((device) => ({ ...event, device })));
+  }
+
   #flush(untilMs: number): void {
-    const due = this.#buffer.filter(({ at }) => at < untilMs).sort(compareEvents);
+    if (!this.#start) return;
+    const { virtualMs, offsetMs } = this.#start;
+    const due = this.#buffer
+      .filter(({ at }) => at >= virtualMs && at < untilMs)
+      .sort(compareEvents);
     this.#buffer = this.#buffer.filter(({ at }) => at >= untilMs);
-    const shifted = due.map((event) => ({ ...event, at: event.at + this.#offsetMs }));
+    const shifted = due.map((event) => ({ ...event, at: event.at + offsetMs }));
     appendFileSync(this.#file, formatEventsCsv(shifted));
   }
 }

@@ -241,7 +241,7 @@ const driveInDirectory = async (
     await traffic.close();
     throw error;
   });
-  log?.end();
+  log?.end(traffic.timeS);
   const { warnings } = await traffic.close();
   const { unsafe, unlisted } = safetyChecker.verdict();
   const wallMs = performance.now() - startedMs;
