@@ -51,7 +51,7 @@ import { signalOptions } from '../options/synchro-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
-import { formatTimingWarnings } from '../output/timing-warning-text.ts';
+import { formatWarningLines, listTimingWarnings } from '../output/timing-warning-text.ts';
 
 /**
  * Raw command-line options. Numbers are still strings, so that a parse error can include the option
@@ -121,7 +121,8 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
   .addOption(timingWarningsOption())
   .document({
     notes: [
-      'The summary and all warnings are written to standard error.',
+      'The summary and all warnings are written to standard error. The count of warnings and ' +
+        '`--json` include every timing warning, unless `--timing-warnings` is `none`.',
       '`--street`, `--signals`, `--time-zone` and `--timetable` apply to Synchro files. A plan is ' +
         'named after its file. With any of these options, a file named `UTDF.csv`, or named like ' +
         'another file, gives its plan the name of its directory.',
@@ -131,7 +132,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
         does: 'Import a network of two intersections',
         run: 'greenwave import test/formats/sumo/two-lights.net.xml -o two-lights.json',
         prints: `…
-two-lights: 2 intersections, 2 links, 1 warning, written to two-lights.json`,
+two-lights: 2 intersections, 2 links, 4 warnings, written to two-lights.json`,
       },
     ],
     exits: { 0: 'the district file was written' },
@@ -165,8 +166,9 @@ export const runImport = async (
   else writeDistrict(output, district);
   const list = (problems: readonly Problem[]) =>
     parseBytes(output, Buffer.from(formatDistrict(district)), 'district').list(problems);
-  const warnings = formatTimingWarnings(result.district, {
-    detail: json ? 'none' : options.timingWarnings,
+  const timingWarnings = listTimingWarnings(result.district, { detail: options.timingWarnings });
+  const warnings = formatWarningLines(json ? [] : timingWarnings, {
+    detail: options.timingWarnings,
     ...(output !== '-' && !needsSplit && { list }),
   });
   for (const warning of warnings) writer.writeMessage(`${warning}\n`);
@@ -178,8 +180,8 @@ export const runImport = async (
         'delete the mark\n',
     );
   }
-  if (json) writer.writeResult(`${JSON.stringify(summariseImport(result))}\n`);
-  else writer.writeMessage(formatImport(result, output));
+  if (json) writer.writeResult(`${JSON.stringify(summariseImport(result, timingWarnings))}\n`);
+  else writer.writeMessage(formatImport(result, output, timingWarnings));
   if (needsSplit && !json) writer.writeMessage(formatSplitHint(output));
 };
 

@@ -1,15 +1,21 @@
 /** Formats the result of `greenwave import`. */
 
 import type { ImportResult } from '../../formats/import/import-result.ts';
+import { formatProblemPath } from '../../protocol/assert.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
+import { type Plan, summariseCycle } from '../../protocol/district/plan.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import { AUTOMATIC_PLAN, formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { formatDetectorLengths } from './detector-length-text.ts';
+import type { LocatedTimingWarning } from './timing-warning-text.ts';
 
 /** Builds the summary that `--json` prints. */
-export const summariseImport = ({ district, warnings, detectorLengths }: ImportResult) => {
+export const summariseImport = (
+  { district, warnings, detectorLengths }: ImportResult,
+  timingWarnings: readonly LocatedTimingWarning[] = [],
+) => {
   const rows = district.intersections.map((intersection) => {
     const {
       id,
@@ -32,14 +38,11 @@ export const summariseImport = ({ district, warnings, detectorLengths }: ImportR
       merges: merges.length,
     };
   });
-  const plans = district.plans?.map(({ id, cycleS, intersections }) => ({
-    id,
-    cycleS,
-    intersections: intersections.length,
-    ...(intersections.some(({ free }) => free) && {
-      free: intersections.flatMap((part) => (part.free ? part.id : [])),
-    }),
-  }));
+  const plans = district.plans?.map((plan) => {
+    const { cycleS, free } = describeTiming(plan, district);
+    const intersections = plan.intersections.length;
+    return { id: plan.id, cycleS, intersections, ...(free.length > 0 && { free }) };
+  });
   const links = district.links?.length ?? 0;
   return {
     name: district.name,
@@ -47,15 +50,42 @@ export const summariseImport = ({ district, warnings, detectorLengths }: ImportR
     links,
     plans,
     detectorLengths,
-    warnings: warnings.map(({ location, message }) => ({ place: location, message })),
+    warnings: [
+      ...warnings.map(({ location, message }) => ({ place: location, message })),
+      ...timingWarnings.map(({ intersection, code, path, message }) => ({
+        place: intersection,
+        message,
+        code,
+        path: formatProblemPath(path),
+      })),
+    ],
   };
+};
+
+/** An intersection under actuated control runs free under every plan, even without the mark. */
+const describeTiming = (plan: Plan, { intersections }: DistrictFile) => {
+  const actuated = new Set(
+    intersections.flatMap(({ id, control }) => (control === 'actuated' ? id : [])),
+  );
+  const parts = plan.intersections.map((part) =>
+    actuated.has(part.id) ? { ...part, free: true } : part,
+  );
+  const { cycleS } = summariseCycle({ ...plan, intersections: parts });
+  return { cycleS, free: parts.flatMap(({ id, free }) => (free ? id : [])) };
 };
 
 const ID_SHOWN_MAX = 40;
 const ROWS_SHOWN_MAX = 50;
 
-/** Formats the summary as a table of intersections, followed by the warnings and plans. */
-export const formatImport = (result: ImportResult, output: string): string => {
+/**
+ * Formats the summary as a table of intersections, followed by the warnings and plans. The timing
+ * warnings are only counted.
+ */
+export const formatImport = (
+  result: ImportResult,
+  output: string,
+  timingWarnings: readonly LocatedTimingWarning[],
+): string => {
   const { name, intersections, links, warnings } = summariseImport(result);
   const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
   const head = ['intersection', 'node', ...columns];
@@ -74,7 +104,7 @@ export const formatImport = (result: ImportResult, output: string): string => {
   const counts = [
     pluralise(intersections.length, 'intersection'),
     pluralise(links, 'link'),
-    pluralise(warnings.length, 'warning'),
+    pluralise(warnings.length + timingWarnings.length, 'warning'),
   ];
   const destination = output === '-' ? '' : `, written to ${output}`;
   const table = formatTable(head, rows, { widthMax: columnsOf('stderr') });
@@ -82,16 +112,16 @@ export const formatImport = (result: ImportResult, output: string): string => {
 };
 
 /** Says how each plan runs, and when it starts. */
-const formatPlans = ({
-  intersections,
-  plans = [],
-  timetable,
-  timeZone,
-}: DistrictFile): string[] => {
+const formatPlans = (district: DistrictFile): string[] => {
+  const { intersections, plans = [], timetable, timeZone } = district;
   const rows = timetable ? formatTimetableRows(timetable) : [];
   const defaultPlan = plans.find((plan) => plan.intersections.length === intersections.length);
-  const lines = plans.map(({ id, cycleS, intersections: parts }) => {
-    const free = parts.filter((part) => part.free).length;
+  const lines = plans.map((described) => {
+    const { id, intersections: parts } = described;
+    const {
+      cycleS,
+      free: { length: free },
+    } = describeTiming(described, district);
     const timing = free === parts.length ? 'free' : `cycle ${cycleS} s`;
     const some = free > 0 && free < parts.length ? `, ${free} of them free` : '';
     const isDefault = id === defaultPlan?.id;

@@ -29,36 +29,58 @@ export interface WarningTextOptions {
 const listPaths = (problems: readonly Problem[]) =>
   problems.map(({ path, message }) => `${formatProblemPath(path)}: ${message}`);
 
-/** Returns the lines to print, which are none if the district has no timing warnings. */
-export const formatTimingWarnings = (
-  district: ScheduleSource & {
-    readonly intersections: readonly Intersection[];
-    readonly numbered?: Numbered;
-  },
-  { detail = 'summary', isSelected = () => true, list = listPaths }: WarningTextOptions,
-): string[] => {
+export interface LocatedTimingWarning extends TimingWarning {
+  readonly intersection: string;
+}
+
+type WarnedDistrict = ScheduleSource & {
+  readonly intersections: readonly Intersection[];
+  readonly numbered?: Numbered;
+};
+
+/** Lists every timing warning of the selected intersections, or none if `detail` is `none`. */
+export const listTimingWarnings = (
+  district: WarnedDistrict,
+  { detail, isSelected = () => true }: WarningTextOptions,
+): LocatedTimingWarning[] => {
   if (detail === 'none') return [];
   const scheduled = listScheduledPlans(resolveSchedule(district));
   const findAll = (intersection: Intersection) => [
     ...findScheduleWarnings(intersection, scheduled),
     ...findTimingWarnings(intersection, district.plans),
   ];
-  const warnings = (district.numbered ?? district).intersections.flatMap((intersection, k) =>
-    (isSelected(intersection) ? findAll(intersection) : []).map(
-      ({ code, path, message }): TimingWarning => ({
-        code,
-        path: path[0] === 'plans' ? path : ['intersections', k, ...path],
-        message: `at ${intersection.id}, ${message}`,
-      }),
-    ),
+  return (district.numbered ?? district).intersections.flatMap((intersection, k) =>
+    (isSelected(intersection) ? findAll(intersection) : []).map(({ code, path, message }) => ({
+      intersection: intersection.id,
+      code,
+      path: path[0] === 'plans' ? path : ['intersections', k, ...path],
+      message,
+    })),
   );
-  if (warnings.length === 0) return [];
+};
+
+/** Returns the lines to print for the result of `listTimingWarnings`. */
+export const formatWarningLines = (
+  found: readonly LocatedTimingWarning[],
+  { detail = 'summary', list = listPaths }: WarningTextOptions,
+): string[] => {
+  if (found.length === 0) return [];
+  const warnings = found.map(({ intersection, message, ...rest }) => ({
+    ...rest,
+    message: `at ${intersection}, ${message}`,
+  }));
   const shown = detail === 'all' || warnings.length <= LISTED_MAX ? warnings : summarise(warnings);
   const lines = list(shown).map((line) => `timing warning: ${line.trimStart()}`);
   if (shown.length === warnings.length) return lines;
   const count = pluralise(warnings.length, 'timing warning');
   return [...lines, `${count}; list them with --timing-warnings all`];
 };
+
+/** Returns the lines to print, which are none if the district has no timing warnings. */
+export const formatTimingWarnings = (
+  district: WarnedDistrict,
+  options: WarningTextOptions,
+): string[] => formatWarningLines(listTimingWarnings(district, options), options);
 
 /** Like `readDistrict`, but also returns the warning lines for the selected intersections. */
 export const readDistrictWithWarnings = (

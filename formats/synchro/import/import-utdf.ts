@@ -44,6 +44,7 @@ import {
   type TimingPlan,
   withLongestTimes,
 } from './timing-plans.ts';
+import { findUnsupportedFeatures } from './unsupported-features.ts';
 
 export interface UtdfOptions extends DistrictNameOptions {
   /** If set, only this timing plan is imported. By default, all plans are. */
@@ -115,6 +116,7 @@ export const importTables = (
   const imported = usable.map((controller) =>
     importController(controller, { first, later, isScheduled, streets, warn }),
   );
+  findUnsupportedFeatures(imported.map(({ versions }) => versions)).forEach(warn);
   const intersections = imported.map(
     ({ description: { id, ...rest }, nodes }, k): NumberedIntersection => {
       const name = streets.readName(nodes);
@@ -219,7 +221,7 @@ const importController = (filed: Controller, context: ImportContext) => {
   for (const message of [...remarks, ...shared.remarks, ...findStreetDifferences(versions)])
     warn({ place: id, message });
   const detected = lanes.length > 0 && { lanes: lanes.map(({ lane }) => lane) };
-  return { id, nodes, lamps, lanes, description: { ...description, ...detected }, parts };
+  return { id, nodes, versions, lamps, lanes, description: { ...description, ...detected }, parts };
 };
 
 /** Turning traffic slows down, so only a through movement has the speed of its approach. */

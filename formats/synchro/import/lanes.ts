@@ -1,7 +1,7 @@
 /**
  * Gives a controller the lanes of [Lanes], so that each has its own detector channels. A lane is
- * named like one of SUMO: `1.W-10_0` is the lane at the kerb of the approach `1.W-10`. Volumes are
- * not read, so the files of all periods give the same lanes and channels.
+ * named like one of SUMO: `1.W-10_0` is the lane at the kerb of the approach `1.W-10`. Volumes do
+ * not affect the lanes, so the files of all periods give the same lanes and channels.
  */
 import { roundToHundredths } from '../../../protocol/arithmetic.ts';
 import type { Lane } from '../../../protocol/district/lane.ts';
@@ -43,10 +43,16 @@ export const readSignalisedLanes = (
       const cells = readCells(streets.tables, column, warn);
       const movement = own.find((one) => one.column === key);
       const lanes = cells.optional('Lanes', LANE_COUNTS) ?? 0;
-      return { node, key, turn, movement, lanes, ...readSharing(cells) };
+      return { node, key, turn, movement, lanes, cells, ...readSharing(cells) };
     });
+    const hasLanes = filed.some(({ lanes }) => lanes > 0);
+    for (const { cells } of filed) {
+      if (cells.text('Lanes') !== undefined || !streets.tables.number(cells.text('Volume')))
+        continue;
+      cells.warn('has no Lanes', hasLanes ? 'it has no lane of its own' : 'one lane is assumed');
+    }
     // Without any lanes in the file, each movement gets one.
-    const columns = filed.some(({ lanes }) => lanes > 0)
+    const columns = hasLanes
       ? filed
       : filed.map((column) => ({
           ...column,

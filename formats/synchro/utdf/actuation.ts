@@ -59,7 +59,7 @@ export const readActuation = (tables: Tables, controller: Controller): ActuatedC
     isCoordinated: control === 'coordinated',
     phases: phases.map((phase) => ({
       ...phase,
-      isGapReduced: (cellsOf(phase).optional('TimeToReduce', NON_NEGATIVE) ?? 0) > 0,
+      isGapReduced: hasGapReduction(tables, id, phase),
       minSplitS: cellsOf(phase).optional('MinSplit', { min: 0, max: 600 }) ?? 0,
     })),
     sensorsM: {
@@ -67,6 +67,18 @@ export const readActuation = (tables: Tables, controller: Controller): ActuatedC
       other: readDetectorDistanceM(tables, controller, (turn) => turn !== 'l'),
     },
   };
+};
+
+/** True if a phase reduces its gap, either gradually or in one step. No cell is validated. */
+export const hasGapReduction = (
+  tables: Tables,
+  id: string,
+  { number, gapS = 0 }: Phase,
+): boolean => {
+  const cells = readPhaseCells(tables, { id, number }, ignoreWarning);
+  const read = (record: string) => tables.number(cells.text(record));
+  const isStepped = (read('TimeBeforeReduce') ?? 0) > 0 && (read('MinGap') ?? gapS) < gapS;
+  return isStepped || (read('TimeToReduce') ?? 0) > 0;
 };
 
 const readDetectorDistanceM = (

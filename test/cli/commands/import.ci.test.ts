@@ -17,6 +17,7 @@ import {
   twoLights,
   warnIfScenariosMissing,
 } from '../../formats/sumo/read-fixture.ts';
+import { withRows } from '../../formats/synchro/utdf-fixture.ts';
 import { removeFolder } from '../../remove-folder.ts';
 
 warnIfScenariosMissing('greenwave import of ingolstadt7 and cologne3');
@@ -56,7 +57,7 @@ describe('greenwave import', () => {
     expect(stderr).toContain(
       'warning: west program night phase 0 (GGgrGGG): gives green to conflicting links',
     );
-    expect(stderr).toContain(`pair: 2 intersections, 2 links, 1 warning, written to ${output}`);
+    expect(stderr).toContain(`pair: 2 intersections, 2 links, 4 warnings, written to ${output}`);
   });
 
   test('extends the pedestrian clearance to the crossing time, unless --as-filed is given', async () => {
@@ -120,8 +121,28 @@ describe('greenwave import', () => {
         { id: 'west', node: 'n1', groups: 6, stages: 3, programs: 1, conflicts: 6, yields: 3 },
         { id: 'east', node: 'n2', groups: 4, stages: 2, programs: 1, conflicts: 3, merges: 1 },
       ],
-      warnings: [{ place: 'west program night phase 0 (GGgrGGG)' }],
+      warnings: [
+        { place: 'west program night phase 0 (GGgrGGG)' },
+        { place: 'west', code: 'sharedGreen', path: 'intersections[0].groups[1]' },
+        { code: 'sharedGreen' },
+        { code: 'conflictingFlash' },
+      ],
     });
+  });
+
+  test('counts the timing warnings, and lists them in the JSON', async () => {
+    const file = join(folder, 'short-amber.csv');
+    writeFileSync(file, withRows('Yellow,2,2,2', 'Control Type,1,2', 'Control Type,2,2'));
+    const output = join(folder, 'short-amber.json');
+    const { stderr } = await run(file, { output, timingWarnings: 'all' });
+    const printed = stderr.split('\n').filter((line) => /^(timing )?warning: /.test(line));
+    expect(stderr).toContain('timing warning: ');
+    expect(stderr).toContain(`, ${printed.length} warnings, written to`);
+    const { warnings, plans } = JSON.parse((await run(file, { output, json: true })).text);
+    expect(warnings).toHaveLength(printed.length);
+    expect(warnings.at(-1)).toMatchObject({ place: '2', code: expect.any(String) });
+    expect(stderr).toContain('plan short-amber: free,');
+    expect(plans).toMatchObject([{ cycleS: 0, free: ['1', '2'] }]);
   });
 
   test('applies the times given as options', async () => {
