@@ -86,7 +86,7 @@ export const StopText = ({ scene }: { scene: TimeSpaceScene }) => (
   </ul>
 );
 
-export const StripLegend = () => (
+export const StripLegend = ({ hasCycleStarts }: { hasCycleStarts: boolean }) => (
   <ul class="strip-legend" aria-label="Legend">
     <li>
       <i class="key full" /> green
@@ -115,6 +115,6 @@ export const StripLegend = () => (
     <li>
       <i class="key way" /> vehicle trajectory
     </li>
-    <li>▾ cycle start</li>
+    {hasCycleStarts && <li>▾ cycle start</li>}
   </ul>
 );

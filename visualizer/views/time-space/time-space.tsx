@@ -3,6 +3,7 @@
  * states in recent cycles, the planned states, and the resulting green bands.
  */
 import { useMemo, useRef, useState } from 'preact/hooks';
+import { hasCycle } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { type Corridor, findCorridors } from '../../../simulation/time-space/corridor.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
@@ -45,6 +46,9 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
       </p>
     );
   }
+  const isFree = playback.district.plan !== undefined && !hasCycle(playback.district.plan.plan);
+  // Without a cycle, `computeDisplaySpan` counts in steps of 60 s.
+  const unit = isFree ? 'minutes' : 'cycles';
   return (
     <section class="time-space" aria-label="Time-space diagram">
       <header>
@@ -63,8 +67,8 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
         </label>
         <div class="buttons">
           <CountSelector
-            label="Number of cycles to show"
-            unit="cycles"
+            label={`Number of ${unit} to show`}
+            unit={unit}
             counts={CYCLES}
             selected={cycles}
             onSelect={setCycles}
@@ -75,7 +79,7 @@ export const TimeSpacePane = ({ model }: PaneProps) => {
         </div>
       </header>
       <Drawings model={model} corridor={corridor} playback={playback} cycles={cycles} />
-      <StripLegend />
+      <StripLegend hasCycleStarts={!isFree} />
     </section>
   );
 };

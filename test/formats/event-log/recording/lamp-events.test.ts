@@ -3,6 +3,8 @@ import { expect, test } from 'vitest';
 import { createLampEvents } from '../../../../formats/event-log/recording/lamp-events.ts';
 import type { Lamp, Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { Group, Stage } from '../../../../protocol/district/district.ts';
+import type { Row } from '../../../../studies/measures/measure.ts';
+import { splitFailures } from '../../../../studies/measures/split-failures.ts';
 
 const group = (id: string, kind: Group['kind']): Group => ({
   id,
@@ -124,3 +126,30 @@ test.each<[string, Stage[], Lamp[], string]>([
     expect(eventsOf(shown, 60, stages).slice(1).join(', ')).toBe(expected);
   },
 );
+
+test('an arrow that leaves its detector occupied is a split failure, although a permissive green follows', () => {
+  const log = createLampEvents({ groups, stages: LEADING_TURN }, numbers);
+  const cycle = {
+    5: 'green',
+    15: 'amber',
+    18: 'red',
+    20: 'greenPermissive',
+    50: 'amber',
+    53: 'red',
+  } as const;
+  const lamps = [0, 60, 120].flatMap((startS) =>
+    Object.entries(cycle).flatMap(([s, NS]) => log.update((startS + Number(s)) * 1000, { NS })),
+  );
+  const rows: Row[] = [];
+  const detectors = [{ device: '1', phase: 2, purpose: 'Presence', channel: 9 }];
+  const cabinet = { device: '1', detectors, binMs: 900_000, to: 180_000, completeBins: () => [] };
+  const count = splitFailures.count(cabinet, (row) => rows.push(row));
+  const [on, off] = [
+    { at: 0, code: 82, parameter: 9 },
+    { at: 180_000, code: 81, parameter: 9 },
+  ];
+  for (const event of [on, ...lamps, off]) count.add({ ...event, device: '1' });
+  count.end();
+  // The log begins during the first arrow.
+  expect(rows).toMatchObject([{ Phase: 2, Green_Time: 10, Split_Failure: 2 }]);
+});
