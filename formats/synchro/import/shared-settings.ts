@@ -37,7 +37,7 @@ const withActuationOf = (base: Controller, source: Controller): Controller => ({
   }),
 });
 
-const coordinates = ({ control, referencePhases }: Controller, phase: number): boolean =>
+export const coordinates = ({ control, referencePhases }: Controller, phase: number): boolean =>
   control === 'coordinated' && referencePhases.includes(phase);
 
 /**

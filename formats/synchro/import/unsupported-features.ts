@@ -5,7 +5,7 @@ import { hasGapReduction } from '../utdf/actuation.ts';
 import { isActuated } from '../utdf/controllers.ts';
 import { MOVEMENT_COLUMN } from '../utdf/movements.ts';
 import type { Phase } from '../utdf/phases.ts';
-import type { ControllerVersion } from './shared-settings.ts';
+import { type ControllerVersion, coordinates } from './shared-settings.ts';
 
 /** One signal, as each timing plan in which it is actuated describes it. */
 type Versions = readonly ControllerVersion[];
@@ -28,10 +28,10 @@ const differs = (
   versions: Versions,
   read: (phase: Phase, isCoordinated: boolean) => number | undefined,
 ): boolean => {
-  const values = versions.flatMap(({ controller: { phases, control, referencePhases } }) =>
-    phases.flatMap((phase) => {
+  const values = versions.flatMap(({ controller }) =>
+    controller.phases.flatMap((phase) => {
       const { number } = phase;
-      const value = read(phase, control === 'coordinated' && referencePhases.includes(number));
+      const value = read(phase, coordinates(controller, number));
       return value === undefined ? [] : { number, value };
     }),
   );

@@ -88,7 +88,7 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
   });
 
   test('gives its numbers to the event log of the scenario alone', async () => {
-    const { devices, listParameters } = await runWithLog({ control: 'fixed', endS: 1 });
+    const { devices, listParameters } = await runWithLog({ control: 'fixed', endS: 120 });
     const groups = importDistrict().intersections[0]?.groups ?? [];
     const phases = groups.flatMap(({ kind, number }) => (kind === 'vehicle' && number) || []);
     expect(devices).toEqual(new Set([3]));
