@@ -51,11 +51,12 @@ describe('the first study', { timeout: 2 * LIMIT_MS }, () => {
     }
   });
 
-  test('joins them and the free night into one scheduled district, without a warning', async () => {
+  test('joins them and the free night into one scheduled district, and warns only of skipped phases', async () => {
     const summary = await runNext('import');
     expect(summary).toContain('starts daily 10:00 and daily 19:00');
     expect(summary).toContain('plan night: free, 4 of 4 intersections; starts daily 22:00');
-    expect(summary).toContain('0 warnings');
+    expect(summary).toContain('phases without recall are skipped');
+    expect(summary).toContain(', 1 warning,');
   });
 
   test.runIf(isInstalled)('studies that district and adaptive control in SUMO', async () => {
