@@ -75,12 +75,21 @@ const FLASH_VALIDITY_MS = 240_000;
 /** Interval at which the flash command is renewed. */
 const FLASH_RENEWAL_INTERVAL_MS = 30_000;
 
-/** Stores a call for each of the signal groups that is neither green nor already called. */
-const addCalls = ({ walks, walkCallsMs, shown }: Context, groups: string[], at: number) => {
-  const added = groups.filter((group) => !isGreen(shown?.[group]) && !walks.includes(group));
+/**
+ * Stores a call for each of the signal groups that is neither green nor already waiting. A short walk
+ * can begin and end within one stage change, so a stored call may already have been served.
+ */
+const addCalls = ({ walks, walkCallsMs, shown, next }: Context, groups: string[], at: number) => {
+  const isServed = (group: string) => {
+    const endMs = next && lastGreenOf(next.times, group)?.untilMs;
+    return typeof endMs === 'number' && (walkCallsMs[group] ?? at) < endMs && endMs <= at;
+  };
+  const added = groups.filter(
+    (group) => !isGreen(shown?.[group]) && (!walks.includes(group) || isServed(group)),
+  );
   if (added.length === 0) return {};
   return {
-    walks: [...walks, ...added].sort(),
+    walks: [...new Set([...walks, ...added])].sort(),
     walkCallsMs: { ...walkCallsMs, ...Object.fromEntries(added.map((group) => [group, at])) },
   };
 };

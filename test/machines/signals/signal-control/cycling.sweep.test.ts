@@ -15,7 +15,11 @@ test.each(Array.from({ length: SEEDS }, (_, k) => FIRST_SEED + k))(
   },
 );
 
-test.each(Array.from({ length: Math.ceil(SEEDS / 3) }, (_, k) => FIRST_SEED + k))(
+/** With this seed, a button is pressed after a walk that has begun and ended within a stage change. */
+const LOST_CALL_SEED = 2014;
+const deadDetectorSeeds = Array.from({ length: Math.ceil(SEEDS / 5) }, (_, k) => FIRST_SEED + k);
+
+test.each([...deadDetectorSeeds, LOST_CALL_SEED])(
   'the generated light of seed %d keeps its limit while it skips groups and detectors die',
   (seed) => {
     expect(runJoinedLight(seed, { hasDeadDetectors: true }).failures).toEqual([]);

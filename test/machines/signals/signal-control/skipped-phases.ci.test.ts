@@ -3,6 +3,7 @@
  * call is skipped, but not for long if its detector may be dead.
  */
 import { describe, expect, test } from 'vitest';
+import { computeNodeForecast } from '../../../../actors/observability/node-forecast.ts';
 import { isGreen } from '../../../../protocol/cabinet/lamp.ts';
 import type { Control, Group } from '../../../../protocol/district/district.ts';
 import { listGreens } from '../../../../simulation/timing-check/rules-oracle.ts';
@@ -128,6 +129,22 @@ test.each<[string, NonNullable<Run['interfere']>]>([
   expect(first?.startS).toBeGreaterThan(300);
   expect(first?.startS).toBeLessThan(300 + MAX_WAIT_S + 30);
   expect(longestRedS(later)).toBeLessThanOrEqual(MAX_WAIT_S);
+});
+
+test.each([
+  [{}, true],
+  [{ skipWithoutCall: true }, false],
+])('with %j, a latest start is announced only if no detection can withdraw it', (side, isKnown) => {
+  const interfere = (cabinet: TestBench, second: number) => {
+    if (second < 60) return true;
+    const stateOf = (concern: string) => (concern === 'phases' ? cabinet.phases() : undefined);
+    const forecast = computeNodeForecast(stateOf, cabinet.clock.now());
+    const { greenStart } = forecast?.find(({ group }) => group === 'side') ?? {};
+    expect(greenStart?.earliestMs).toBeGreaterThan(0);
+    expect(greenStart?.latestMs !== undefined).toBe(isKnown);
+    return true;
+  };
+  runSideStreet('actuated', { seconds: 60, detected: {}, side, interfere });
 });
 
 // With seed 1027, a detector fails while a vehicle waits on it.
