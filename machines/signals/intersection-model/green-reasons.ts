@@ -5,6 +5,7 @@
 import { type GreenEnd, type GreenTime, type GreenTimes, mapGreenTimes } from './green-times.ts';
 
 export const GAP_OUT: GreenEnd = { reason: 'gapOut', rule: 'gap' };
+export const MAX_OUT: GreenEnd = { reason: 'maxOut', rule: 'maximumGreen' };
 
 export const forceOff = (rule: string): GreenEnd => ({ reason: 'forceOff', rule });
 

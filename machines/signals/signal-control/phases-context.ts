@@ -60,6 +60,8 @@ export interface Context extends PhasesInput, CycleTime {
   readonly walks: readonly string[];
   /** Time of each call in `walks`. */
   readonly walkCallsMs: Readonly<Record<string, number>>;
+  /** Under actuated control, the time since which each signal group has had a detected call. */
+  readonly vehicleCallsMs?: Readonly<Record<string, number>> | undefined;
   /** Time at which the lamp driver connected. */
   readonly connectedMs: number;
   /** Time of the last amber that the lamp driver showed before this node's first sequence. */

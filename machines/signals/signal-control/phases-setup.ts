@@ -22,6 +22,7 @@ import { readCycleTime } from '../../district/time-base/cycle-time.ts';
 import { timedBy, withRule } from '../intersection-model/green-reasons.ts';
 import { hasGreenAfter, lastGreenOf, pruneGreenTimes } from '../intersection-model/green-times.ts';
 import { type Green, lastAmberEndMs, withLateStart } from '../intersection-model/stage-sequence.ts';
+import { updateCallTimes } from './actuated/detector-calls.ts';
 import { checkForecast, isInFallback } from './adaptive/forecast-check.ts';
 import { adaptGreen, advanceChange, isSensorDriven } from './adaptive/sensor-control.ts';
 import {
@@ -225,7 +226,12 @@ export const phasesSetup = setup({
         .filter((id) =>
           event.lanes.some(({ vehicles }) => vehicles.some(({ groups }) => groups.includes(id))),
         );
-      assignWithMode(args, { expected: event, ...addCalls(context, detected, event.at) });
+      const calls = addCalls(context, detected, event.at);
+      const { mode } = assignWithMode(args, { expected: event, ...calls });
+      if (mode.sensorMode === 'actuated') {
+        const previous = context.expected ? context.vehicleCallsMs : undefined;
+        args.enqueue.assign({ vehicleCallsMs: updateCallTimes(previous, event, event.at) });
+      } else if (context.vehicleCallsMs) args.enqueue.assign({ vehicleCallsMs: undefined });
     }),
     storeClockOffset: enqueueActions((args) => {
       const { context, event } = args;
@@ -472,8 +478,8 @@ export const phasesSetup = setup({
       enqueue.emit({ type: 'clock.wake', id, atMs });
     }),
     /**
-     * Adjusts a stage change in progress to a sensor update. Actuated coordination may add further
-     * changes. Other modes delay the next green while a vehicle is still inside the intersection.
+     * Adjusts a stage change in progress to a sensor update. A second ring may add a change of its
+     * own. Otherwise the next green waits for the vehicles inside, except under actuated coordination.
      */
     adjustChange: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'arrivals.expected');
@@ -485,14 +491,15 @@ export const phasesSetup = setup({
       if (next.step !== undefined && next.call === undefined) return;
       const isCalled = next.call !== undefined || activePreemption(calls, event.at) !== undefined;
       const isCoordinated = !isCalled && isSensorDriven(state) && !state.sensorMode;
-      const adjusted = isCoordinated
-        ? advanceChange(state, next, { at: event.at, leadMs: timing.sequenceLeadMs })
-        : delayForClearance(state, next, event);
+      const advanced = isCalled
+        ? null
+        : advanceChange(state, next, { at: event.at, leadMs: timing.sequenceLeadMs });
+      const adjusted = advanced ?? (isCoordinated ? null : delayForClearance(state, next, event));
       if (!adjusted) return;
       enqueue.assign({ next: adjusted });
       // After a hang, the sequence that this one amends may have ended, and the lamps may be flashing.
       const soonMs = Math.min(event.at + COMMAND_LEAD_MS, next.untilMs);
-      const notAfterMs = isCoordinated ? soonMs : next.fromMs;
+      const notAfterMs = advanced ? soonMs : next.fromMs;
       sendSequence({ context, event, enqueue }, { current, next: adjusted }, { notAfterMs });
     }),
     /**

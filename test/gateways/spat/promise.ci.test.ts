@@ -7,6 +7,7 @@ import { expect, it } from 'vitest';
 import type { Control } from '../../../protocol/district/district.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { timed } from '../../machines/signals/shared-intersection/timed-intersection.ts';
+import { drawRingLayout } from '../../machines/signals/signal-control/random-rings.ts';
 import { judgeDistrict } from './district-promise.ts';
 import { judgeRandomRun } from './random-promise.ts';
 
@@ -27,6 +28,13 @@ it.each<[Control, number, number, string]>([
   const { violations, counts } = judgeRandomRun({ seed, control, lengthS });
   expect(violations).toEqual([]);
   expect(counts.movements).toBeGreaterThan(500);
+});
+
+it.each([2, 5])('holds at a free signal with rings (seed %i)', (seed) => {
+  const layout = drawRingLayout(seed);
+  const run = judgeRandomRun({ seed, control: 'actuated', lengthS: 150, layout });
+  expect(run.violations).toEqual([]);
+  expect(run.hasSensors).toBe(true);
 });
 
 it('holds again after a preemption', () => {

@@ -3,6 +3,7 @@ import { describe, expect, it, vi } from 'vitest';
 import { CONTROLS } from '../../../protocol/district/district.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
+import { drawRingLayout } from '../../machines/signals/signal-control/random-rings.ts';
 import { judgeDistrict } from './district-promise.ts';
 import { judgeRandomRun } from './random-promise.ts';
 
@@ -14,6 +15,13 @@ describe.each(CONTROLS)('under %s control', (control) => {
   it.each(SEEDS)('the promise holds at random intersection %i', (seed) => {
     expect(judgeRandomRun({ seed, control, lengthS: 250 }).violations).toEqual([]);
   });
+});
+
+it.each(SEEDS)('the promise holds at free signal %i with rings', (seed) => {
+  const layout = drawRingLayout(seed);
+  expect(judgeRandomRun({ seed, control: 'actuated', lengthS: 150, layout }).violations).toEqual(
+    [],
+  );
 });
 
 const arterial = readDistrict(shippedDistrict);

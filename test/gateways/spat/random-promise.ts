@@ -24,6 +24,8 @@ export interface RandomOptions {
   readonly lengthS: number;
   /** A preemption is active during this period. */
   readonly preemptedS?: readonly [from: number, until: number];
+  /** Default: a random intersection. */
+  readonly layout?: Intersection;
 }
 
 /** A group that nobody has called is not served, and a green that ends only for it does not end. */
@@ -35,9 +37,9 @@ const findCallDependentGroups = (intersection: Intersection): string[] => {
   return groups.flatMap(({ id, onCall }) => (onCall || isSteady(id) ? id : []));
 };
 
-export const judgeRandomRun = ({ seed, control, lengthS, preemptedS }: RandomOptions) => {
+export const judgeRandomRun = ({ seed, control, lengthS, preemptedS, layout }: RandomOptions) => {
   const random = seeded(seed);
-  const { intersection, plans } = configure(random, control);
+  const { intersection, plans } = configure(random, control, layout);
   const cabinet = new TestBench(intersection, () => 20 * random() ** 3);
   const { clock } = cabinet;
   const traffic = new RandomTraffic(random, intersection);

@@ -33,14 +33,8 @@ import {
   startStage,
 } from '../stages/stage-change.ts';
 import { findDeadlines } from '../stages/waiting-limit.ts';
-import { hasActuation, listCalls } from './detector-calls.ts';
-import {
-  areCompatible,
-  type Cycle,
-  nextForceOffMs,
-  type PlannedGroup,
-  planWindowsOf,
-} from './plan-windows.ts';
+import { createCallTest, hasActuation } from './detector-calls.ts';
+import { areCompatible, type Cycle, nextForceOffMs, planWindowsOf } from './plan-windows.ts';
 import {
   chooseWindowStage,
   type Demand,
@@ -84,27 +78,14 @@ const demandOf = (
   green: StartedGreen,
   atMs: number,
 ): Demand => {
-  const { walks } = state;
   const expected = isActuatedCoordination(state) ? state.expected : null;
-  const detected = new Set(expected ? [...listCalls(expected).flat(), ...expected.overdue] : []);
   const deadlines = findDeadlines(state, green.times, atMs);
   const transitId = activePriority(state.calls, atMs)?.group;
   const transit = cycle.groups.find(({ timing }) => timing.id === transitId);
-  if (transit) detected.add(transit.timing.id);
-  // An overlap's minimum recall calls no parent if one of them is served in every cycle anyway.
-  const recalled = cycle.phases.filter(
-    ({ isCoordinated, timing }) => isCoordinated || timing.group.recall !== undefined,
-  );
-  const isRecalled = (planned: PlannedGroup) =>
-    planned.timing.group.recall === 'maximum' ||
-    (planned.timing.group.recall === 'minimum' &&
-      !recalled.some(({ overlaps }) => overlaps.includes(planned)));
+  const isCalled = createCallTest(cycle, { expected, walks: state.walks });
   return {
-    isCalled: (planned) => {
-      const { id, group, isCrossing } = planned.timing;
-      if (group.onCall) return walks.includes(id);
-      return isCrossing || !expected || isRecalled(planned) || detected.has(id);
-    },
+    isCalled: (planned) =>
+      isCalled(planned) || (planned === transit && !planned.timing.group.onCall),
     // As in a NEMA controller, a standing queue extends a green too. The force-off limits the loss.
     isExtended: ({ timing: { group } }) =>
       !expected || group.recall === 'maximum' || hasActuation(expected, group),

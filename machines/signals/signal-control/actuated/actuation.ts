@@ -1,9 +1,12 @@
 /**
  * Actuated control, in NEMA terms. The green of a signal group is extended while vehicles keep
- * arriving within its passage time. It gaps out at the first gap, or maxes out at its maximum green
- * if there is a conflicting call. The next stage with a call is served once all greens that it ends
- * have gapped out or maxed out. Without a conflicting call, the controller rests in green. A green
- * on maximum recall does not gap out. Cameras and trackers also end a green whose queue cannot move.
+ * arriving within its passage time. It gaps out at the first gap, or maxes out one maximum green
+ * after the first conflicting call. The next stage with a call is served once all greens that it
+ * ends have gapped out or maxed out. Without a conflicting call, the controller rests in green. A
+ * green on maximum recall does not gap out, and its maximum runs from its start. An intersection
+ * with rings chooses its stages in `free-choice.ts` instead.
+ *
+ * Cameras and trackers also end a green whose queue cannot move.
  * A loop cannot tell such a queue from a moving one, so nothing overrules its actuation.
  *
  * An overdue signal group is served next, regardless of the stage order. Otherwise, at an
@@ -18,8 +21,8 @@
 
 import type { Group, Stage } from '../../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
-import { type EndOf, forceOff, GAP_OUT } from '../../intersection-model/green-reasons.ts';
-import type { GreenEnd } from '../../intersection-model/green-times.ts';
+import { type EndOf, forceOff, GAP_OUT, MAX_OUT } from '../../intersection-model/green-reasons.ts';
+import { type GreenEnd, lampIn } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { findContinuingGroups, maxGreenMs } from '../../intersection-model/stage-sequence.ts';
 import { isOpposedTurn, isUnopposedTurn } from '../../intersection-model/turn-index.ts';
@@ -28,16 +31,28 @@ import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
 import { hasActuation, isLoopActuated, listCalls } from './detector-calls.ts';
 
-/** Returns the elapsed green time of a signal group, in milliseconds. */
-export type GreenMsOf = (group: string) => number;
+/** Returns the time for which a signal group has been green, or has had a call, in milliseconds. */
+export type ElapsedMsOf = (group: string) => number;
+
+export interface Timers {
+  readonly greenMsOf: ElapsedMsOf;
+  readonly calledMsOf: ElapsedMsOf;
+}
 
 export interface ActuatedChoice extends GreenHold {
   /** The stage to switch to now, or null to extend the current green. */
   readonly stage: Stage | null;
 }
 
-/** Decides whether the current green ends now, and names the rule that decided. */
-export const chooseActuatedStage = (view: TrafficView, greenMsOf: GreenMsOf): ActuatedChoice => {
+/**
+ * Decides whether the current green ends now, and names the rule that decided. By default, all calls
+ * are older than the green.
+ */
+export const chooseActuatedStage = (
+  view: TrafficView,
+  greenMsOf: ElapsedMsOf,
+  calledMsOf: ElapsedMsOf = () => Number.POSITIVE_INFINITY,
+): ActuatedChoice => {
   const { intersection, stage, expected } = view;
   const lit = new Set(greenGroupsOf(stage));
   const overdueGroup = expected.overdue.find((id) => !lit.has(id) && !canAwaitItsTurn(view, id));
@@ -47,7 +62,8 @@ export const chooseActuatedStage = (view: TrafficView, greenMsOf: GreenMsOf): Ac
   if (!next) return { stage: null, rule: 'rest' };
   const isArrow = ({ id }: Group) => stage.green.includes(id) && isOpposedTurn(intersection, id);
   const holding = findTimingGroups(view, next).filter(
-    (group) => (!urgent || isArrow(group)) && !findActuatedEnd(view, group, greenMsOf),
+    (group) =>
+      (!urgent || isArrow(group)) && !findActuatedEnd(view, group, next, { greenMsOf, calledMsOf }),
   );
   if (holding.length === 0) return { stage: next, rule: urgent ? 'longWait' : 'call' };
   const recalled = holding.filter(({ recall }) => recall === 'maximum');
@@ -65,7 +81,7 @@ const canAwaitItsTurn = (view: TrafficView, group: string): boolean =>
   ) && !listWaitingGroups(view, MAX_WAIT_AT_RED_S).includes(group);
 
 /** Lists the signal groups of the vehicles that have waited for more than `leastS`. */
-const listWaitingGroups = ({ expected }: TrafficView, leastS: number): string[] =>
+export const listWaitingGroups = ({ expected }: TrafficView, leastS: number): string[] =>
   expected.lanes.flatMap(({ vehicles }) =>
     vehicles.flatMap(({ groups, waitedS }) => (waitedS > leastS ? groups : [])),
   );
@@ -87,30 +103,67 @@ const findNextStage = (view: TrafficView, called: Stage | null): Stage | null =>
   return listFollowingStages(view).find((one) => one === called || hasArrow(one)) ?? null;
 };
 
-/** Returns why a green may end now, or undefined while it is extended. */
+/** Returns why a green may end before its maximum, or undefined while it is extended. */
+export const findEarlyEnd = (view: TrafficView, group: Group): GreenEnd | undefined => {
+  if (group.recall === 'maximum' || isLoopActuated(view.expected, group)) return undefined;
+  if (!hasActuation(view.expected, group)) return GAP_OUT;
+  return isBlocked(view, group) ? forceOff('blockedQueue') : undefined;
+};
+
+/** Returns the time until a green maxes out, given the signal groups whose calls conflict with it. */
+export const computeRemainingMs = (
+  { id, recall, maxGreenS }: Group,
+  conflicting: readonly string[],
+  { greenMsOf, calledMsOf }: Timers,
+): number => {
+  const calledMs = Math.max(Number.NEGATIVE_INFINITY, ...conflicting.map(calledMsOf));
+  return (
+    maxGreenS * 1000 - (recall === 'maximum' ? greenMsOf(id) : Math.min(greenMsOf(id), calledMs))
+  );
+};
+
+/** Returns why a green may end for the stage `to`, or undefined while it is extended. */
 const findActuatedEnd = (
   view: TrafficView,
   group: Group,
-  greenMsOf: GreenMsOf,
-): GreenEnd | undefined => {
-  if (group.recall !== 'maximum' && !isLoopActuated(view.expected, group)) {
-    if (!hasActuation(view.expected, group)) return GAP_OUT;
-    if (isBlocked(view, group)) return forceOff('blockedQueue');
-  }
-  const isMaxedOut = greenMsOf(group.id) >= group.maxGreenS * 1000;
-  return isMaxedOut ? { reason: 'maxOut', rule: 'maximumGreen' } : undefined;
+  to: Stage,
+  timers: Timers,
+): GreenEnd | undefined =>
+  findEarlyEnd(view, group) ??
+  (computeRemainingMs(group, listConflictingCalls(view, group, to), timers) <= 0
+    ? MAX_OUT
+    : undefined);
+
+/** Lists the calls that end a green: those that `to` serves, and those that no stage serves beside it. */
+const listConflictingCalls = (view: TrafficView, { id }: Group, to: Stage): string[] => {
+  const { intersection, stage, expected } = view;
+  const beside = intersection.stages.map(greenGroupsOf).filter((groups) => groups.includes(id));
+  const called = [
+    ...listCalledGroups(view),
+    ...expected.overdue.filter((one) => !lampIn(stage, one)),
+  ];
+  return [
+    ...called.filter((one) => lampIn(to, one) || !beside.some((groups) => groups.includes(one))),
+    ...listWaitingGroups(view, 0).filter(
+      (one) => to.green.includes(one) && !stage.green.includes(one),
+    ),
+  ];
 };
 
 /**
- * Returns the reasons for the greens that actuated control ends now. `rule` makes the change, and
- * ends the walks and the greens that are still extended.
+ * Returns the reasons for the greens that a change to `to` ends. `rule` makes the change, and ends
+ * the walks and the greens that are still extended.
  */
 export const explainActuatedEnds =
-  (view: TrafficView, rule: string, greenMsOf: GreenMsOf): EndOf =>
+  (
+    view: TrafficView,
+    { to, rule }: { readonly to: Stage; readonly rule: string },
+    timers: Timers,
+  ): EndOf =>
   (id) => {
     const { groups } = view.intersection;
     const group = groups.find((one) => one.id === id && one.kind !== 'pedestrian');
-    return (group && findActuatedEnd(view, group, greenMsOf)) ?? forceOff(rule);
+    return (group && findActuatedEnd(view, group, to, timers)) ?? forceOff(rule);
   };
 
 /**
@@ -131,18 +184,15 @@ const isBlocked = ({ stage, expected }: TrafficView, { id }: Group): boolean =>
   listBlockedGroups(expected).includes(id) ||
   (expected.barred.includes(id) && !stage.green.includes(id));
 
-/**
- * Returns the next stage in the cycle that has a call, ignoring calls that the current stage
- * already serves.
- */
-export const findNextCalledStage = (view: TrafficView): Stage | null => {
-  const { stage, expected, walks } = view;
-  const calls = listCalls(expected);
-  const lit = new Set(greenGroupsOf(stage));
-  const waiting = calls.flatMap((groups) => (groups.some((group) => lit.has(group)) ? [] : groups));
-  const pedestrianCalls = walks.filter((group) => !lit.has(group));
-  return findNextStageServing(view, new Set([...waiting, ...pedestrianCalls]));
-};
+/** Lists the signal groups with a call that the current stage does not serve. */
+const listCalledGroups = ({ stage, expected, walks }: TrafficView): string[] =>
+  [...listCalls(expected), ...walks.map((group) => [group])].flatMap((groups) =>
+    groups.some((group) => lampIn(stage, group)) ? [] : groups,
+  );
+
+/** Returns the next stage in the cycle that has a call. */
+export const findNextCalledStage = (view: TrafficView): Stage | null =>
+  findNextStageServing(view, new Set(listCalledGroups(view)));
 
 /** Returns the next stage in sequence that serves one of the signal groups in `calls`. */
 const findNextStageServing = (view: TrafficView, calls: ReadonlySet<string>): Stage | null =>

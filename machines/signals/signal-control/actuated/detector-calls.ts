@@ -1,14 +1,57 @@
 /** Reads from a traffic estimate which signal groups the detectors call and extend. */
 import type { Group } from '../../../../protocol/district/district.ts';
 import { DEFAULT_PASSAGE_S } from '../../../../protocol/district/signal-rules.ts';
+import { recallLaneOf } from '../../vehicle-detection/recall.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
 import { COMMAND_LEAD_MS } from '../stages/stage-change.ts';
+import type { PlannedGroup, PlanWindows } from './plan-windows.ts';
 
 /** Lists the calls of vehicles and of occupied loops. Any one signal group of a call may serve it. */
 export const listCalls = ({ lanes, actuations = [] }: TrafficEstimate): (readonly string[])[] => [
   ...lanes.flatMap(({ vehicles }) => vehicles.map(({ groups }) => groups)),
   ...actuations.flatMap(({ groups, gapS }) => (gapS === 0 ? [groups] : [])),
 ];
+
+/** Returns the time since which each signal group has had a call without a break. */
+export const updateCallTimes = (
+  previous: Readonly<Record<string, number>> | undefined,
+  expected: TrafficEstimate,
+  at: number,
+): Record<string, number> =>
+  Object.fromEntries(
+    [...listCalls(expected).flat(), ...expected.overdue].map((group) => [
+      group,
+      // The vehicle may have arrived at any time since the previous reading.
+      previous?.[group] ?? at - expected.stepS * 1000,
+    ]),
+  );
+
+interface Detection {
+  /** Without an estimate, every group is called unless it is served only on call. */
+  readonly expected: TrafficEstimate | null | undefined;
+  readonly walks: readonly string[];
+}
+
+/** Returns a function that tells whether a signal group of a plan has a call or a recall. */
+export const createCallTest = ({ phases }: PlanWindows, { expected, walks }: Detection) => {
+  // An overlap's minimum recall calls no parent if one of them is served in every cycle anyway.
+  const covered = phases
+    .filter(({ isCoordinated, timing }) => isCoordinated || timing.group.recall !== undefined)
+    .flatMap(({ overlaps }) => overlaps.map(({ timing }) => timing.group))
+    .flatMap(({ id, recall }) => (recall === 'minimum' ? id : []));
+  const lanes = expected?.lanes.filter(
+    ({ lane }) => !covered.some((id) => lane === recallLaneOf(id)),
+  );
+  const detected = new Set([
+    ...(expected && lanes ? listCalls({ ...expected, lanes }).flat() : []),
+    ...(expected?.overdue.filter((id) => !covered.includes(id)) ?? []),
+  ]);
+  return ({ timing: { id, group, isCrossing } }: PlannedGroup): boolean => {
+    if (group.onCall) return walks.includes(id);
+    const isRecalled = group.recall !== undefined && !covered.includes(id);
+    return isCrossing || !expected || isRecalled || detected.has(id);
+  };
+};
 
 /**
  * True if a loop of a signal group is occupied, or if the passage time since its last vehicle will
@@ -23,11 +66,21 @@ export const isLoopActuated = (
       groups.includes(id) && (gapS === 0 || gapS + COMMAND_LEAD_MS / 1000 < passageS),
   );
 
+/** True if the estimate knows no more of a signal group than its stop-line loops show. */
+const hasOnlyStopLineLoops = (
+  { sensing, gaps = [], actuations = gaps }: TrafficEstimate,
+  id: string,
+): boolean => {
+  const count = (loops: typeof gaps) => loops.filter(({ groups }) => groups.includes(id)).length;
+  return sensing === 'loops' && count(gaps) > 0 && count(gaps) === count(actuations);
+};
+
 /** True if a loop extends a green, or a vehicle reaches the stop line within the passage time. */
 export const hasActuation = (expected: TrafficEstimate, group: Group): boolean => {
   const { id, passageS = DEFAULT_PASSAGE_S } = group;
+  if (isLoopActuated(expected, group)) return true;
   return (
-    isLoopActuated(expected, group) ||
+    !hasOnlyStopLineLoops(expected, id) &&
     expected.lanes.some(
       ({ vehicles: [first] }) => first?.groups.includes(id) && first.etaS <= passageS,
     )

@@ -3,11 +3,13 @@
  * splits give the maximum greens and the order of the stages. Only the choice of a stage sees them.
  * Every change is still timed by the intersection's own minimum greens and clearances.
  */
-import type { Group, Intersection } from '../../../../protocol/district/district.ts';
+import { sumOf } from '../../../../protocol/arithmetic.ts';
+import type { Group, Intersection, Stage } from '../../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../../protocol/district/plan.ts';
 import { listGreenWindows, resolvePlanStages } from '../../../../protocol/district/plan-windows.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import { type ControllerState, findPlan } from '../stages/splits.ts';
+import { type Cycle, planWindowsOf } from './plan-windows.ts';
 
 const cache = new WeakMap<IntersectionPlan, readonly [filed: Intersection, free: Intersection]>();
 
@@ -39,13 +41,64 @@ const buildFreeIntersection = (
     if (group.kind === 'pedestrian' || sparesS.length === 0) return group;
     return { ...group, maxGreenS: group.minGreenS + Math.max(0, ...sparesS) };
   };
-  const served = new Set(stages.flatMap(greenGroupsOf));
-  const needed = intersection.stages.filter((stage) =>
-    greenGroupsOf(stage).some((id) => !served.has(id)),
-  );
   return {
     ...intersection,
     groups: intersection.groups.map(withMaxGreen),
-    stages: [...stages, ...needed],
+    stages: [...stages, ...listNeededStages(intersection, stages)],
+  };
+};
+
+/** Lists the stages with a signal group that none of `stages` serves. */
+const listNeededStages = (intersection: Intersection, stages: readonly Stage[]): Stage[] => {
+  const served = new Set(stages.flatMap(greenGroupsOf));
+  return intersection.stages.filter((stage) => greenGroupsOf(stage).some((id) => !served.has(id)));
+};
+
+/** NEMA phase numbers, such as `2+6`, with a suffix if the same phases run twice in a cycle. */
+const PHASE_NUMBERS = /^\d+(\+\d+)*(\.\d+)?$/;
+/** The split of a stage that no plan or program times. */
+const NOMINAL_SPLIT_S = 10;
+
+/**
+ * True if the stages are combinations of the phases of several rings. A district file has no field
+ * for rings, but the Synchro import has always named such stages after their phases.
+ */
+const hasRings = ({ stages, adaptiveStages = [] }: Intersection): boolean =>
+  stages.some(({ id }) => id.includes('+')) &&
+  [...stages, ...adaptiveStages].every(({ id }) => PHASE_NUMBERS.test(id));
+
+/** A cycle that never runs. Its windows give only the order of the phases and the barriers. */
+export interface FreeCycle extends Cycle {
+  /** The start of each stage of the cycle. */
+  readonly startsMs: ReadonlyMap<string, number>;
+}
+
+const cycles = new WeakMap<Intersection, FreeCycle | null>();
+
+/** Returns the order of the phases under actuated control, or null if there are no rings. */
+export const findFreeCycle = (state: ControllerState): FreeCycle | null => {
+  const timed = applyFreeTiming(state);
+  if (!cycles.has(timed))
+    cycles.set(timed, hasRings(state.intersection) ? buildFreeCycle(state, timed) : null);
+  return cycles.get(timed) ?? null;
+};
+
+const buildFreeCycle = (state: ControllerState, timed: Intersection): FreeCycle => {
+  const { intersection } = state;
+  // The stages of a file with several plans mix their orders, so a plan or the program selects one.
+  const steps =
+    (timed === intersection ? intersection.programs?.[0]?.steps : findPlan(state)?.splits) ?? [];
+  const stepOf = ({ id }: Stage) => steps.find(({ stage }) => stage === id);
+  const needed = listNeededStages(timed, timed.stages.filter(stepOf));
+  const splits = timed.stages
+    .filter((stage) => stepOf(stage) || needed.includes(stage))
+    .map((stage) => ({ stage: stage.id, splitS: stepOf(stage)?.splitS ?? NOMINAL_SPLIT_S }));
+  const plan = { id: intersection.id, offsetS: 0, splits, coordinated: [] };
+  const startMsOf = (k: number) =>
+    sumOf(splits.slice(0, k).map((one) => Math.round(one.splitS * 1000)));
+  return {
+    ...planWindowsOf(intersection, plan),
+    originMs: 0,
+    startsMs: new Map(splits.map(({ stage }, k) => [stage, startMsOf(k)])),
   };
 };

@@ -4,10 +4,7 @@
  * - A coordinated group stays green until its yield point, and is served in every cycle.
  * - Any other group stays green while vehicles extend it, at most until its force-off. It is served
  *   only if it has a call and its minimum green still fits into its window.
- * - Windows are served in the order of the plan. A group may start early if everything that
- *   conflicts with it and comes before it has ended or was skipped. Groups that do not conflict
- *   advance independently, as rings do, if a stage for the combination exists.
- * - An overlap has no turn of its own. Its vehicles call and extend its parents.
+ * - The rings advance as `ring-choice.ts` describes.
  * - A green that runs out of turn, only because its stage contains it, counts as a late green of its
  *   previous window. It neither advances the cycle nor makes a stage preferable.
  *
@@ -16,12 +13,11 @@
  * groups dwell until their yield point. No separate transition mode is needed.
  */
 
-import type { Intersection, Stage } from '../../../../protocol/district/district.ts';
+import type { Stage } from '../../../../protocol/district/district.ts';
 import { forceOff, GAP_OUT } from '../../intersection-model/green-reasons.ts';
 import {
   type GreenEnd,
   type GreenTime,
-  type GreenTimes,
   hasGreenAfter,
   lampIn,
   lastGreenOf,
@@ -31,52 +27,42 @@ import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import {
   areCompatible,
-  type Cycle,
   lastOpenedWindow,
   nextWindow,
   type PlannedGroup,
   type PlannedPhase,
   type Window,
 } from './plan-windows.ts';
+import {
+  advanceRings,
+  findEnd,
+  findFollowingWindow,
+  findHold,
+  isBeyondBarrier,
+  isOnlyPermitted,
+  type LitTurn,
+  type RingDemand,
+  type RingSituation,
+  servingGreenOf,
+  type Turn,
+} from './ring-choice.ts';
 
 /** Tolerance for comparing a time with the plan, because cycle time is corrected now and then. */
 const TOLERANCE_MS = 300;
 
 /** The demand of each signal group. */
-export interface Demand {
-  /** True if the group is waiting for green. */
-  readonly isCalled: (group: PlannedGroup) => boolean;
-  /** True if vehicles extend the group's green. */
-  readonly isExtended: (group: PlannedGroup) => boolean;
+export interface Demand extends RingDemand {
   /** True if a transit vehicle is waiting for the group's green to end. */
   readonly isCutShort: (group: PlannedGroup) => boolean;
   /** Returns the latest start of the group that keeps the waiting limit. */
   readonly deadlineMs: (group: PlannedGroup) => number;
 }
 
-export interface Situation {
-  readonly intersection: Intersection;
-  readonly cycle: Cycle;
+export interface Situation extends RingSituation {
   readonly demand: Demand;
-  /** Id of the current stage. */
-  readonly stage: string;
-  readonly times: GreenTimes;
-  readonly atMs: number;
 }
 
-/** A signal group and the window in which it is served. */
-interface Turn {
-  readonly group: PlannedPhase;
-  readonly window: Window;
-}
-
-/** A signal group that is green. */
-interface LitTurn extends Turn {
-  /** Time until which the group must stay green, given the current demand. */
-  readonly holdsUntilMs: number;
-  /** The rule that keeps it green until then, and the reason for its end afterwards. */
-  readonly rule: string;
-  readonly end: GreenEnd;
+interface TimedTurn extends LitTurn {
   /** Planned start of the following stage, if the group runs until its force-off. */
   readonly followedAtMs: number | undefined;
 }
@@ -101,35 +87,18 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
   const holding = lit.filter(({ holdsUntilMs }) => holdsUntilMs > atMs);
   const waiting = cycle.phases
     .filter((group) => !holding.some((turn) => turn.group === group))
-    .flatMap((group) => findWaitingTurn(situation, group, lit) ?? [])
-    .sort((a, b) => a.window.fromMs - b.window.fromMs);
-  let candidates = cycle.stages;
-  const narrow = (matches: (stage: Stage) => boolean): boolean => {
-    const isPossible = candidates.some(matches);
-    if (isPossible) candidates = candidates.filter(matches);
-    return isPossible;
-  };
-  const served: Turn[] = holding.filter(({ group }) => narrow((stage) => group.stages.has(stage)));
-  const blocked: PlannedGroup[] = [];
-  const avoided: Turn[] = lit.filter(({ window }) => window.endsAlone && window.forceOffMs <= atMs);
-  for (const turn of waiting) {
-    const { group, window } = turn;
-    const isEarly =
+    .flatMap((group) => findWaitingTurn(situation, group, lit) ?? []);
+  const { stage, served } = advanceRings(situation, {
+    stages: cycle.stages,
+    holding,
+    waiting,
+    listPossible: () => cycle.phases.map((group) => findFittingTurn(situation, group)),
+    expired: lit.filter(({ window }) => window.endsAlone && window.forceOffMs <= atMs),
+    isEarly: ({ window }, earlier) =>
       window.startsAlone &&
       window.opensMs > atMs &&
-      served.some((other) => other.window.fromMs < window.fromMs);
-    if (isEarly) avoided.push(turn);
-    else if (
-      blocked.every((other) => areCompatible(group, other)) &&
-      narrow((stage) => group.stages.has(stage))
-    )
-      served.push(turn);
-    else blocked.push(group);
-  }
-  for (const { group } of avoided) narrow((stage) => !group.stages.has(stage));
-  for (const overlap of served.flatMap(({ group }) => group.overlaps))
-    narrow((stage) => overlap.stages.has(stage));
-  const stage = preferStage(situation, candidates, served);
+      earlier.some((other) => other.window.fromMs < window.fromMs),
+  });
   const plannedMs = [
     ...lit.flatMap(({ group, followedAtMs }) =>
       group.stages.has(stage) ? [] : (followedAtMs ?? []),
@@ -146,90 +115,14 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
     startMs: plannedMs.length > 0 ? Math.max(...plannedMs) : undefined,
     reviewMs: Math.min(...holding.map(({ holdsUntilMs }) => holdsUntilMs)),
     hold: findHold(holding),
-    endOf: (id) => findEnd(situation, lit, stage, id),
+    endOf: (id) => findEnd(situation, lit, { to: stage }, id),
   };
 };
 
-/** Returns the rule of the vehicle green that stops holding first. */
-const findHold = (holding: readonly LitTurn[]): GreenHold => {
-  const vehicles = holding.filter(({ group }) => !group.timing.isCrossing);
-  const turns = vehicles.length > 0 ? vehicles : holding;
-  const firstMs = Math.min(...turns.map(({ holdsUntilMs }) => holdsUntilMs));
-  const first = turns.find(({ holdsUntilMs }) => holdsUntilMs === firstMs);
-  if (!first) return { rule: 'rest' };
-  const { rule } = first;
-  return {
-    rule,
-    groups: turns.flatMap((turn) => (turn.rule === rule ? turn.group.timing.id : [])),
-  };
-};
-
-/**
- * A phase ends for its own reason. A green that holds nothing, such as an overlap or a permissive
- * turn, gaps out only if it has no vehicles and all phases that end beside it have gapped out.
- */
-const findEnd = (
-  { cycle, demand, atMs }: Situation,
-  lit: readonly LitTurn[],
-  to: Stage,
-  id: string,
-): GreenEnd => {
-  const own = lit.find(({ group }) => group.timing.id === id);
-  if (own && (own.holdsUntilMs <= atMs || own.end === GAP_OUT)) return own.end;
-  const ending = lit.filter(({ group }) => !group.timing.isCrossing && !group.stages.has(to));
-  const planned = cycle.groups.find(({ timing }) => timing.id === id);
-  const isEmpty = !own && planned !== undefined && !demand.isExtended(planned);
-  const hasGappedOut = ending.length > 0 && ending.every(({ end }) => end === GAP_OUT);
-  return isEmpty && hasGappedOut ? GAP_OUT : forceOff('stageChange');
-};
-
-/**
- * Prefers the current stage, and otherwise the stage whose phases have the longest windows beside
- * the served ones. A through movement without a call therefore runs beside a called one (dual entry).
- */
-const preferStage = (
-  situation: Situation,
-  candidates: readonly Stage[],
-  served: readonly Turn[],
-): Stage => {
-  const { cycle, stage: id } = situation;
-  const current = candidates.find((stage) => stage.id === id);
-  if (current) return current;
-  const turns = cycle.phases
-    .filter(({ timing }) => !timing.isCrossing)
-    .map((group) => {
-      const endMs = estimateStartMs(situation, group) + group.timing.minGreenMs - TOLERANCE_MS;
-      return { group, window: nextWindow(cycle, group, 'greenUntilMs', endMs) };
-    })
-    .filter((turn) =>
-      served.every(
-        (other) => !isBeyondBarrier(cycle, turn, other) && !isBeyondBarrier(cycle, other, turn),
-      ),
-    );
-  const weigh = (stage: Stage) =>
-    turns
-      .filter(({ group }) => group.stages.has(stage))
-      .reduce((sum, { window }) => sum + window.untilMs - window.fromMs, 0);
-  return candidates.reduce((best, stage) => (weigh(stage) > weigh(best) ? stage : best));
-};
-
-/** True if the plan serves a group that conflicts with both after `earlier` and before `later`. */
-const isBeyondBarrier = (cycle: Cycle, later: Turn, earlier: Turn): boolean =>
-  earlier.window.untilMs < later.window.fromMs &&
-  cycle.phases.some(
-    (other) =>
-      nextWindow(cycle, other, 'untilMs', earlier.window.untilMs + 1).untilMs <=
-        later.window.fromMs + 1 &&
-      !areCompatible(other, earlier.group) &&
-      !areCompatible(other, later.group),
-  );
-
-/** Returns the green with which a signal group is being served, if any. */
-const servingGreenOf = ({ times, atMs }: Situation, group: PlannedGroup): GreenTime | undefined => {
-  const { id, isCrossing } = group.timing;
-  if (isCrossing) return hasGreenAfter(times, id, atMs) ? lastGreenOf(times, id) : undefined;
-  const open = openGreenOf(times, id);
-  return group.isProtected && open?.lamp !== 'green' ? undefined : open;
+/** Returns the first window into which the minimum green of a signal group still fits. */
+const findFittingTurn = (situation: Situation, group: PlannedPhase): Turn => {
+  const endMs = estimateStartMs(situation, group) + group.timing.minGreenMs - TOLERANCE_MS;
+  return { group, window: nextWindow(situation.cycle, group, 'greenUntilMs', endMs) };
 };
 
 /** Returns the window of a green that started at `startMs`. */
@@ -251,7 +144,7 @@ export const findServedWindow = (
 };
 
 /** Returns the phases that are green. One that is a barrier ahead of another runs out of turn. */
-const listLitTurns = (situation: Situation): LitTurn[] => {
+const listLitTurns = (situation: Situation): TimedTurn[] => {
   const { cycle, atMs } = situation;
   const turns = cycle.phases.flatMap((group) => {
     const green = servingGreenOf(situation, group);
@@ -268,7 +161,11 @@ const listLitTurns = (situation: Situation): LitTurn[] => {
   });
 };
 
-const timeLitTurn = (situation: Situation, { group, window }: Turn, green: GreenTime): LitTurn => {
+const timeLitTurn = (
+  situation: Situation,
+  { group, window }: Turn,
+  green: GreenTime,
+): TimedTurn => {
   const { isCrossing, minGreenMs, flashingMs } = group.timing;
   const minimumMs = green.sinceMs + minGreenMs - flashingMs;
   const unplanned = { group, window, followedAtMs: undefined };
@@ -311,14 +208,7 @@ const findWaitingTurn = (
   const { cycle, demand, times, atMs } = situation;
   const { id, isCrossing, minGreenMs } = group.timing;
   const last = lastGreenOf(times, id);
-  // The window of a conflicting green, or the group's own, is the earliest point in the cycle.
-  const passedMs = Math.max(
-    atMs,
-    ...lit
-      .filter((turn) => turn.group === group || !areCompatible(group, turn.group))
-      .map(({ window }) => window.untilMs + 1),
-  );
-  let window = nextWindow(cycle, group, 'untilMs', passedMs);
+  let window = findFollowingWindow(cycle, group, { lit, afterMs: atMs });
   const startMs = estimateStartMs(situation, group);
   const following = nextWindow(cycle, group, 'untilMs', window.untilMs + 1);
   const deadlineMs = Math.min(...group.dependants.map(demand.deadlineMs));
@@ -346,8 +236,7 @@ const findWaitingTurn = (
   // A leading turn that has a permissive green waits for the side street (backup prevention).
   const wouldBackUp =
     lit.some((turn) => turn.group.isCoordinated) &&
-    !servingGreenOf(situation, group) &&
-    openGreenOf(times, id) !== undefined &&
+    isOnlyPermitted(situation, group) &&
     !window.followsPermissive &&
     window.opensMs > atMs;
   return wouldBackUp ? undefined : { group, window };

@@ -23,24 +23,24 @@ import {
   isActuatedCoordination,
   planFieldOf,
 } from '../actuated/actuated-coordination.ts';
-import { chooseActuatedStage, explainActuatedEnds } from '../actuated/actuation.ts';
 import { GREEN_DELAY_MS_MAX } from '../stages/clearance-hold.ts';
 import { type ControllerState, plannedMinGreenMs, TIMER_MARGIN_MS } from '../stages/splits.ts';
 import type { StartedGreen } from '../stages/stage-change.ts';
+import {
+  advanceFreeRings,
+  begin,
+  type Choice,
+  explainEnds,
+  followActuation,
+} from './actuated-change.ts';
 import { explainAdaptiveEnds } from './adaptive-ends.ts';
 import { decideGreen } from './green-rules.ts';
 import {
-  canEndSoon,
-  canRecycle,
   createUpdate,
   type DueChange,
-  elapsedGreenMs,
   isExtendedForTransit,
-  isOwnGroupOverdue,
   keepWaitingLimit,
   latenessOf,
-  timeChosenChange,
-  timeRecycle,
   type Update,
 } from './sensor-update.ts';
 
@@ -71,11 +71,6 @@ export interface SensorDecision {
   /** The next green, or null if the current green is extended. */
   readonly next: Green | null;
   readonly beforeMs: number;
-}
-
-/** The change that begins now, if any, and the rule that makes it or that holds the green. */
-interface Choice extends GreenHold {
-  readonly change: DueChange | null;
 }
 
 /**
@@ -161,21 +156,23 @@ const withFirstEnd = (intersection: Intersection, green: StartedGreen, leadMs: n
 };
 
 /**
- * Under actuated coordination, adds the changes that become due while the change to `next` is still
- * in progress, as those of a second ring do. Returns null if there are none.
+ * Adds the changes of a second ring that become due while the change to `next` is still in progress,
+ * under actuated coordination or at a free signal with rings. Returns null if there are none.
  */
 export const advanceChange = (
   state: ControllerState,
   next: Green,
   { at, leadMs }: { readonly at: number; readonly leadMs: number },
 ): Green | null => {
-  const isCoordinated = isSensorDriven(state) && state.sensorMode === undefined;
-  const update = isCoordinated ? createUpdate(state, next, at) : null;
-  const change = update && followPlan(update).change;
+  const isActuated = isSensorDriven(state) && state.sensorMode !== 'adaptive';
+  const update = isActuated ? createUpdate(state, next, at) : null;
+  if (!update) return null;
+  const isCoordinated = state.sensorMode === undefined;
+  const { change, rule } = (isCoordinated ? followPlan : advanceFreeRings)(update);
   if (!change || latenessOf(update, change) > 0) return null;
   return {
-    ...withFirstEnd(state.intersection, change.next, leadMs),
-    ...planFieldOf(state),
+    ...withFirstEnd(state.intersection, explainChange(update, change, rule), leadMs),
+    ...(isCoordinated && planFieldOf(state)),
     ...NOT_POSTPONABLE,
   };
 };
@@ -193,22 +190,6 @@ const followPlan = ({ state, current, atMs, nextAtMs }: Update): Choice => {
     : { change: { next: green, beginMs: atMs }, rule: 'plan' };
 };
 
-/** Decides which change actuated control makes now, if any. */
-const followActuation = (update: Update): Choice => {
-  if (!canEndSoon(update)) return begin('minimumGreen', null);
-  if (isOwnGroupOverdue(update)) return begin('longWait', timeRecycle(update));
-  const { stage, ...hold } = chooseActuatedStage(update.view, (id) => elapsedGreenMs(update, id));
-  if (stage) return begin(hold.rule, timeChosenChange(update, stage));
-  const change = canRecycle(update) ? timeRecycle(update) : null;
-  return change ? begin('pedestrianRecycle', change) : { change, ...hold };
-};
-
-/** A change that need not begin yet is waiting for a minimum green or a pedestrian clearance. */
-const begin = (rule: string, change: DueChange | null): Choice => ({
-  change,
-  rule: change ? rule : 'minimumGreen',
-});
-
 /** Records in the next green why it begins, and why each green before it ends. */
 const explainChange = (update: Update, { next }: DueChange, rule: string): StartedGreen => {
   const { state, view } = update;
@@ -216,6 +197,6 @@ const explainChange = (update: Update, { next }: DueChange, rule: string): Start
   const endOf =
     state.sensorMode === 'adaptive'
       ? explainAdaptiveEnds(view, rule)
-      : explainActuatedEnds(view, rule, (group) => elapsedGreenMs(update, group));
+      : explainEnds(update, { to: next.stage, rule });
   return withRule(next, rule, endOf);
 };

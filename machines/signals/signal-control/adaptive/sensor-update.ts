@@ -4,6 +4,7 @@
  */
 
 import type { Stage } from '../../../../protocol/district/district.ts';
+import type { Overlap } from '../../../../protocol/district/overlaps.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import { hasGreenAfter, lastGreenOf, openGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
@@ -129,10 +130,16 @@ export const timeChange = (
   { state: { intersection }, current, atMs, nextAtMs }: Update,
   stage: Stage | null,
   calls: readonly string[],
+  arrows: readonly Overlap[] = [],
 ): DueChange | null => {
   if (!stage) return null;
   const changeAt = (ms: number) =>
-    changeStage(intersection, current, stage, { atMs: ms, calls, marginMs: TIMER_SLACK_MS });
+    changeStage(intersection, current, stage, {
+      atMs: ms,
+      calls,
+      arrows,
+      marginMs: TIMER_SLACK_MS,
+    });
   const { next, beginMs } = changeAt(atMs);
   if (changeAt(nextAtMs).next.fromMs <= next.fromMs) return null;
   return { next: { ...next, times: endWalksAtMinimum(intersection, next, beginMs) }, beginMs };

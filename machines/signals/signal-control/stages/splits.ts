@@ -71,6 +71,8 @@ export interface ControllerState extends CycleTime {
   readonly walks: readonly string[];
   /** Time of each call in `walks`. */
   readonly walkCallsMs?: Readonly<Record<string, number>>;
+  /** Under actuated control, the time since which each signal group has had a detected call. */
+  readonly vehicleCallsMs?: Readonly<Record<string, number>> | undefined;
   /** Time of the first green after start-up, from which a group without any green has waited. */
   readonly startedMs?: number | undefined;
   /** The latest traffic estimate, or null without sensors. */

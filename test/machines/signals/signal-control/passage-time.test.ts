@@ -29,7 +29,7 @@ describe.each(['actuated', 'coordinated'] as const)('under %s control', (control
   const call = [control === 'actuated' ? 106 : 90, 112] as const;
 
   test.each([
-    ['a moving queue on a long zone', { occupied: { side: [[call[0], 127.5] as const] } }],
+    ['a moving queue on a long zone', { occupied: { side: [[call[0], 128] as const] } }],
     [
       'vehicles at the stop line that the advance loop has missed',
       { occupied: { side: [call, ...stream(113.5, 128, 2)] }, advance: { side: [] } },

@@ -8,6 +8,7 @@ import { expect, test } from 'vitest';
 import { checkIntersection } from '../../../../protocol/district/check-intersection.ts';
 import type { Control } from '../../../../protocol/district/district.ts';
 import { findBrokenRules } from '../../../../simulation/timing-check/rules-oracle.ts';
+import { drawRingLayout } from './random-rings.ts';
 import { type RandomRun, runRandomly } from './random-run.ts';
 import { findMissingService } from './rules-service.ts';
 
@@ -63,3 +64,12 @@ test.each<[Control, number]>([
     expect([...modes]).toEqual(expect.arrayContaining([control, 'preempted']));
   },
 );
+
+test('free signals with rings break no rule', { timeout: SEEDS * 200_000 }, () => {
+  const failures = Array.from({ length: Math.ceil(SEEDS / 2) }, (_, k) => {
+    const seed = FIRST_SEED + k;
+    const [failure] = findFailures(runRandomly(seed, 'actuated', drawRingLayout(seed)));
+    return failure === undefined ? [] : [`seed ${seed}: ${failure}`];
+  });
+  expect(failures.flat()).toEqual([]);
+});
