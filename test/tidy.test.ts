@@ -53,6 +53,7 @@ const JOURNAL_ONLY_EVENTS: Record<string, string> = {
   'merge.unblocked': 'the alarm list of each node',
   'enrolment.enrolled': 'operators: the cluster has committed this intersection',
   'sensors.failed': 'operators: a sensor needs maintenance',
+  'sensors.undercounting': 'operators: the wiring should state the length of a loop',
   'sensors.restored': 'operators: a sensor has recovered',
   'detector.cleared': 'web UI: a suspected peer turned out to be alive',
   'replica.refused': 'operators: a rejected proposal and the reason',

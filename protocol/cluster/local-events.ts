@@ -234,6 +234,11 @@ export const facts = {
   /** A failed sensor has recovered. */
   'sensors.restored': Type.Object({ sensor: text }),
   /**
+   * A stop-line loop without a stated length behaves like a long zone. The node reports this once
+   * after each start, and still treats the loop as a short one. `reason` includes the remedy.
+   */
+  'sensors.undercounting': Type.Object({ sensor: text, reason }),
+  /**
    * The traffic estimate for this intersection, derived from its sensors.
    *
    * - `lanes`: the vehicles on each lane, from the stop line upstream. Each has its earliest

@@ -91,7 +91,7 @@ export const FORECAST_S_MAX = 10;
  * the maximum number of vehicles per street.
  */
 const STREETS_MAX = 32;
-const DEPARTING_MAX = 64;
+export const DEPARTING_MAX = 64;
 
 /**
  * Maximum number of anti-replay challenges that a node can answer in one response (`wire.proof`).

@@ -15,7 +15,7 @@ import type { FallbackCycle } from '../../protocol/cabinet/lamp-driver-lines.ts'
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Emitted, Fact } from '../../protocol/cluster/event.ts';
 import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
+import type { Intersection, Link } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { lan } from '../../protocol/district/timing.ts';
 import { compileCopy } from '../../xstate-tools/compiler/compiled-copies.ts';
@@ -36,6 +36,8 @@ interface NodeOptions {
   /** The plan in the node's store. */
   readonly plan?: Plan | null;
   readonly hasFallback?: boolean;
+  /** The links to neighbours, whose forecasts the caller sends. */
+  readonly links?: Link[];
   /** Replaces the stage controller, for example with a copy that has a planted fault. */
   readonly controller?: AnyStateMachine;
 }
@@ -122,13 +124,14 @@ export class TestBench {
     this.crashNode();
   }
 
-  startNode({ plan = null, hasFallback = false, controller = phases }: NodeOptions = {}): void {
+  startNode(options: NodeOptions = {}): void {
+    const { plan = null, hasFallback = false, links = [], controller = phases } = options;
     this.#incarnation += 1;
     const input = {
       id: 'n1',
       timing: lan(),
       intersection: this.#intersection,
-      links: [],
+      links,
       plan,
       isEnabled: hasFallback,
       fallbackCycle: hasFallback,

@@ -170,6 +170,13 @@ export const LONG_ZONE_M = 30;
  */
 export const UNSEEN_STEPS = 2;
 
+// Detection at and near the stop line
+
+/** A stop-line detector of this length can stay occupied between two vehicles of a moving queue. */
+export const PRESENCE_ZONE_M = 6;
+/** A loop with less travel time to the stop line lies within most queues, and counts no arrivals. */
+export const ADVANCE_TRAVEL_S_MIN = 3;
+
 // Unseen demand
 
 /** The degree of saturation of the program that is assumed before any vehicle is detected. */
@@ -217,7 +224,7 @@ export const SUSPECT_AFTER_S = 300;
 export const UNSEEN_ARROW_AFTER_S = 900;
 /** If no approach reports anything, the program runs after this time. That delays nobody detected. */
 export const ALL_SILENT_AFTER_S = 60;
-/** A suspect approach is presumed at most this many times as saturated as a concurrent one. */
+/** A suspect approach or lane is presumed at most this many times as saturated as concurrent ones. */
 export const CONCURRENT_FACTOR = 4;
 
 // Detection rate of vehicle trackers
@@ -263,7 +270,12 @@ export const OVERFLOW_FACTOR = 1.6;
 
 /** The planner counts an announced vehicle from this time before it reaches the stop line. */
 export const PLATOON_LOOKAHEAD_S = 20;
-/** Time that an announced vehicle loses on its way, mostly by starting from a queue. */
-export const PLATOON_LOSS_S = 3;
+/**
+ * Time that an announced vehicle loses on its way, mostly by starting from a queue. An approach
+ * without an advance loop allows less, because no detection corrects a late forecast there.
+ */
+export const PLATOON_LOSS_S = { withAdvance: 3, atStopLine: 1 };
+/** An announced vehicle joins a queue within this time before or after its expected arrival. */
+export const PLATOON_SPREAD_S = 3;
 /** The flow from a neighbour is not used until its average covers this many sensor updates. */
 export const PLATOON_STEPS_MIN = 120;

@@ -11,7 +11,8 @@
  * its signal groups are put on recall. A group that is served only on call gets a call at every red
  * while its sensor has failed or is silent. An operator can override a sensor (`forced-sensors.ts`).
  *
- * Parked vehicles are left out, and those that the sensors probably miss are added
+ * Parked vehicles are left out. The departures that a long zone cannot count are inferred
+ * (`presence-zones.ts`), and the vehicles that the sensors probably miss are added
  * (`estimate-completion.ts`).
  *
  * Every two seconds, the node broadcasts one datagram that lists the vehicles departing towards
@@ -28,6 +29,7 @@ import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluste
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { listSilenceEvents } from './blind-approaches.ts';
+import { forecastDepartures, listDepartures } from './departure-forecast.ts';
 import { missesVehicles } from './detection-rate.ts';
 import {
   type DetectorTrust,
@@ -54,15 +56,23 @@ import { findNewPedestrianCalls } from './pedestrian-demand.ts';
 import {
   advancePlatoons,
   applyForecast,
-  forecastDepartures,
+  EMPTY_FORECAST_INTERVAL_MS,
   type Platoon,
 } from './platoon-forecast.ts';
+import {
+  addInferredDepartures,
+  advanceZones,
+  listDischargingLanes,
+  type PresenceZone,
+} from './presence-zones.ts';
 import { findRecallCalls, lacksVehicleSensors } from './recall.ts';
 import { crossingSensor, diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
+import { findStopLineLanes } from './sensor-range.ts';
 import { applyFullStreets, type FullStreet, findFullStreets } from './spillback.ts';
 import { initialStandingQueues } from './standing-queues.ts';
 import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
 import { initialUnseenDemand } from './unseen-demand.ts';
+import { listUndercountEvents, type QueueStart, trackQueueStarts } from './unstated-zones.ts';
 import { findUnfedGroups, type LinkUse, updateLinkUse } from './unused-links.ts';
 
 /** Time without sensor readings after which the last readings are stale, in milliseconds. */
@@ -72,8 +82,6 @@ const FLOW_REPORT_INTERVAL_MS = 60_000;
 const SECONDS_PER_HOUR = 3600;
 /** Interval at which forecasts are sent to neighbours, in milliseconds. */
 const FORECAST_INTERVAL_MS = 2_000;
-/** An empty forecast is repeated at this interval, to show the neighbours that nobody is coming. */
-const EMPTY_FORECAST_INTERVAL_MS = 60_000;
 /**
  * Tolerance for jitter in the arrival of sensor readings, which nominally arrive once per second.
  */
@@ -116,6 +124,10 @@ export interface Context extends ArrivalsInput, CompletionState {
   /** Time at which the last empty forecast was sent. */
   readonly emptyForecastSentMs: number | null;
   readonly linkUse: LinkUse;
+  readonly zones: readonly PresenceZone[];
+  readonly queueStarts: readonly QueueStart[];
+  /** The signal group of each departure from a stop line that the next forecast will announce. */
+  readonly unannounced: readonly string[];
 }
 
 export type Events =
@@ -160,15 +172,18 @@ export const arrivalsMachine = setup({
         forcedAmong: selectForcedSensors(intersection, forced),
       });
       const { sensors, changed } = diagnosis;
+      const zones = advanceZones(context.zones, { intersection, read: diagnosis.read, lamps });
+      const queueStarts = trackQueueStarts(context.queueStarts, diagnosis.read, lamps);
       const { standstills, read } = removeParkedVehicles(
         context.standstills,
-        withForcedPedestrians(diagnosis.read, intersection, forced),
+        withForcedPedestrians(addInferredDepartures(diagnosis.read, zones), intersection, forced),
         { lamps, groups: context.estimator.groups },
       );
       const called = findForcedCalls(intersection, sensors, forced);
       const { estimator, expected } = estimateTraffic(intersection, context.estimator, {
         read,
         lamps,
+        discharging: listDischargingLanes(zones),
       });
       const neighbourhood = { intersection, links };
       const unfed = findUnfedGroups(context.linkUse, neighbourhood);
@@ -191,6 +206,8 @@ export const arrivalsMachine = setup({
         recallCalls,
         estimator,
         standstills,
+        zones,
+        queueStarts,
         sensors,
         greenUtilisation,
         platoons,
@@ -202,6 +219,7 @@ export const arrivalsMachine = setup({
         if (fault) enqueue.emit({ type: 'sensors.failed', sensor, fault, ...details });
         else enqueue.emit({ type: 'sensors.restored', sensor });
       }
+      for (const one of listUndercountEvents(context.queueStarts, queueStarts)) enqueue.emit(one);
       const groupStates = { before: context.estimator.groups, now: estimator.groups };
       // A source that places its own calls cannot repeat those that a restarted node has missed.
       const hasCalled = event.placesCalls === true && context.estimator.steps > 0;
@@ -221,7 +239,8 @@ export const arrivalsMachine = setup({
         lamps,
         expected,
         estimator,
-        frame: event,
+        frame: addInferredDepartures(event, zones),
+        zones,
         diagnosis,
         greenUtilisation,
         platoons,
@@ -243,9 +262,19 @@ export const arrivalsMachine = setup({
         ...(trust.trusted.length > 0 && { trusted: trust.trusted }),
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
-      if (forecastSentMs !== null && at - forecastSentMs < FORECAST_INTERVAL_MS - JITTER_MS) return;
-      const streets = forecastDepartures(neighbourhood, { expected, lamps });
-      const full = findFullStreets(neighbourhood, expected);
+      const stopLineLanes = findStopLineLanes(intersection, read);
+      const tracks = estimator.lanes.filter(({ lane }) => stopLineLanes.has(lane));
+      const departed = [
+        ...context.unannounced,
+        ...listDepartures(context.estimator.lanes, tracks, lamps),
+      ];
+      const isDue =
+        forecastSentMs === null || at - forecastSentMs >= FORECAST_INTERVAL_MS - JITTER_MS;
+      enqueue.assign({ unannounced: isDue ? [] : departed });
+      if (!isDue) return;
+      const lanes = expected.lanes.filter(({ lane }) => !stopLineLanes.has(lane));
+      const streets = forecastDepartures(neighbourhood, { expected: { lanes }, departed, lamps });
+      const full = findFullStreets(neighbourhood, expected, state.unseen.stopLines);
       const hasContent = streets.length + full.length > 0;
       const isRepeatDue =
         links.some(({ from }) => from === intersection.id) &&
@@ -305,6 +334,8 @@ export const arrivalsMachine = setup({
       trust: forgetDetections(trust),
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       standing: initialStandingQueues,
+      zones: [],
+      unannounced: [],
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
       flowsReportedMs: null,
       hasEstimate: false,
@@ -345,6 +376,9 @@ export const arrivalsMachine = setup({
     forecastSentMs: null,
     emptyForecastSentMs: null,
     linkUse: [],
+    zones: [],
+    queueStarts: [],
+    unannounced: [],
     standing: initialStandingQueues,
   }),
   initial: 'blind',

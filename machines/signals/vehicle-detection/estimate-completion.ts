@@ -9,7 +9,13 @@ import { listActuations } from './actuations.ts';
 import type { GreenUtilisation } from './green-utilisation.ts';
 import type { LoopUpdate } from './loop-activity.ts';
 import { pedestrianLanes } from './pedestrian-demand.ts';
-import { expectedFromNeighbours, type Neighbourhood, type Platoon } from './platoon-forecast.ts';
+import {
+  expectedFromNeighbours,
+  findArrivalFactors,
+  type Neighbourhood,
+  type Platoon,
+} from './platoon-forecast.ts';
+import { listMaxedOutLanes, type PresenceZone } from './presence-zones.ts';
 import { addStorageRatios } from './queue-storage.ts';
 import { recallVehicles } from './recall.ts';
 import { type FullStreet, findBlockedGroups } from './spillback.ts';
@@ -36,6 +42,7 @@ interface Observation extends LoopUpdate {
   readonly estimator: EstimatorState;
   readonly greenUtilisation: GreenUtilisation;
   readonly platoons: readonly Platoon[];
+  readonly zones: readonly PresenceZone[];
   readonly fullStreets: readonly FullStreet[];
   /** The signal groups whose sensor has failed. */
   readonly recalled: readonly string[];
@@ -52,12 +59,8 @@ export const completeEstimate = (
   observation: Observation,
 ): { estimate: TrafficEstimate; state: CompletionState } => {
   const { intersection } = neighbourhood;
-  const { at, read, lamps, expected, estimator, recalled, called, unfed } = observation;
-  const coming = expectedFromNeighbours(observation.platoons, neighbourhood, {
-    expected,
-    read,
-    at,
-  });
+  const { at, read, lamps, expected, estimator, platoons, recalled, called, unfed } = observation;
+  const coming = expectedFromNeighbours(platoons, neighbourhood, observation);
   const crossings = pedestrianLanes(read, estimator.groups);
   const completed = estimateUnseenDemand(neighbourhood, previous.unseen, {
     read,
@@ -67,6 +70,7 @@ export const completeEstimate = (
     frame: observation.frame,
     diagnosis: observation.diagnosis,
     detected: expected.lanes,
+    arrivalFactors: findArrivalFactors(platoons, neighbourhood, observation),
     recalled,
     unfed,
   });
@@ -77,8 +81,10 @@ export const completeEstimate = (
     lanes: expected.lanes,
     tracks: estimator.lanes,
   });
+  const maxedOut = listMaxedOutLanes(observation.zones, estimator.lanes);
+  const demand = completed.lanes.filter(({ lane }) => !maxedOut.includes(lane));
   const lanes = [
-    ...addStorageRatios(addQueueMeasurements(completed.lanes, standing), neighbourhood),
+    ...addStorageRatios(addQueueMeasurements(demand, standing), neighbourhood),
     ...crossings,
     ...recallVehicles(intersection, estimator.groups, [...recalled, ...called]),
   ];

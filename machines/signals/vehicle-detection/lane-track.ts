@@ -114,6 +114,8 @@ export interface LaneContext {
   readonly yields: (turn: string, other: string) => boolean;
   /** True if the lane has no through movement. */
   readonly isTurnLane: (lane: string) => boolean;
+  /** The lanes whose occupied zone is taken for a moving queue (`presence-zones.ts`). */
+  readonly discharging?: readonly string[];
 }
 
 /** The input for one tracking update of a lane, including the lane's previous state. */
@@ -247,7 +249,7 @@ export const finishStep = (
     sharedVehicles = [],
   } = observation;
   const hasGreen = groups.some((group) => isGreen(lamps[group]));
-  const isIdle = isStopped && departures === 0 && hasGreen;
+  const isIdle = isStopped && departures === 0 && hasGreen && !step.discharging?.includes(lane);
   const idleS = isIdle ? previous.idleS + stepS : 0;
   const others = groups.filter((group) => lamps[group] !== 'green');
   // If a vehicle does not move while one of its lane's signal groups is green, it is waiting for a

@@ -4,9 +4,11 @@
  */
 import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
-import { lanesByIdOf } from '../intersection-model/lane-index.ts';
+import { freeSpeedOf, lanesByIdOf } from '../intersection-model/lane-index.ts';
 import {
+  CONCURRENT_FACTOR,
   COUNT_DECAY_S,
   EXPECTED_MIN,
   FLOW_MARGIN,
@@ -18,6 +20,7 @@ import { groupCapacityOf } from './filed-capacity.ts';
 import { groupByLane } from './lane-track.ts';
 import type { SensedStream } from './presumed-flows.ts';
 import type { Diagnosis } from './sensor-diagnostics.ts';
+import { detectsArrivals, zoneLengthOf } from './sensor-range.ts';
 
 /** The observed time, and the vehicles that each loop counted in it. Both decay exponentially. */
 export interface LoopActivity {
@@ -28,7 +31,7 @@ export interface LoopActivity {
 export const initialLoopActivity: LoopActivity = { observedS: 0, counts: [] };
 
 export interface LoopUpdate {
-  /** The frame as received, including the readings of failed sensors. */
+  /** The frame with its inferred departures, including the readings of failed sensors. */
   readonly frame: SensorFrame;
   readonly diagnosis: Pick<Diagnosis, 'sensors' | 'forced'>;
 }
@@ -40,8 +43,12 @@ export interface LoopLane {
   readonly approach: string;
   /** Undefined if the loop has failed or is silent. */
   readonly stopLine: LoopReading | undefined;
-  /** Undefined if the lane has none, or if it has failed or is silent. */
+  /** Undefined if the lane has none, or if it has failed, is silent or is `near`. */
   readonly advance: LoopReading | undefined;
+  /** A working second loop that lies too near the stop line to count arrivals. */
+  readonly near: LoopReading | undefined;
+  /** Travel time to the stop line from the far end of a long zone, or from the `near` loop. */
+  readonly coveredS: number;
   readonly departuresPerS: number;
   /** The lane's share of the count of its advance loop. */
   readonly arrivalsPerS: number;
@@ -101,12 +108,17 @@ export const listLoopLanes = (
   );
   return [...groupsByLane].map(([lane, groups]) => {
     const fed = loopsOf(lane).find((one) => one.place === 'advance')?.lanes;
+    const [stopLine, second] = [findWorking('stopLine', lane), findWorking('advance', lane)];
+    const near = second && !detectsArrivals(intersection, second) ? second : undefined;
+    const coveredM = Math.max(near?.distanceM ?? 0, stopLine ? zoneLengthOf(frame, stopLine) : 0);
     return {
       lane,
       groups,
       approach: lanesByIdOf(intersection).get(lane)?.approach ?? lane,
-      stopLine: findWorking('stopLine', lane),
-      advance: findWorking('advance', lane),
+      stopLine,
+      advance: near ? undefined : second,
+      near,
+      coveredS: coveredM / freeSpeedOf(intersection, lane),
       departuresPerS: perLane('stopLine', lane),
       arrivalsPerS: perLane('advance', lane),
       fedDeparturesPerS: sum(fed ?? [lane], (one) => perLane('stopLine', one)) / (fed?.length ?? 1),
@@ -120,9 +132,9 @@ const sum = <T>(items: readonly T[], numberOf: (item: T) => number): number =>
 const sameApproach = (lane: LoopLane, lanes: readonly LoopLane[]): LoopLane[] =>
   lanes.filter(({ approach }) => approach === lane.approach);
 
-/** True if the advance loop is missing or dead, or if many vehicles enter the lane after it. */
-export const lacksAdvanceLoop = ({ arrivalsPerS, fedDeparturesPerS }: LoopLane): boolean =>
-  arrivalsPerS < UNDERCOUNT_SHARE * fedDeparturesPerS;
+/** True if the advance loop is missing, dead or too near, or if many vehicles enter the lane after it. */
+export const lacksAdvanceLoop = ({ near, arrivalsPerS, fedDeparturesPerS }: LoopLane): boolean =>
+  near !== undefined || arrivalsPerS < UNDERCOUNT_SHARE * fedDeparturesPerS;
 
 /**
  * Returns one stream for each lane. If only the stop-line loop is silent, the lane has the traffic
@@ -135,10 +147,8 @@ export const listLoopStreams = (
 ): SensedStream[] =>
   lanes.map((one) => {
     const { lane, groups, approach, stopLine } = one;
-    const shares = groups.flatMap(
-      (group) => groupCapacityOf(intersection, group)?.displayedShare ?? [],
-    );
-    const capacityPerS = shares.length > 0 ? Math.min(...shares) / HEADWAY_S : 0;
+    const capacityPerS = computeCapacityPerS(intersection, one);
+    const saturationMax = stopLine ? undefined : limitSaturation(intersection, one, lanes);
     const isCounted = !stopLine && one.arrivalsPerS > toPerS(SILENT_COUNT, activity);
     return {
       id: `lane ${lane}`,
@@ -148,12 +158,41 @@ export const listLoopStreams = (
       sensor: stopLine ? 'working' : 'silent',
       capacityPerS,
       saturation: capacityPerS > 0 ? (FLOW_MARGIN * one.departuresPerS) / capacityPerS : 0,
+      ...(saturationMax !== undefined && { saturationMax }),
       suspectPerS: FLOW_MARGIN * toPerS(EXPECTED_MIN, activity),
       ...(isCounted && {
         upstreamPerS: FLOW_MARGIN * computeSurplusPerS(sameApproach(one, lanes)),
       }),
     };
   });
+
+const computeCapacityPerS = (intersection: Intersection, { groups }: LoopLane): number => {
+  const shares = groups.flatMap(
+    (group) => groupCapacityOf(intersection, group)?.displayedShare ?? [],
+  );
+  return shares.length > 0 ? Math.min(...shares) / HEADWAY_S : 0;
+};
+
+/**
+ * A silent lane is presumed quiet if the working lanes of its approach and its stages are, because an
+ * empty lane is more likely than a failure. Their counts are pooled, since each may have only a few.
+ */
+const limitSaturation = (
+  intersection: Intersection,
+  silent: LoopLane,
+  lanes: readonly LoopLane[],
+) => {
+  const concurrent = intersection.stages
+    .map(greenGroupsOf)
+    .flatMap((lit) => (silent.groups.some((group) => lit.includes(group)) ? lit : []));
+  const related = lanes.filter(
+    ({ stopLine, approach, groups }) =>
+      stopLine && (approach === silent.approach || groups.some((id) => concurrent.includes(id))),
+  );
+  const capacityPerS = sum(related, (one) => computeCapacityPerS(intersection, one));
+  if (capacityPerS === 0) return undefined;
+  return (CONCURRENT_FACTOR * sum(related, (one) => one.departuresPerS)) / capacityPerS;
+};
 
 const computeSurplusPerS = (approach: readonly LoopLane[]): number =>
   sum(approach, (one) => one.arrivalsPerS - one.departuresPerS) /

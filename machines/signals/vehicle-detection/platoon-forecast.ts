@@ -1,39 +1,41 @@
 /**
  * Forecasts platoons between neighbouring intersections, so that a node can anticipate vehicles
  * before its own sensors detect them (as in SURTRAC: Xie et al. 2012, *Schedule-driven coordination
- * for real-time traffic network control*). Pure helper functions for `arrivals.ts`.
+ * for real-time traffic network control*). `departure-forecast.ts` is the sender's side. Pure helper
+ * functions for `arrivals.ts`.
  *
  * Forecasts can be wrong, because vehicles park, turn off or enter from side streets. The announced
  * vehicles are therefore scaled by the fraction that recently arrived. No vehicles are forecast until
  * that fraction is known, and only vehicles that will soon arrive are included.
  *
  * *Why a lost or false forecast is harmless.* Announced vehicles are kept apart from detected ones
- * (`coming`), and only the planner's cost reads them. They place no call, never count as waiting, and
- * extend no green in a dilemma zone. Maximum greens, long waits and the waiting limit depend only on
- * the node's own sensors and clock, and rank above the planner. A false forecast can therefore delay
- * a detected vehicle no longer than real traffic could. Without forecasts, the planner uses the
- * detected vehicles alone.
+ * (`coming`), and only the planner's cost reads them. They place no call, and extend no green in a
+ * dilemma zone. On a lane without an advance loop, they also set the rate at which a detected queue
+ * is assumed to grow, up to its limit (`stop-line-queues.ts`). Maximum greens, long waits and the
+ * waiting limit depend only on the node's own sensors and clock, and rank above the planner. A false
+ * forecast can therefore delay a detected vehicle no longer than real traffic could. Without
+ * forecasts, the planner uses the detected vehicles and the measured flows.
  *
  * Rejected alternatives: looking further ahead without main-street priority, which added delay and
  * saved hardly any stops; and ignoring forecasts once a vehicle has waited a minute, which lost much
  * of the gain.
  */
 
-import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { SENSOR_RANGE_M, type SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
+import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
-import { FORECAST_S_MAX } from '../../../protocol/cluster/messages.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
-import { HEADWAY_S } from '../intersection-model/lane-groups.ts';
 import {
+  ADVANCE_TRAVEL_S_MIN,
   FLOW_STEPS_MAX,
   FREE_SPEED_SHARE,
   MAIN_STREET_LOOKAHEAD_S,
   PLATOON_LOOKAHEAD_S,
   PLATOON_LOSS_S,
+  PLATOON_SPREAD_S,
   PLATOON_STEPS_MIN,
 } from '../intersection-model/tuning.ts';
 import { lowDiscrepancyValue } from './lane-track.ts';
+import { findRangeM } from './sensor-range.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 /**
@@ -54,6 +56,8 @@ export interface Platoon {
   readonly steps: number;
   /** Total number of vehicles that have departed from the neighbour. */
   readonly departed: number;
+  /** Time of the neighbour's last forecast. */
+  readonly receivedMs: number;
 }
 
 /** An intersection with its inbound and outbound links. */
@@ -70,37 +74,10 @@ export type Forecast = Extract<Message, { type: 'arrivals.forecast' }>;
  */
 const RETENTION_MS = 180_000;
 const DEPARTURES_MAX = 100;
-
-/**
- * Predicts which vehicles will depart towards each neighbouring intersection during the current
- * greens. The result is broadcast to those intersections.
- */
-export const forecastDepartures = (
-  { intersection: { id }, links }: Neighbourhood,
-  { expected, lamps }: { expected: Pick<TrafficEstimate, 'lanes'>; lamps: Lamps },
-): Forecast['streets'] => {
-  const leaving = expected.lanes.flatMap(({ vehicles }) => {
-    let lastDepartureS = Number.NEGATIVE_INFINITY;
-    const departures: { groups: readonly string[]; inS: number }[] = [];
-    for (const { groups, etaS } of vehicles) {
-      const inS = Math.max(etaS, lastDepartureS + HEADWAY_S);
-      if (inS > FORECAST_S_MAX || !groups.some((group) => isGreen(lamps[group]))) break;
-      lastDepartureS = inS;
-      departures.push({ groups, inS });
-    }
-    return departures;
-  });
-  return links
-    .filter(({ from, to }) => from === id && to !== id)
-    .map(({ to, fromGroups }) => ({
-      to,
-      departS: leaving
-        .filter(({ groups }) => groups.some((group) => fromGroups?.includes(group)))
-        .map(({ inS }) => Math.round(inS * 10) / 10)
-        .sort((a, b) => a - b),
-    }))
-    .filter(({ departS }) => departS.length > 0);
-};
+/** An empty forecast is repeated at this interval, to show the neighbours that nobody is coming. */
+export const EMPTY_FORECAST_INTERVAL_MS = 60_000;
+/** After this time without a forecast, a neighbour's silence no longer means an empty link. */
+const SILENT_AFTER_MS = EMPTY_FORECAST_INTERVAL_MS + 5_000;
 
 /**
  * Updates the approaching platoons with a neighbouring intersection's new forecast. The forecast
@@ -120,7 +97,10 @@ export const applyForecast = (
   const previous = existing ?? { from, departMs: [], perS: 0, steps: 0, departed: 0 };
   const past = previous.departMs.filter((ms) => ms <= at);
   const departMs = [...past, ...announced.map((inS) => at + inS * 1000)].slice(-DEPARTURES_MAX);
-  return [...platoons.filter((one) => one.from !== from), { ...previous, departMs }];
+  return [
+    ...platoons.filter((one) => one.from !== from),
+    { ...previous, departMs, receivedMs: at },
+  ];
 };
 
 /** Advances the approaching platoons by one sensor update interval. */
@@ -136,34 +116,78 @@ export const advancePlatoons = (
     return { ...platoon, departMs, perS, steps, departed: platoon.departed + departures };
   });
 
+interface Observation {
+  readonly expected: Pick<TrafficEstimate, 'flows'>;
+  readonly read: SensorFrame;
+  readonly at: number;
+}
+
+/** Joins each platoon whose flow is known with its link, and with the flows measured at its end. */
+const listInflows = (
+  platoons: readonly Platoon[],
+  { intersection, links }: Neighbourhood,
+  { expected, read, at }: Observation,
+) =>
+  platoons.flatMap((platoon) => {
+    const link = links.find((one) => one.from === platoon.from && one.to === intersection.id);
+    if (!link || platoon.steps < PLATOON_STEPS_MIN || platoon.perS <= 0) return [];
+    const { toGroups = [], lengthM, speedMps } = link;
+    const linkFlows = expected.flows.filter(({ group }) => toGroups.includes(group));
+    const freeMps = speedMps * FREE_SPEED_SHARE;
+    const rangeS = findRangeM(read, toGroups) / freeMps;
+    const lossS = PLATOON_LOSS_S[rangeS < ADVANCE_TRAVEL_S_MIN ? 'atStopLine' : 'withAdvance'];
+    return {
+      platoon,
+      linkFlows,
+      arrivalsPerS: linkFlows.reduce((sum, one) => sum + one.perS, 0),
+      rangeS,
+      etasS: platoon.departMs.map((ms) => (ms - at) / 1000 + lengthM / freeMps + lossS),
+    };
+  });
+
+/**
+ * Returns the present arrivals of each signal group as a multiple of its mean flow, if its upstream
+ * neighbour sends forecasts. The share that the neighbour does not announce arrives evenly.
+ */
+export const findArrivalFactors = (
+  platoons: readonly Platoon[],
+  neighbourhood: Neighbourhood,
+  observation: Observation,
+): ReadonlyMap<string, number> => {
+  const current = platoons.filter(
+    ({ receivedMs }) => observation.at - receivedMs < SILENT_AFTER_MS,
+  );
+  const inflows = listInflows(current, neighbourhood, observation);
+  return new Map(
+    inflows.flatMap(({ platoon: { perS }, linkFlows, arrivalsPerS, etasS }) => {
+      const share = Math.min(1, perS / arrivalsPerS);
+      const arriving = etasS.filter((etaS) => Math.abs(etaS) < PLATOON_SPREAD_S).length;
+      const announced = (share * arriving) / (2 * PLATOON_SPREAD_S * perS);
+      return linkFlows.map(({ group }) => [group, 1 - share + announced] as const);
+    }),
+  );
+};
+
 /**
  * Returns the approaching vehicles that are not yet in sensor range, grouped by lane as in
  * `arrivals.expected`.
  */
 export const expectedFromNeighbours = (
   platoons: readonly Platoon[],
-  { intersection, links }: Neighbourhood,
-  {
-    expected,
-    read,
-    at,
-  }: { expected: Pick<TrafficEstimate, 'flows'>; read: SensorFrame; at: number },
+  neighbourhood: Neighbourhood,
+  observation: Observation,
 ): TrafficEstimate['lanes'] => {
+  const { intersection } = neighbourhood;
   const lanes = new Map<string, TrafficEstimate['lanes'][number]>();
   const lookaheadS = intersection.mainStreetPriority
     ? MAIN_STREET_LOOKAHEAD_S
     : PLATOON_LOOKAHEAD_S;
-  for (const { from, departMs, perS, steps, departed } of platoons) {
-    const link = links.find((one) => one.from === from && one.to === intersection.id);
-    if (!link || steps < PLATOON_STEPS_MIN || perS <= 0) continue;
-    const linkFlows = expected.flows.filter(({ group }) => link.toGroups?.includes(group));
-    const arrivalsPerS = linkFlows.reduce((sum, one) => sum + one.perS, 0);
+  for (const inflow of listInflows(platoons, neighbourhood, observation)) {
+    const { linkFlows, arrivalsPerS, rangeS, etasS } = inflow;
+    const { departMs, perS, departed } = inflow.platoon;
     const arrivalShare = Math.min(1, arrivalsPerS / perS);
-    const freeMps = link.speedMps * FREE_SPEED_SHARE;
-    const rangeS = sensorRangeM(read) / freeMps;
-    const pastDepartures = departMs.filter((ms) => ms <= at).length;
-    departMs.forEach((ms, k) => {
-      const etaS = (ms - at) / 1000 + link.lengthM / freeMps + PLATOON_LOSS_S;
+    const pastDepartures = departMs.filter((ms) => ms <= observation.at).length;
+    etasS.forEach((etaS, k) => {
       // The quasi-random value is derived from the vehicle's sequence number, so that a vehicle
       // gets the same value in every sensor update.
       const sample = lowDiscrepancyValue(departed - pastDepartures + k);
@@ -178,13 +202,6 @@ export const expectedFromNeighbours = (
   for (const { vehicles } of lanes.values()) vehicles.sort((a, b) => a.etaS - b.etaS);
   return [...lanes.values()].sort((a, b) => (a.lane < b.lane ? -1 : 1));
 };
-
-/** Returns the upstream detection range of the sensors, in metres. */
-const sensorRangeM = ({ readings }: SensorFrame): number =>
-  readings.reduce((rangeM, reading) => {
-    if (reading.kind === 'vehicle') return rangeM;
-    return Math.max(rangeM, reading.kind === 'loop' ? reading.distanceM : reading.farM);
-  }, 0) || SENSOR_RANGE_M;
 
 /**
  * Selects a signal group by weighted sampling, with the flows as weights. `position` is the sample,

@@ -15,6 +15,7 @@
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { FULL_SHARE, INSIDE_M, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
 import type { Neighbourhood } from './platoon-forecast.ts';
+import type { StopLineQueue } from './stop-line-queues.ts';
 import type { TrafficEstimate } from './traffic-estimate.ts';
 
 /** A spillback report for the link to the neighbouring intersection `to`, with its expiry time. */
@@ -36,12 +37,16 @@ export const storageLengthOf = ({ lengthM }: Link): number => Math.max(0, length
 export const findFullStreets = (
   { intersection, links }: Neighbourhood,
   { lanes }: Pick<TrafficEstimate, 'lanes'>,
+  /** The estimated queues of the lanes on which a loop detects only the first vehicle. */
+  queues: readonly StopLineQueue[] = [],
 ): string[] => {
   const { id, groups } = intersection;
   // Count only stopped vehicles, because a moving queue needs more space per vehicle.
   const stopped = new Map(
     lanes.map(({ lane, vehicles }) => [lane, vehicles.filter(({ waitedS }) => waitedS > 0).length]),
   );
+  for (const { lane, vehicles } of queues)
+    stopped.set(lane, Math.max(vehicles, stopped.get(lane) ?? 0));
   const isFull = (link: Link): boolean => {
     const servingGroups = groups.filter((group) => link.toGroups?.includes(group.id));
     const approachLanes = new Set(

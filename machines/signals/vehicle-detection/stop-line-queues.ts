@@ -1,8 +1,11 @@
 /**
  * Follows the queue of a lane without a working advance loop. Its stop-line loop sees only the first
- * vehicle. During red, the queue behind that grows at the lane's measured flow. During green, it lasts
- * until the loop measures a gap, as under actuated control. Pure helper functions for
- * `unseen-demand.ts`.
+ * vehicle. The queue behind that grows as the upstream neighbour's platoons arrive, and otherwise at
+ * the lane's measured flow. During green, it lasts until the loops measure a gap, as under actuated
+ * control. Pure helper functions for `unseen-demand.ts`.
+ *
+ * Rejected alternatives: gated service for these queues, whose estimated waits hold every green until
+ * its gap; and presuming vehicles at the mean flow behind a gap, which lowered neither delay nor stops.
  */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../../protocol/cabinet/sensor-readings.ts';
@@ -27,6 +30,8 @@ const EMPTY = { vehicles: 0, waitedS: 0, discharged: 0 };
 interface Step {
   readonly lamps: Lamps;
   readonly stepS: number;
+  /** The present arrivals of each signal group as a multiple of its mean flow. Default: 1. */
+  readonly arrivalFactors: ReadonlyMap<string, number>;
 }
 
 /** Returns the queues after one sensor update. */
@@ -38,22 +43,31 @@ export const advanceStopLineQueues = (
   lanes.flatMap((one) => {
     if (!one.stopLine || !lacksAdvanceLoop(one)) return [];
     const queue = previous.find(({ lane }) => lane === one.lane) ?? { lane: one.lane, ...EMPTY };
-    const perS = BALANCE_MARGIN * one.departuresPerS;
-    return followQueue(queue, one.stopLine, { ...step, perS });
+    return followQueue(queue, { ...one, stopLine: one.stopLine }, step);
   });
 
 const followQueue = (
   queue: StopLineQueue,
-  { groups, gapS, passed, occupancy }: LoopReading,
-  { perS, stepS, lamps }: Step & { readonly perS: number },
+  lane: LoopLane & { readonly stopLine: LoopReading },
+  step: Step,
 ): StopLineQueue => {
+  const { stopLine, near, coveredS } = lane;
+  const { groups, gapS, passed } = stopLine;
+  const { stepS, lamps } = step;
   const hasGreen = groups.some((group) => isGreen(lamps[group]));
   const endingGapS =
     queue.vehicles > STOP_LINE_GAP.vehicles ? STOP_LINE_GAP.longS : STOP_LINE_GAP.shortS;
-  if (occupancy === 0 && gapS + stepS > endingGapS) return { ...queue, ...EMPTY };
+  const hasGap = (loop: LoopReading, aheadS: number) =>
+    loop.occupancy === 0 && loop.gapS + aheadS + stepS > endingGapS;
+  // A near loop may also feed another lane, so it continues a queue, but starts none.
+  const continues = near && queue.vehicles + queue.discharged > 0 && !hasGap(near, 0);
+  if (!continues && hasGap(stopLine, coveredS)) return { ...queue, ...EMPTY };
+  const perS = BALANCE_MARGIN * lane.departuresPerS;
+  const [factor = 1] = groups.flatMap((group) => step.arrivalFactors.get(group) ?? []);
+  const arrived = factor * perS * stepS;
   // A green that ends before a gap leaves the followers behind.
   const least = hasGreen ? 1 : Math.max(1, countFollowers(queue));
-  const waiting = Math.min(UNSEEN_QUEUE_MAX, Math.max(least, queue.vehicles) + perS * stepS);
+  const waiting = Math.min(UNSEEN_QUEUE_MAX, Math.max(least, queue.vehicles) + arrived);
   const vehicles = Math.max(0, waiting - passed);
   const isStopped = gapS === 0 && passed === 0;
   const discharged = hasGreen ? queue.discharged + passed : 0;

@@ -10,12 +10,11 @@ import type { SensorFrame, VehicleReading } from '../../../protocol/cabinet/sens
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { restsInWalk } from '../../../protocol/district/signal-rules.ts';
-import { lanesByIdOf } from '../intersection-model/lane-index.ts';
+import { freeSpeedOf, lanesByIdOf } from '../intersection-model/lane-index.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import {
   BARRED_S,
   FLOW_STEPS_MAX,
-  FREE_SPEED_SHARE,
   NEAR_LINE_M,
   QUEUE_M,
   STOPPED_MPS,
@@ -28,6 +27,7 @@ import { hasArrow, isTurnLane, isUnopposedTurn } from '../intersection-model/tur
 import { trackLanes } from './lane-counts.ts';
 import {
   assignGroup,
+  type LaneContext,
   type LaneTrack,
   listGroupsInside,
   mayBeInside,
@@ -85,8 +85,6 @@ export interface GroupState {
 
 export type TrafficEstimate = Omit<FactOf<'arrivals.expected'>, 'at' | 'type'>;
 
-/** Default speed limit (50 km/h), used if the district file specifies none. */
-const DEFAULT_SPEED_MPS = 13.9;
 /**
  * A vehicle inside the intersection that is slower than this is considered to block the traffic of
  * the next stage.
@@ -147,11 +145,14 @@ export const flowOf = ({ groups }: EstimatorState, id: string): number =>
 export const estimateTraffic = (
   intersection: Intersection,
   previous: EstimatorState,
-  { read, lamps }: { read: SensorFrame; lamps: Lamps },
+  {
+    read,
+    lamps,
+    discharging = [],
+  }: { read: SensorFrame } & Pick<LaneContext, 'lamps' | 'discharging'>,
 ): { estimator: EstimatorState; expected: TrafficEstimate } => {
   const lanesById = lanesByIdOf(intersection);
-  const speedOf = (lane: string) =>
-    Math.max((lanesById.get(lane)?.speedMps ?? DEFAULT_SPEED_MPS) * FREE_SPEED_SHARE, 1);
+  const speedOf = (lane: string) => freeSpeedOf(intersection, lane);
   const approachOf = (lane: string) => lanesById.get(lane)?.approach;
   const { yields } = timingTableOf(intersection).conflicts;
   const { control = 'adaptive' } = intersection;
@@ -164,6 +165,7 @@ export const estimateTraffic = (
           speedOf,
           approachOf,
           yields,
+          discharging,
           isTurnLane: (lane) => isTurnLane(intersection, lane),
         }),
         previous,

@@ -92,6 +92,7 @@ interface Observation extends LoopUpdate {
   readonly estimator: EstimatorState;
   readonly utilisation: GreenUtilisation;
   readonly detected: TrafficEstimate['lanes'];
+  readonly arrivalFactors: ReadonlyMap<string, number>;
   /** Signal groups that have a lane without a working sensor. */
   readonly recalled: readonly string[];
   /** Signal groups for which the upstream neighbours have announced nobody. */
@@ -113,7 +114,7 @@ export const estimateUnseenDemand = (
   barred: string[];
 } => {
   const { intersection } = neighbourhood;
-  const { read, lamps, estimator, recalled, unfed } = observation;
+  const { read, lamps, estimator, recalled, unfed, arrivalFactors } = observation;
   const { stepS } = read;
   const { control = 'adaptive' } = intersection;
   if (control !== 'adaptive')
@@ -121,7 +122,10 @@ export const estimateUnseenDemand = (
   const step = { lamps, estimator, stepS };
   const loops = updateLoopActivity(previous.loops, observation);
   const loopLanes = listLoopLanes(intersection, loops, observation);
-  const stopLines = advanceStopLineQueues(previous.stopLines, loopLanes, step);
+  const stopLines = advanceStopLineQueues(previous.stopLines, loopLanes, {
+    ...step,
+    arrivalFactors,
+  });
   const tracks = estimator.lanes;
   const balances = advanceQueueBalances(previous.balances, loopLanes, {
     neighbourhood,

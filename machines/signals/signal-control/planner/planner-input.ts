@@ -2,8 +2,7 @@
 import { CROSSING_SENSOR_PREFIX } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Stage } from '../../../../protocol/district/district.ts';
 import type { GreenTimes } from '../../intersection-model/green-times.ts';
-import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
-import { lanesByIdOf } from '../../intersection-model/lane-index.ts';
+import { headwayOf } from '../../intersection-model/lane-index.ts';
 import {
   FIRST_DEPARTURE_S,
   FORCED_CHANGE_S,
@@ -225,8 +224,7 @@ const computeHeadwaysS = (
   intersection: Intersection,
   { lane, permissive }: WeightedLane,
 ): number[] => {
-  const saturationVph = lanesByIdOf(intersection).get(lane)?.saturationVph;
-  const headwayS = saturationVph ? 3600 / saturationVph : HEADWAY_S;
+  const headwayS = headwayOf(intersection, lane);
   const yielding = permissive?.groups.flatMap((id) => groups.get(id) ?? []) ?? [];
   const slowS = Math.max(headwayS, permissive?.headwayS ?? 0);
   return serves.map((row) => (yielding.some((k) => row[k] === PERMISSIVE) ? slowS : headwayS));

@@ -4,12 +4,12 @@
  */
 import { describe, expect, test } from 'vitest';
 import { planNextStage } from '../../../../machines/signals/signal-control/planner/adaptive-planner.ts';
+import { forecastDepartures } from '../../../../machines/signals/vehicle-detection/departure-forecast.ts';
 import {
   advancePlatoons,
   applyForecast,
   expectedFromNeighbours,
   type Forecast,
-  forecastDepartures,
   type Platoon,
 } from '../../../../machines/signals/vehicle-detection/platoon-forecast.ts';
 import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
@@ -185,7 +185,14 @@ describe('a vehicle announced by a neighbour', () => {
 
   test('is expected earlier with main-street priority', () => {
     const favouring = { links, intersection: { ...here, mainStreetPriority: true } };
-    const departure = { from: 'y', departMs: [0], perS: 0.1, steps: 600, departed: 1 };
+    const departure = {
+      from: 'y',
+      departMs: [0],
+      perS: 0.1,
+      steps: 600,
+      departed: 1,
+      receivedMs: 0,
+    };
     const count = (neighbourhood: typeof street, at: number) =>
       vehicles(
         expectedFromNeighbours([departure], neighbourhood, {

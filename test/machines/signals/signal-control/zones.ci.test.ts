@@ -1,0 +1,28 @@
+/** Tests the greens that adaptive control gives to long zones. */
+import { expect, test } from 'vitest';
+import { drawZoneFaults, runZones } from './zone-run.ts';
+
+test.each([12, 25])(
+  'a zone that stays occupied holds its green to an assumed maximum of %d s, and no longer',
+  (maxGreenS) => {
+    const { listGreensS, violations } = runZones({
+      seed: 1,
+      seconds: 200,
+      maxWaitS: 180,
+      perHour: { main: 0, side: 400, turn: 0 },
+      timing: { maxGreenS, assumedMaxGreenS: maxGreenS },
+      stuck: { lane: 'main', fromS: 0 },
+    });
+    expect(violations).toEqual([]);
+    // Without a waiting vehicle, the green rests.
+    const greensS = listGreensS('main').slice(0, 4);
+    expect(greensS.map(Math.ceil)).toEqual(Array(4).fill(maxGreenS));
+  },
+);
+
+test.each([0, 1, 2])('the faults of seed %d keep every wait within its limit', (seed) => {
+  const run = drawZoneFaults(seed);
+  const { longestWaitS, violations } = runZones(run);
+  expect(violations).toEqual([]);
+  expect(longestWaitS).toBeLessThanOrEqual(run.maxWaitS);
+});
