@@ -162,7 +162,7 @@ export const groupSchema = Type.Object(
         minimum: 0,
         maximum: 30,
         description:
-          'Passage time (vehicle extension), in seconds. An actuated green gaps out when no vehicle arrives within this time. Default: 3.',
+          'Passage time (vehicle extension), in seconds. An actuated green gaps out when no loop was occupied and no vehicle arrives within this time. Default: 3, but 1 after a loop if all lanes have advance loops.',
       }),
     ),
     head: Type.Optional(

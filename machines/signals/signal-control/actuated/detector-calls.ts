@@ -54,17 +54,27 @@ export const createCallTest = ({ phases }: PlanWindows, { expected, walks }: Det
 };
 
 /**
+ * The passage time of the loops of a signal group that states none, if all its lanes have advance
+ * loops. The default then already runs before each expected arrival. Running it after both loops too
+ * added a quarter to the delay of the bundled arterial.
+ */
+const ADVANCE_PASSAGE_S = 1;
+
+/**
  * True if a loop of a signal group is occupied, or if the passage time since its last vehicle will
  * still be running when a lamp can change.
  */
 export const isLoopActuated = (
   { gaps = [], actuations = gaps }: TrafficEstimate,
-  { id, passageS = DEFAULT_PASSAGE_S }: Group,
-): boolean =>
-  actuations.some(
+  { id, passageS: statedS }: Group,
+): boolean => {
+  const hasAdvanceLoops = !gaps.some(({ groups }) => groups.includes(id));
+  const passageS = statedS ?? (hasAdvanceLoops ? ADVANCE_PASSAGE_S : DEFAULT_PASSAGE_S);
+  return actuations.some(
     ({ groups, gapS }) =>
       groups.includes(id) && (gapS === 0 || gapS + COMMAND_LEAD_MS / 1000 < passageS),
   );
+};
 
 /** True if the estimate knows no more of a signal group than its stop-line loops show. */
 const hasOnlyStopLineLoops = (

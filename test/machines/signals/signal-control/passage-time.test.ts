@@ -17,6 +17,19 @@ test.each([
   expect(hasActuation(expected, vehicles('b', { passageS: row.passageS }))).toBe(false);
 });
 
+test.each([
+  ['only a stop-line loop', 2.5, true],
+  ['an advance loop', 0.5, true],
+  ['an advance loop', 1, false],
+])(
+  'without a stated passage time, with %s, a gap of %d s extends: %s',
+  (loops, gapS, isExtended) => {
+    const actuations = [{ groups: ['a'], gapS }];
+    const gaps = loops === 'an advance loop' ? [] : actuations;
+    expect(hasActuation(traffic([], [], { actuations, gaps }), vehicles('a'))).toBe(isExtended);
+  },
+);
+
 const plan = { offsetS: 0, splits: splits({ main: 41, side: 29 }), coordinated: ['main'] };
 
 describe.each(['actuated', 'coordinated'] as const)('under %s control', (control) => {
