@@ -6,7 +6,7 @@
 import type { Stage } from '../../../../protocol/district/district.ts';
 import type { Overlap } from '../../../../protocol/district/overlaps.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
-import { hasGreenAfter, lastGreenOf, openGreenOf } from '../../intersection-model/green-times.ts';
+import { hasGreenAfter, openGreenOf } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { endWalksAtMinimum } from '../../intersection-model/walks.ts';
@@ -69,9 +69,6 @@ export const canEndSoon = ({ state, current, nextAtMs }: Update): boolean => {
   );
   return endsMs.length === 0 || Math.min(...endsMs) + TIMER_SLACK_MS < nextAtMs;
 };
-
-export const elapsedGreenMs = ({ current, atMs }: Update, group: string): number =>
-  atMs - COMMAND_LEAD_MS - (lastGreenOf(current.times, group)?.sinceMs ?? current.fromMs);
 
 /** Returns the current stage as configured, including the groups that had no call at its start. */
 const configuredStageOf = ({ state: { intersection }, current }: Update): Stage =>
