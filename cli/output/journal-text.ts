@@ -5,6 +5,7 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
+import type { SensorFault } from '../../protocol/cabinet/sensor-readings.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
@@ -12,6 +13,12 @@ import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { formatMode } from '../../protocol/control-mode.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+
+const FAULTS: Readonly<Record<SensorFault, string>> = {
+  noActivity: 'it detects nothing',
+  maxPresence: 'it is permanently occupied',
+  erraticCounts: 'its counts are implausible',
+};
 
 const formatOrderWithEnd = (order: Order): string => {
   const end = order.untilMs === undefined ? '' : ` until ${formatLogTime(order.untilMs)}`;
@@ -63,6 +70,12 @@ const formatLocalEvent = (event: Fact, node: string): string | undefined => {
         'traffic is waiting longer than predicted; falling back to ' +
           `the local program for ${event.forS / 60} min`,
       );
+    case 'sensors.failed':
+      return pc.red(`sensor ${event.sensor} has failed: ${event.reason ?? FAULTS[event.fault]}`);
+    case 'sensors.restored':
+      return `sensor ${event.sensor} works again`;
+    case 'sensors.undercounting':
+      return pc.yellow(`sensor ${event.sensor}: ${event.reason}`);
     case 'contract.changed':
       return event.changes.length > 0
         ? pc.cyan(`applied the new cluster configuration: ${event.changes.join(', ')}`)

@@ -16,6 +16,9 @@ const formatNtcipLine = (line: JournalLine): string | undefined => {
   }
   // The state of `steering` has already reported the mode.
   if (line.kind === 'mode') return undefined;
+  // The alarm has already reported the sensor.
+  if (line.kind === 'fact' && ['sensors.failed', 'sensors.restored'].includes(line.event.type))
+    return undefined;
   // The controller decides how long a green lasts, so the planned duration is left out.
   if (line.kind === 'fact' && line.event.type === 'phases.changed') {
     return `stage ${line.event.stage} is green (${line.event.mode})`;

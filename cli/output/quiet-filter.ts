@@ -26,6 +26,9 @@ const NOTABLE_FACTS: ReadonlySet<string> = new Set<Fact['type']>([
   'orders.changed',
   'orders.checked',
   'phases.doubted',
+  'sensors.failed',
+  'sensors.restored',
+  'sensors.undercounting',
   'wire.opened',
 ]);
 

@@ -10,6 +10,7 @@ import {
   formatLogTime,
 } from '../../../cli/output/journal-text.ts';
 import { createJournalPrinter } from '../../../cli/output/node-printer.ts';
+import { createQuietFilter } from '../../../cli/output/quiet-filter.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 
@@ -106,4 +107,19 @@ test.each([
   expect(stripVTControlCharacters(formatLogLine(line, formatJournalLine(line) ?? ''))).toContain(
     text,
   );
+});
+
+test.each<[Fact, string]>([
+  [
+    { type: 'sensors.failed', sensor: 'stopLine N', fault: 'maxPresence', groups: ['N'] },
+    'n1 sensor stopLine N has failed: it is permanently occupied',
+  ],
+  [{ type: 'sensors.restored', sensor: 'stopLine N' }, 'n1 sensor stopLine N works again'],
+  [
+    { type: 'sensors.undercounting', sensor: 'stopLine N', reason: 'state its length' },
+    'n1 sensor stopLine N: state its length',
+  ],
+])('%j is printed as text, and also with --quiet', (event, text) => {
+  expect(printEvents([event])).toEqual([text]);
+  expect(createQuietFilter()({ t: 0, node: 'n1', kind: 'fact', event })).toBe(true);
 });
