@@ -69,8 +69,8 @@ given('a node', `
       greenS: 0, redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}, {group: r, greenS: 0,
       redS: 0, waitAtRedS: 0, stuckS: 0, barredS: 0, flow: 0}], lanes: [], steps: 0};
       greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs = null; platoons = [];
-      fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse = []; zones = [];
-      queueStarts = []; unannounced = []; standing = []
+      fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null; linkUse = []; greens =
+      []; zones = []; queueStarts = []; unannounced = []; standing = []
   lamps.shown → stays; lamps.p = green; lamps.q = red
   orders.changed → stays
   orders.changed, orders x sensor l true 1 → stays; forced = [{of: l, on: true}]
@@ -87,7 +87,7 @@ given('a node without lamps', `
       recallCalls = []; hasEstimate = false; estimator = {waits: [], waitsInside: [], groups: [],
       lanes: [], steps: 0}; greenUtilisation = {steps: 0, uses: []}; leader = null; flowsReportedMs
       = null; platoons = []; fullStreets = []; forecastSentMs = null; emptyForecastSentMs = null;
-      linkUse = []; zones = []; queueStarts = []; unannounced = []; standing = []
+      linkUse = []; greens = []; zones = []; queueStarts = []; unannounced = []; standing = []
   arrivals.forecast → stays
   sensors.read → sighted; silence of sighted in 3500 ms
 `);

@@ -61,9 +61,12 @@ import {
 } from './platoon-forecast.ts';
 import {
   addInferredDepartures,
+  advanceGreens,
   advanceZones,
   listDischargingLanes,
+  listRepeatingLanes,
   type PresenceZone,
+  type RunningGreen,
 } from './presence-zones.ts';
 import { findRecallCalls, lacksVehicleSensors } from './recall.ts';
 import { crossingSensor, diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
@@ -124,6 +127,7 @@ export interface Context extends ArrivalsInput, CompletionState {
   /** Time at which the last empty forecast was sent. */
   readonly emptyForecastSentMs: number | null;
   readonly linkUse: LinkUse;
+  readonly greens: readonly RunningGreen[];
   readonly zones: readonly PresenceZone[];
   readonly queueStarts: readonly QueueStart[];
   /** The signal group of each departure from a stop line that the next forecast will announce. */
@@ -172,7 +176,13 @@ export const arrivalsMachine = setup({
         forcedAmong: selectForcedSensors(intersection, forced),
       });
       const { sensors, changed } = diagnosis;
-      const zones = advanceZones(context.zones, { intersection, read: diagnosis.read, lamps });
+      const greens = advanceGreens(context.greens, lamps, stepS);
+      const zones = advanceZones(context.zones, {
+        intersection,
+        read: diagnosis.read,
+        lamps,
+        greens,
+      });
       const queueStarts = trackQueueStarts(context.queueStarts, diagnosis.read, lamps);
       const { standstills, read } = removeParkedVehicles(
         context.standstills,
@@ -180,10 +190,11 @@ export const arrivalsMachine = setup({
         { lamps, groups: context.estimator.groups },
       );
       const called = findForcedCalls(intersection, sensors, forced);
+      const discharging = listDischargingLanes(zones);
       const { estimator, expected } = estimateTraffic(intersection, context.estimator, {
         read,
         lamps,
-        discharging: listDischargingLanes(zones),
+        discharging,
       });
       const neighbourhood = { intersection, links };
       const unfed = findUnfedGroups(context.linkUse, neighbourhood);
@@ -206,6 +217,7 @@ export const arrivalsMachine = setup({
         recallCalls,
         estimator,
         standstills,
+        greens,
         zones,
         queueStarts,
         sensors,
@@ -263,7 +275,10 @@ export const arrivalsMachine = setup({
         ...(event.requestedStage !== undefined && { requestedStage: event.requestedStage }),
       });
       const stopLineLanes = findStopLineLanes(intersection, read);
-      const tracks = estimator.lanes.filter(({ lane }) => stopLineLanes.has(lane));
+      const repeating = listRepeatingLanes(read, discharging);
+      const tracks = estimator.lanes.filter(
+        ({ lane }) => stopLineLanes.has(lane) && !repeating.includes(lane),
+      );
       const departed = [
         ...context.unannounced,
         ...listDepartures(context.estimator.lanes, tracks, lamps),
@@ -334,6 +349,7 @@ export const arrivalsMachine = setup({
       trust: forgetDetections(trust),
       estimator: initialEstimatorState(intersection ?? { groups: [] }),
       standing: initialStandingQueues,
+      greens: [],
       zones: [],
       unannounced: [],
       greenUtilisation: initialGreenUtilisation(intersection ?? { groups: [] }),
@@ -376,6 +392,7 @@ export const arrivalsMachine = setup({
     forecastSentMs: null,
     emptyForecastSentMs: null,
     linkUse: [],
+    greens: [],
     zones: [],
     queueStarts: [],
     unannounced: [],

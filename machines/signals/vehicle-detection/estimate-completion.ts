@@ -15,7 +15,7 @@ import {
   type Neighbourhood,
   type Platoon,
 } from './platoon-forecast.ts';
-import { listMaxedOutLanes, type PresenceZone } from './presence-zones.ts';
+import { type PresenceZone, removeMaxedOutQueues } from './presence-zones.ts';
 import { addStorageRatios } from './queue-storage.ts';
 import { recallVehicles } from './recall.ts';
 import { type FullStreet, findBlockedGroups } from './spillback.ts';
@@ -81,8 +81,8 @@ export const completeEstimate = (
     lanes: expected.lanes,
     tracks: estimator.lanes,
   });
-  const maxedOut = listMaxedOutLanes(observation.zones, estimator.lanes);
-  const demand = completed.lanes.filter(({ lane }) => !maxedOut.includes(lane));
+  const { zones } = observation;
+  const demand = removeMaxedOutQueues(completed.lanes, { zones, tracks: estimator.lanes, lamps });
   const lanes = [
     ...addStorageRatios(addQueueMeasurements(demand, standing), neighbourhood),
     ...crossings,

@@ -255,8 +255,10 @@ const trackLoopLane = (
   const keepsQueue = isStopped || (queuedS > 0 && (!isEmpty || yieldingS > 0));
   const advanceCount =
     (previous.advanceCount ?? 0) * (1 - stepS / COUNT_DECAY_S) + (advance?.passed ?? 0);
-  // Without an advance loop, only the stop line measures the lane's flow.
-  const counted = advance ? arrived : departures;
+  // Without an advance loop, only the stop line measures the lane's flow. The lanes of one detector
+  // share its count, unless their queues discharge together.
+  const sharing = step.discharging?.includes(lane) ? 1 : (stopLine?.lanes.length ?? 1);
+  const counted = advance ? arrived : departures / sharing;
   const track = {
     ...finishStep(step, { cars, fullS, isStopped, departures, arrived: counted }),
     advanceCount,

@@ -10,7 +10,7 @@
  * Rejected alternative: the same inference for short loops, which count every vehicle. It added a
  * sixth to the delay on Tempe's Southern Avenue.
  */
-import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import { isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { LoopReading, SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { freeSpeedOf, headwayOf } from '../intersection-model/lane-index.ts';
@@ -18,13 +18,20 @@ import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { FIRST_DEPARTURE_S, QUEUE_GAP_S, VEHICLE_SPACE_M } from '../intersection-model/tuning.ts';
 import type { LaneTrack } from './lane-track.ts';
 import { zoneLengthOf } from './sensor-range.ts';
+import type { TrafficEstimate } from './traffic-estimate.ts';
+
+/** A green of a signal group, and the time for which it has been protected, or permissive. */
+export interface RunningGreen {
+  readonly group: string;
+  readonly lamp: Lamp;
+  readonly greenS: number;
+}
 
 export interface PresenceZone {
   readonly loop: string;
   readonly lanes: readonly string[];
-  /** The best green of its signal groups, if any, and the time for which that has lasted. */
+  /** The best green of its signal groups, if any. */
   readonly green: 'green' | 'greenPermissive' | null;
-  readonly greenS: number;
   /** True if the zone is occupied while its lane may go. */
   readonly isDischarging: boolean;
   /** The further occupied time after which a departure is inferred. */
@@ -42,7 +49,23 @@ interface Step {
   /** The readings of the working sensors. */
   readonly read: SensorFrame;
   readonly lamps: Lamps;
+  readonly greens: readonly RunningGreen[];
 }
+
+/**
+ * Returns the greens after one sensor update. They are timed apart from the zones, so that each group
+ * of a shared zone has its own maximum, and a missing reading or length does not restart it.
+ */
+export const advanceGreens = (
+  previous: readonly RunningGreen[],
+  lamps: Lamps,
+  stepS: number,
+): RunningGreen[] =>
+  Object.entries(lamps).flatMap(([group, lamp]) => {
+    if (!isGreen(lamp)) return [];
+    const before = previous.find((one) => one.group === group && one.lamp === lamp);
+    return { group, lamp, greenS: (before?.greenS ?? 0) + stepS };
+  });
 
 /** Returns the state of each working zone after one sensor update. */
 export const advanceZones = (previous: readonly PresenceZone[], step: Step): PresenceZone[] => {
@@ -61,14 +84,13 @@ const advanceZone = (
   reading: LoopReading,
   step: Step,
 ): PresenceZone => {
-  const { intersection, read, lamps } = step;
+  const { intersection, read, lamps, greens } = step;
   const { loop, lanes, groups, passed, occupancy, gapS } = reading;
   const [lane = ''] = lanes;
   const lit = intersection.groups.filter(({ id }) => groups.includes(id) && isGreen(lamps[id]));
   const isProtected = lit.some(({ id }) => lamps[id] === 'green');
   const green = isProtected ? 'green' : lit.length > 0 ? 'greenPermissive' : null;
   const sameGreen = green !== null && before?.green === green ? before : undefined;
-  const greenS = (sameGreen?.greenS ?? 0) + read.stepS;
   const isOccupied = gapS === 0 && occupancy > 0;
   const isDischarging = isOccupied && (isProtected || lit.some(({ id }) => hasGap(id, step)));
 
@@ -81,12 +103,13 @@ const advanceZone = (
     isDischarging && passed === 0 ? (before?.dueS ?? firstS) - occupancy * read.stepS : firstS;
   const inferred = leftS <= 0 ? Math.floor(-leftS / headwayS) + 1 : 0;
   const hasInferred = inferred > 0 || (isOccupied && passed === 0 && !!sameGreen?.hasInferred);
-  const isTooLong = lit.every(({ maxGreenS }) => greenS + read.stepS > maxGreenS);
+  const isTooLong = lit.every(({ id, maxGreenS }) =>
+    greens.some(({ group, greenS }) => group === id && greenS + read.stepS > maxGreenS),
+  );
   return {
     loop,
     lanes,
     green,
-    greenS,
     isDischarging,
     dueS: leftS + inferred * headwayS,
     inferred,
@@ -122,13 +145,35 @@ export const listDischargingLanes = (zones: readonly PresenceZone[]): string[] =
   zones.flatMap(({ isDischarging, lanes }) => (isDischarging ? lanes : []));
 
 /**
- * Lists the lanes that may no longer hold their green. A queue that an advance loop has counted does
- * not rest on inference.
+ * Lists the lanes whose departures only repeat those of another lane. A detector across several lanes
+ * takes each vehicle off all of them. That vehicle counts once, unless their queues discharge together.
  */
-export const listMaxedOutLanes = (
-  zones: readonly PresenceZone[],
-  tracks: readonly LaneTrack[],
-): string[] =>
-  zones
-    .flatMap(({ isMaxedOut, lanes }) => (isMaxedOut ? lanes : []))
-    .filter((id) => !tracks.some(({ lane, cars }) => lane === id && cars.length > 1));
+export const listRepeatingLanes = (read: SensorFrame, discharging: readonly string[]): string[] =>
+  listStopLines(read)
+    .flatMap(({ lanes }) => lanes.slice(1))
+    .filter((lane) => !discharging.includes(lane));
+
+interface Detection {
+  readonly zones: readonly PresenceZone[];
+  readonly tracks: readonly LaneTrack[];
+  readonly lamps: Lamps;
+}
+
+/**
+ * Removes the vehicles that may no longer hold their green. A queue that an advance loop has counted
+ * does not rest on inference, and stays. If a lane also has a signal group without green, its first
+ * vehicle may be waiting for that group, and calls it.
+ */
+export const removeMaxedOutQueues = (
+  lanes: TrafficEstimate['lanes'],
+  { zones, tracks, lamps }: Detection,
+): TrafficEstimate['lanes'] => {
+  const maxedOut = zones.flatMap((zone) => (zone.isMaxedOut ? zone.lanes : []));
+  return lanes.flatMap((one) => {
+    const track = maxedOut.includes(one.lane) && tracks.find(({ lane }) => lane === one.lane);
+    if (!track || track.cars.length > 1) return one;
+    const groups = track.groups.filter((group) => !isGreen(lamps[group]));
+    const [first] = one.vehicles;
+    return first && groups.length > 0 ? { ...one, vehicles: [{ ...first, groups }] } : [];
+  });
+};

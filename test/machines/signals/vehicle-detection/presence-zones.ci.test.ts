@@ -78,6 +78,49 @@ test('one vehicle that drives over a zone of 50 m counts once', () => {
   expect(countAnnounced(street)).toBe(1);
 });
 
+describe('a zone that stays occupied beyond the maximum green', () => {
+  const brief = { ...junction, groups: junction.groups.map((one) => ({ ...one, maxGreenS: 10 })) };
+  const own = () => [loop('a', OCCUPIED)];
+  const shared = () => [{ ...loop('a', OCCUPIED), groups: ['a', 'b'] }];
+
+  test('holds no green, even if one frame has lacked its length', () => {
+    const street = new Street(brief).run(4, A, own, ZONES).run(1, A, own);
+    expect(street.run(4, A, own, ZONES).queueOn('a')).toBeGreaterThan(0);
+    expect(street.run(1, A, own, ZONES).queueOn('a')).toBe(0);
+  });
+
+  test('calls its other signal group, for which its first vehicle may be waiting', () => {
+    expect(new Street(brief).run(10, A, shared, ZONES).expected.lanes).toMatchObject([
+      { lane: 'a', vehicles: [{ groups: ['b'] }] },
+    ]);
+  });
+
+  test('still holds the green of a signal group that has started later', () => {
+    const both: Lamps = { a: 'green', b: 'green' };
+    const street = new Street(brief).run(8, A, shared, ZONES);
+    expect(street.run(9, both, shared, ZONES).queueOn('a')).toBeGreaterThan(1);
+    expect(street.run(1, both, shared, ZONES).queueOn('a')).toBe(0);
+  });
+});
+
+describe('a zone across three lanes', () => {
+  const across = (values: Values) => [{ ...loop('a', values), lanes: ['a', 'a1', 'a2'] }];
+  /** Returns the vehicles that were announced, and those in the flow of the last 20 s. */
+  const count = (valuesAt: (second: number) => Values) => {
+    const street = new Street(junction, [OUT]).run(20, A, (k) => across(valuesAt(k)), ZONES);
+    const perS = street.expected.flows.find(({ group }) => group === 'a')?.perS ?? 0;
+    return [countAnnounced(street), Math.round(20 * perS)];
+  };
+
+  test('counts a single vehicle once', () => {
+    expect(count((second) => (second % 5 === 1 ? CLEARS : EMPTY))).toEqual([4, 4]);
+  });
+
+  test('discharges a queue from each of them', () => {
+    expect(count((second) => (second < 10 ? OCCUPIED : EMPTY))).toEqual([12, 12]);
+  });
+});
+
 describe('a permitted turn on a zone', () => {
   const turning: Intersection = {
     ...junction,
