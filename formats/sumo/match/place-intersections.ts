@@ -25,7 +25,8 @@ const fromLaneOf = ({ from, fromLane }: SumoConnection): string => `${from}_${fr
 
 const place = (fitted: FittedLight): PlacedIntersection => {
   const { intersection, light, heads } = fitted;
-  const states = light.programs.flatMap(({ phases }) => phases.map(({ state }) => state));
+  // SUMO runs the last program. An unused one may allow turns on red that the baseline lacks.
+  const states = light.programs.at(-1)?.phases.map(({ state }) => state) ?? [];
   const listMovements = (group: string) =>
     light.signals
       .filter(({ link }) => heads.get(link)?.group === group)

@@ -3,6 +3,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { placeIntersections } from '../../../formats/sumo/match/place-intersections.ts';
+import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
 import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
 import { driveScenario } from '../../../library/sumo.ts';
@@ -85,6 +87,21 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
     }
     const all = [...(stopLines?.values() ?? []), ...(advances?.values() ?? [])];
     expect(all).toEqual(expect.arrayContaining([...channels]));
+  });
+
+  test.each([
+    [false, true],
+    [true, false],
+  ])('turns on red only if the baseline does (with --nema: %s)', async (nema, mayTurn) => {
+    const path = join(import.meta.dirname, '../../../examples/corridor/night.csv');
+    const { tables, ids } = await readSynchroInput(path, { signals: ['3'] });
+    const own = mkdtempSync(join(folder, 'turns-'));
+    const { scenario } = writeScenario(own, await buildScenario(tables, { ids, nema }));
+    const { roads } = await readScenario(scenario);
+    const [placed] = placeIntersections(importDistrict().intersections, roads);
+    const movements = placed?.groups.flatMap((group) => group.movements ?? []) ?? [];
+    expect(movements.some(({ direction }) => direction === 'r')).toBe(true);
+    expect(movements.some(({ stopThenTurn }) => stopThenTurn)).toBe(mayTurn);
   });
 
   test('gives its numbers to the event log of the scenario alone', async () => {
