@@ -30,7 +30,7 @@ import { changeOf, groupByBarrier, type Phase, selectPhases } from '../utdf/phas
 import { computeConflicts, computeIntergreens } from './conflicts.ts';
 import { buildCycleGreens } from './cycle-greens.ts';
 import { enforceMinimumSplits } from './minimum-splits.ts';
-import type { PhasedGroup } from './signal-groups.ts';
+import { type PhasedGroup, timingPhasesOf } from './signal-groups.ts';
 import { buildRingStages, buildSteps, type Step } from './stages.ts';
 import { buildTimeline } from './timeline.ts';
 import { findYieldsByLaw } from './yields-by-law.ts';
@@ -263,8 +263,8 @@ const buildPlanPart = (
   const coordinated = findCoordinatedGroups(timing, lamps);
   const fixedForceOffs = lamps
     .filter(({ group }) => group.kind === 'vehicle' && !coordinated.includes(group.id))
-    .filter(({ protectedBy }) => {
-      const own = selectPhases(controller.phases, protectedBy);
+    .filter((phased) => {
+      const own = selectPhases(controller.phases, timingPhasesOf(phased));
       return own.length > 0 && own.every(({ isForcedOffByClock }) => isForcedOffByClock);
     })
     .map(({ group }) => group.id);

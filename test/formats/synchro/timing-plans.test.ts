@@ -31,6 +31,13 @@ test('a single timing plan has the file’s splits, coordinated phases and force
   expect(parts[0]).not.toHaveProperty('cycleS');
 });
 
+test('a permitted turn without an arrow has the fixed force-off of its phase', () => {
+  const { parts } = importNode(
+    withRows('Phase1,1,,8,,7,4,,5,2,,1,6,,,', 'InhibitMax,1,0,0,0,0,0,0,0,1'),
+  );
+  expect(parts[0]?.fixedForceOffs?.toSorted()).toEqual(['S-l', 'S-sr']);
+});
+
 test('a pretimed controller has no coordinated groups', () => {
   expect(importNode(withRows('Control Type,1,0')).parts[0]).not.toHaveProperty('coordinated');
 });
