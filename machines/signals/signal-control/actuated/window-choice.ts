@@ -92,7 +92,10 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
     stages: cycle.stages,
     holding,
     waiting,
-    listPossible: () => cycle.phases.map((group) => findFittingTurn(situation, group)),
+    listPossible: () => [
+      ...lit.filter(({ group }) => !facesPermissiveTurn(situation, group)),
+      ...cycle.phases.map((group) => findFittingTurn(situation, group)),
+    ],
     expired: lit.filter(({ window }) => window.endsAlone && window.forceOffMs <= atMs),
     isEarly: ({ window }, earlier) =>
       window.startsAlone &&
@@ -119,6 +122,13 @@ export const chooseWindowStage = (situation: Situation): WindowChoice => {
   };
 };
 
+/** True if a change may interrupt a green, to keep an oncoming turn out of a yellow trap. */
+const facesPermissiveTurn = ({ intersection, times }: Situation, { timing }: PlannedPhase) =>
+  timingTableOf(intersection).opposing.some(
+    ([turn, oncoming]) =>
+      oncoming === timing.id && openGreenOf(times, turn)?.lamp === 'greenPermissive',
+  );
+
 /** Returns the first window into which the minimum green of a signal group still fits. */
 const findFittingTurn = (situation: Situation, group: PlannedPhase): Turn => {
   const endMs = estimateStartMs(situation, group) + group.timing.minGreenMs - TOLERANCE_MS;
@@ -143,7 +153,10 @@ export const findServedWindow = (
   return isOutOfTurn || opened.untilMs > window.untilMs ? opened : window;
 };
 
-/** Returns the phases that are green. One that is a barrier ahead of another runs out of turn. */
+/**
+ * Returns the phases that are green. One that is a barrier ahead of another runs out of turn, unless
+ * it has started after the other's force-off, as a leading turn does if the side street has no call.
+ */
 const listLitTurns = (situation: Situation): TimedTurn[] => {
   const { cycle, atMs } = situation;
   const turns = cycle.phases.flatMap((group) => {
@@ -155,7 +168,11 @@ const listLitTurns = (situation: Situation): TimedTurn[] => {
   const vehicles = turns.filter(({ group }) => !group.timing.isCrossing);
   return turns.map(({ green, ...turn }) => {
     const { group } = turn;
-    const isAhead = vehicles.some((other) => isBeyondBarrier(cycle, turn, other));
+    const isAhead = vehicles.some(
+      (other) =>
+        isBeyondBarrier(cycle, turn, other) &&
+        (group.isCoordinated || green.fromMs < other.window.forceOffMs),
+    );
     const window = isAhead ? lastOpenedWindow(cycle, group, atMs) : turn.window;
     return timeLitTurn(situation, { group, window }, green);
   });

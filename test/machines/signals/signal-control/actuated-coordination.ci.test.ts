@@ -9,6 +9,7 @@ import {
   splits,
   vehicles,
 } from './dual-ring.ts';
+import { runLoops, stream } from './loop-run.ts';
 
 /** Phase 1 has 14 s and phase 5 has 15 s, so the stage between their ends lasts only 1 s. */
 const plan = {
@@ -82,6 +83,31 @@ test.each([
     seconds: 400,
   });
   expect(run.cycleAt(200)).toMatchObject({ 4: green });
+});
+
+test.each([
+  ['floating force-off keeps its planned green', [], [260, 270]],
+  ['fixed force-off is extended until then', ['1'], [260, 310]],
+])('beside a resting through phase, a leading left with a %s', (_, fixedForceOffs, green) => {
+  const { greensOf } = runLoops(dualRing(), {
+    plan: { ...plan, fixedForceOffs },
+    occupied: { 1: [[230, 262], ...stream(263, 330, 2)] },
+    seconds: 320,
+  });
+  expect(greensOf('1', 230)[0]).toEqual(green);
+  expect(greensOf('6', 230)).toHaveLength(1);
+});
+
+test('beside a called lagging left, the other ring stays in its through phase', () => {
+  const lagging = { ...plan, splits: splits({ '2+6': 45, '1+5': 15, '3+7': 14, '4+8': 26 }) };
+  const run = runSignals(dualRing(), { plan: lagging, traffic: always('14'), seconds: 400 });
+  expect(run.cycleAt(200)).toEqual({
+    1: '45-57',
+    4: '61-83',
+    8: '61-83',
+    2: '87-139',
+    6: '87-155',
+  });
 });
 
 test.each([
