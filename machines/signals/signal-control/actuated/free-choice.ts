@@ -89,9 +89,11 @@ export const chooseFreeStage = (signal: FreeSignal): ActuatedChoice => {
         !areCompatible(group, other.group) &&
         !servingGreenOf(situation, other.group),
     );
-  const due = following.filter(
-    (turn) => turn.group.dependants.some((one) => signal.due.includes(idOf(one))) && isPassed(turn),
-  );
+  // A crossing of the current stage gets no walk by staying in it, and would hold every green.
+  const due = following
+    .filter(({ group }) => !group.timing.isCrossing || !lampIn(signal.stage, idOf(group)))
+    .filter(({ group }) => group.dependants.some((one) => signal.due.includes(idOf(one))))
+    .filter(isPassed);
   const { stage } = advanceRings(situation, {
     stages: cycle.stages.filter((to) =>
       holding.every(({ group }) => canContinue(signal, group, to)),
@@ -219,6 +221,17 @@ const locateGreens = ({ cycle, stage }: FreeSignal, situation: RingSituation) =>
   return { turns, positionMs };
 };
 
+/** A permitted turn without an arrow has the maximum timer of the phase in which it runs. */
+const withPhaseRecall = (signal: FreeSignal, group: PlannedPhase): Group => {
+  const isOwnPhase = ({ stages }: PlannedPhase) =>
+    stages.size === group.stages.size && [...stages].every((stage) => group.stages.has(stage));
+  const isRecalled =
+    !group.isProtected &&
+    signal.cycle.phases.some((one) => one.timing.group.recall === 'maximum' && isOwnPhase(one));
+  const timed = timedGroupOf(signal, group);
+  return isRecalled ? { ...timed, recall: 'maximum' } : timed;
+};
+
 /** A change is decided at the last sensor update before a minimum green or a clearance ends. */
 const timePhase = (signal: FreeSignal, turn: Turn, called: readonly CalledTurn[]): LitTurn => {
   const { view, times, atMs, timers } = signal;
@@ -237,7 +250,7 @@ const timePhase = (signal: FreeSignal, turn: Turn, called: readonly CalledTurn[]
   if (earlyEnd && others.every(Boolean)) return ending(earlyEnd);
   const conflicting = called.filter((other) => isEndedBy(signal, group, other));
   const callers = conflicting.flatMap((other) => other.callers);
-  const remainingMs = computeRemainingMs(timedGroupOf(signal, group), callers, timers);
+  const remainingMs = computeRemainingMs(withPhaseRecall(signal, group), callers, timers);
   if (remainingMs <= 0) return ending(MAX_OUT);
   const isArrow = group.isProtected && isOpposedTurn(view.intersection, id);
   if (!isArrow && conflicting.some(({ hasLongWait }) => hasLongWait))
