@@ -66,7 +66,7 @@ export const findPlanDepartures = (sheet: TimingSheet, record: PlanRecord): stri
   ];
 };
 
-const listArrows = ({ changes }: PlanRecord, id: string): Interval[] =>
+export const listArrows = ({ changes }: Pick<PlanRecord, 'changes'>, id: string): Interval[] =>
   listGreens(changes, id).flatMap(({ parts }) => parts.filter((part) => !part.isPermissive));
 
 /** A green belongs to the first planned green that has not ended when it begins. */
