@@ -45,6 +45,7 @@ import {
   decideNext,
   firstGreen,
   firstGreenAfterFlash,
+  limitProvisionalEnd,
 } from './plans/stage-choice.ts';
 import { findAdaptiveExtension } from './plans/transit-priority.ts';
 import { delayForClearance } from './stages/clearance-hold.ts';
@@ -187,6 +188,13 @@ export const phasesSetup = setup({
       if (!state || activePreemption(context.calls, event.at)) return false;
       if (state.sensorMode === 'adaptive') return true;
       return isSensorDriven(state) && !activePriority(context.calls, event.at);
+    },
+    /** True if sensors no longer time the green, and its provisional end is too late. */
+    missesWaitingLimit: ({ context, event }) => {
+      if (context.current?.hold?.setsEnd) return false;
+      const state = controllerStateOf(context, event.at);
+      if (!state?.current || isSensorDriven(state)) return false;
+      return limitProvisionalEnd(state, state.current, event.at) !== state.current;
     },
     hasNext: ({ context }) => context.next !== null,
     mustAskDriver: and(['isStartTimer', 'hasFallbackCycle']),

@@ -378,6 +378,11 @@ export const phasesMachine = phasesSetup.createMachine({
               reenter: true,
               actions: 'applyPriority',
             },
+            {
+              description: 'The end that sensors have left would break the waiting limit.',
+              guard: 'missesWaitingLimit',
+              target: 'decided',
+            },
           ],
           on: {
             'clock.due': {

@@ -126,16 +126,29 @@ const plannedRuleOf = ({ plan }: Green): string => (plan === undefined ? 'fixedT
 const withPlannedHold = (green: Green): Green => ({ ...green, ...timedBy(plannedRuleOf(green)) });
 
 /**
+ * Returns a green with the end that the waiting limit allows. Sensor control sets a provisional end
+ * some seconds ahead, and relies on the next update to end the green in time.
+ */
+export const limitProvisionalEnd = (state: ControllerState, green: Green, at: number): Green => {
+  if (green.hold?.setsEnd) return green;
+  const latenessMs = computeLatenessMs(state, green, { atMs: at, untilMs: green.untilMs });
+  const untilMs = Math.max(at + COMMAND_LEAD_MS, green.untilMs - latenessMs);
+  return endBy(green, untilMs, 'waitingLimit');
+};
+
+/**
  * Decides what follows the current green: the next stage of the plan, or an immediate change to the
  * stage of a preemption.
  */
 export const decideNext = (
-  state: ControllerState,
+  controller: ControllerState,
   call: Call | null,
   at: number,
 ): { current: Green; next: Green } => {
-  const current = state.current as Green;
-  if (call && !canServe(current, call)) return preempt(state, call, at);
+  const running = controller.current as Green;
+  if (call && !canServe(running, call)) return preempt(controller, call, at);
+  const current = limitProvisionalEnd(controller, running, at);
+  const state = { ...controller, current };
   const following = withPlannedHold(nextGreenInSequence(state, current.untilMs));
   // A green that sensors were extending gets here only if they have stopped deciding.
   const end = forceOff(current.hold?.setsEnd ? current.hold.rule : 'modeChange');
@@ -146,10 +159,11 @@ export const decideNext = (
 /** Extends or shortens the current green for a transit call. */
 export const applyPriority = (
   state: ControllerState,
-  request: { readonly current: Green; readonly call: Call },
+  { current, call }: { readonly current: Green; readonly call: Call },
   at: number,
 ): Green => {
-  const adjusted = adjustForPriority(state, request, at);
+  const limited = limitProvisionalEnd(state, current, at);
+  const adjusted = adjustForPriority(state, { current: limited, call }, at);
   if (state.sensorMode) return adjusted;
   return withPlannedWalks(state, adjusted, at + COMMAND_LEAD_MS);
 };

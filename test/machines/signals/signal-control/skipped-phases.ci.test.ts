@@ -147,8 +147,37 @@ test.each([
   runSideStreet('actuated', { seconds: 60, detected: {}, side, interfere });
 });
 
-// With seed 1027, a detector fails while a vehicle waits on it.
-test.each([1, 2, 1027])(
+describe('if actuated control loses a green', () => {
+  const call = {
+    kind: 'priority.call',
+    id: 'bus',
+    intersection: 'x',
+    group: 'main',
+    forS: 30,
+  } as const;
+  const causes: [string, Parameters<TestBench['send']>[0]][] = [
+    ['a fixed order', { type: 'orders.changed', orders: [{ intersection: 'x', order: 'fixed' }] }],
+    ['failed sensors', { type: 'arrivals.lost', reason: 'test' }],
+    ['a transit call', { type: 'replica.committed', index: 1, term: 1, command: call }],
+  ];
+  test.each(causes)('to %s just before the waiting limit, the limit holds', (_, event) => {
+    const run = { seconds: 130, detected: {} };
+    const dueS = Math.floor(runSideStreet('actuated', run)[0]?.startS ?? 0);
+    for (let atS = dueS - 8; atS < dueS - 3; atS += 1) {
+      const interfere = (cabinet: TestBench, second: number) => {
+        if (second === atS) cabinet.send(event);
+        return second < atS || event.type !== 'arrivals.lost';
+      };
+      const [first] = runSideStreet('actuated', { ...run, interfere });
+      expect(first?.redS).toBeGreaterThan(MAX_WAIT_S - 10);
+      expect(first?.redS).toBeLessThanOrEqual(MAX_WAIT_S);
+    }
+  });
+});
+
+// With seed 1027, a detector fails while a vehicle waits on it. With 2035, adaptive control falls
+// back to fixed times just before the limit.
+test.each([1, 2, 1027, 2035])(
   'the generated light of seed %d keeps its limit with dead detectors',
   (seed) => {
     expect(runJoinedLight(seed, { hasDeadDetectors: true }).failures).toEqual([]);
