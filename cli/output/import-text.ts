@@ -3,7 +3,7 @@
 import type { ImportResult } from '../../formats/import/import-result.ts';
 import { formatProblemPath } from '../../protocol/assert.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
-import { type Plan, summariseCycle } from '../../protocol/district/plan.ts';
+import { markFreeIntersections, type Plan, summariseCycle } from '../../protocol/district/plan.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import { AUTOMATIC_PLAN, formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
@@ -62,16 +62,10 @@ export const summariseImport = (
   };
 };
 
-/** An intersection under actuated control runs free under every plan, even without the mark. */
-const describeTiming = (plan: Plan, { intersections }: DistrictFile) => {
-  const actuated = new Set(
-    intersections.flatMap(({ id, control }) => (control === 'actuated' ? id : [])),
-  );
-  const parts = plan.intersections.map((part) =>
-    actuated.has(part.id) ? { ...part, free: true } : part,
-  );
-  const { cycleS } = summariseCycle({ ...plan, intersections: parts });
-  return { cycleS, free: parts.flatMap(({ id, free }) => (free ? id : [])) };
+const describeTiming = (filed: Plan, { intersections }: DistrictFile) => {
+  const plan = markFreeIntersections(filed, intersections);
+  const { cycleS } = summariseCycle(plan);
+  return { cycleS, free: plan.intersections.flatMap(({ id, free }) => (free ? id : [])) };
 };
 
 const ID_SHOWN_MAX = 40;

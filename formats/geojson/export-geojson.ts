@@ -6,7 +6,7 @@
  * intersection, and the other intersections are positioned relative to it.
  */
 import { numbersOf } from '../../protocol/district/numbers.ts';
-import { cycleTimingOf } from '../../protocol/district/plan.ts';
+import { cycleTimingOf, markFreeIntersections } from '../../protocol/district/plan.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readIntersectionStatuses } from './intersection-status.ts';
@@ -28,7 +28,8 @@ export const exportGeojson = (
 ) => {
   const statusOf =
     status === undefined ? undefined : readIntersectionStatuses(status, district.name);
-  const { intersections, links, plans } = district;
+  const { intersections, links } = district;
+  const plans = district.plans.map((plan) => markFreeIntersections(plan, intersections));
   const project = createProjection(district, origin);
   const numbers = numbersOf(district).intersections;
   const points = intersections.map(({ id, position, node, nodes, control, groups, stages }) => ({

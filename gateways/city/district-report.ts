@@ -13,7 +13,7 @@ import {
   type State,
 } from '../../protocol/cluster/log-commands.ts';
 import { planOf } from '../../protocol/compatibility/free-plans.ts';
-import { summariseCycle } from '../../protocol/district/plan.ts';
+import { markFreeIntersections, summariseCycle } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import {
@@ -73,7 +73,9 @@ export const buildSummary = (
     nodes: state.members.length,
     present: state.members.filter(({ node }) => isPresent(node)).length,
     intersections: intersections.length,
-    ...(plan && { plan: { id: plan.id, ...summariseCycle(plan) } }),
+    ...(plan && {
+      plan: { id: plan.id, ...summariseCycle(markFreeIntersections(plan, intersections)) },
+    }),
     unserved: idsWhere((one) => !nodesOf(one).every(isPresent)),
     latched: idsWhere((one) => nodesOf(one).some((node) => latched.has(node))),
     flashing: idsWithOrder('flash'),

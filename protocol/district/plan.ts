@@ -171,6 +171,24 @@ export const hasCoordinatedGroups = (plans: readonly Plan[], intersection: strin
     intersections.some(({ id, coordinated }) => id === intersection && coordinated),
   );
 
+/**
+ * Returns a plan as it runs, for outputs. An intersection under actuated control ignores plans, and
+ * so runs free even if its entry lacks the mark.
+ */
+export const markFreeIntersections = (
+  plan: Plan,
+  intersections: readonly { readonly id: string; readonly control?: string }[],
+): Plan => {
+  const actuated = new Set(
+    intersections.flatMap(({ id, control }) => (control === 'actuated' ? id : [])),
+  );
+  if (actuated.size === 0) return plan;
+  const marked = plan.intersections.map((one) =>
+    actuated.has(one.id) ? { ...one, free: true } : one,
+  );
+  return { ...plan, intersections: marked };
+};
+
 /** True if a plan lets an intersection run free. */
 export const runsFree = ({ intersections }: Plan, intersection: string): boolean =>
   intersections.some(({ id, free }) => id === intersection && free);

@@ -12,6 +12,7 @@ import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/orders.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
 import { planOf } from '../../protocol/compatibility/free-plans.ts';
+import { markFreeIntersections } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, isSameCluster, logOf } from './clusters.ts';
 import {
@@ -324,7 +325,8 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
       const isAhead = index > lastIndex;
       const plan = planOf(state);
       if (plan && isNew && district.plan?.plan.id !== plan.id) {
-        district.plan = { plan, sinceMs: t };
+        const intersections = state.members.flatMap(({ intersection }) => intersection ?? []);
+        district.plan = { plan: markFreeIntersections(plan, intersections), sinceMs: t };
       }
       if (isNew) district.orders = state.orders ?? [];
       if (state.voters.length > 0) district.voters = state.voters;
@@ -376,7 +378,10 @@ const applyCommitted = (
   // commit time.
   const isNew = last === undefined || index > last.index || term > last.term;
   if (!isNew) return;
-  if (command.kind === 'plan.adopt') district.plan = { plan: planOf(command), sinceMs: line.t };
+  if (command.kind === 'plan.adopt') {
+    const running = markFreeIntersections(planOf(command), district.streets.intersections);
+    district.plan = { plan: running, sinceMs: line.t };
+  }
   if (command.kind === 'district.admit' && command.intersection) {
     replaceDescription(district, command.intersection);
   }

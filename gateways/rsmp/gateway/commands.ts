@@ -9,7 +9,7 @@ import { isEndedBy, isLampOrder } from '../../../machines/district/replicated-st
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps } from '../../../protocol/cluster/orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { cycleTimingOf, runsFree } from '../../../protocol/district/plan.ts';
+import { cycleTimingOf, markFreeIntersections, runsFree } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { describeWait } from '../../../protocol/startup-status.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
@@ -387,7 +387,7 @@ export const commandHandlers: Readonly<Record<SupportedCommand, CommandHandler>>
   M0015: (context, { plan, status }) =>
     changePlan(context, plan, (activePlan) => {
       const { id: intersection } = context.view.intersection;
-      if (runsFree(activePlan, intersection))
+      if (runsFree(markFreeIntersections(activePlan, [context.view.intersection]), intersection))
         reject(`${intersection} runs free under time plan ${plan}, so it has no offset`);
       const offsetS = invertOffset(Number(status), cycleTimingOf(activePlan, intersection).cycleS);
       return { offsets: [{ intersection, offsetS }] };

@@ -19,7 +19,7 @@ import {
   type IntersectionNumbers,
   numbersOf,
 } from '../../../protocol/district/numbers.ts';
-import { cycleTimingOf } from '../../../protocol/district/plan.ts';
+import { cycleTimingOf, markFreeIntersections } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { ExpectedChange, GroupForecast } from '../../../protocol/signal-forecast.ts';
@@ -297,10 +297,13 @@ export class IntersectionView {
   #planStatus() {
     const { district, state, planTimeMs } = this.#options;
     const plan = planOf(state());
-    const { id: intersection } = this.intersection;
+    const { intersection } = this;
     const plans = toTimePlans(district, this.numbers, { intersection, plan });
     if (!plan) return { plans, isPlanForced: false };
-    const { cycleS, offsetS } = cycleTimingOf(plan, intersection);
+    const { cycleS, offsetS } = cycleTimingOf(
+      markFreeIntersections(plan, [intersection]),
+      intersection.id,
+    );
     const timeMs = planTimeMs();
     return {
       plans,

@@ -6,8 +6,14 @@
 import { planNameOf } from '../../../machines/district/replicated-state/plan-ids.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import { type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
 import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
-import { type ConfiguredPlan, cycleTimingOf, type Plan } from '../../../protocol/district/plan.ts';
+import {
+  type ConfiguredPlan,
+  cycleTimingOf,
+  markFreeIntersections,
+  type Plan,
+} from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
 import type { TimePlan, TimeTableEntry } from '../exchange-list/controller.ts';
@@ -36,8 +42,13 @@ export const invertOffset = (offsetS: number, cycleS: number): number =>
 export const toCycleSecond = (timeS: number, cycleS: number): number =>
   cycleS > 0 ? mod(timeS, cycleS) : 0;
 
-const timingsAt = (id: string, plan: Plan, configuredPlan: ConfiguredPlan | undefined) => {
-  const { cycleS, offsetS } = cycleTimingOf(plan, id);
+const timingsAt = (
+  intersection: Intersection,
+  plan: Plan,
+  configuredPlan: ConfiguredPlan | undefined,
+) => {
+  const { id } = intersection;
+  const { cycleS, offsetS } = cycleTimingOf(markFreeIntersections(plan, [intersection]), id);
   const planned = plan.intersections.find((one) => one.id === id);
   const baseSplits = configuredPlan?.intersections.find((one) => one.id === id)?.splits ?? [];
   return {
@@ -54,7 +65,7 @@ const timingsAt = (id: string, plan: Plan, configuredPlan: ConfiguredPlan | unde
 export const toTimePlans = (
   { plans }: Pick<District, 'plans'>,
   numbers: DistrictNumbers,
-  { intersection, plan }: { readonly intersection: string; readonly plan: Plan | undefined },
+  { intersection, plan }: { readonly intersection: Intersection; readonly plan: Plan | undefined },
 ): TimePlan[] =>
   plans.flatMap((configuredPlan) => {
     const number = numbers.plans.get(configuredPlan.id);

@@ -103,3 +103,14 @@ test('an intersection that runs free has no cycle and no offset', () => {
   const { features } = JSON.parse(exportGeojson({ ...district, plans }, { origin: '50, 8' }).text);
   expect(features[0].properties.plans).toMatchObject([{ free: true, cycleS: 0, offsetS: 0 }]);
 });
+
+test('an intersection under actuated control runs free under a plan without the mark', () => {
+  const intersections = district.intersections.map((one) => ({
+    ...one,
+    control: 'actuated' as const,
+  }));
+  const { text } = exportGeojson({ ...district, intersections }, { origin: '50, 8' });
+  expect(JSON.parse(text).features[0].properties.plans).toMatchObject([
+    { free: true, cycleS: 0, offsetS: 0 },
+  ]);
+});

@@ -57,6 +57,20 @@ test.each([
   expect(buildSummary(sender, observedState(state)).plan).toEqual(expected);
 });
 
+test('a summary counts an intersection under actuated control as free', () => {
+  const actuated = members.map((one) => ({
+    ...one,
+    intersection: { ...one.intersection, control: 'actuated' as const },
+  }));
+  const intersections = ['x1', 'x2', 'x3'].map((id) => ({ id, offsetS: 0, splits: [] }));
+  const state = { members: actuated, plan: { id: 'p', cycleS: 60, intersections } };
+  expect(buildSummary(sender, observedState(state)).plan).toEqual({
+    id: 'p',
+    cycleS: 0,
+    freeCount: 3,
+  });
+});
+
 test('a summary lists exactly the intersections that are not in normal operation', () => {
   const all = buildSummary(sender, observedState());
   expect(all).toMatchObject({ leader: 'n1', nodes: 3, present: 3, intersections: 3, orders: 0 });

@@ -20,8 +20,8 @@ import { district, SampleSite } from './sample-site.ts';
 
 const SUPERVISOR = 'room.example:13111';
 
-const createSite = () => {
-  const site = new SampleSite();
+const createSite = (intersection = district.intersections[0]!) => {
+  const site = new SampleSite(intersection);
   const { view, access, alarmInputs, now } = site;
   site.report({});
   const context: CommandContext = {
@@ -234,6 +234,14 @@ test('a change with an unknown outcome is not derived again, although the plan h
   });
   await expect(send('M0015', { plan: '1', status: '0' })).rejects.toThrow('no answer');
   expect(commit).toHaveBeenCalledOnce();
+});
+
+test('an intersection under actuated control reports no cycle, and has no offset', async () => {
+  const { site, send } = createSite({ ...district.intersections[0]!, control: 'actuated' });
+  site.nowMs = 7_000;
+  await expect(send('M0015', { plan: '1', status: '5' })).rejects.toThrow('has no offset');
+  expect([site.read('S0028', 'status'), site.read('S0024', 'status')]).toEqual(['1-0', '1-0']);
+  expect(site.read('S0001', 'basecyclecounter')).toBe('0');
 });
 
 test('a free plan reports no cycle, and a change of its cycle or offset commits nothing', async () => {

@@ -61,16 +61,20 @@ export class SampleSite {
     },
     this.now,
   );
-  readonly view = new IntersectionView({
-    district,
-    intersection: district.intersections[0]!,
-    alarms: this.alarms,
-    state: () => this.state,
-    hasLeader: () => this.access.hasLeader,
-    planTimeMs: this.now,
-    now: this.now,
-    nowMs: this.now,
-  });
+  readonly view: IntersectionView;
+
+  constructor(intersection = district.intersections[0]!) {
+    this.view = new IntersectionView({
+      district,
+      intersection,
+      alarms: this.alarms,
+      state: () => this.state,
+      hasLeader: () => this.access.hasLeader,
+      planTimeMs: this.now,
+      now: this.now,
+      nowMs: this.now,
+    });
+  }
 
   apply(command: Command): void {
     if (this.failure) throw this.failure;
