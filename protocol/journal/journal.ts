@@ -337,6 +337,16 @@ export const journalTable = {
    */
   traffic: Type.Object({ ...common, kind: Type.Literal('traffic'), ...trafficFields }),
   /**
+   * The SUMO scenario of `greenwave drive` has started, after the warm-up of the nodes, or has ended.
+   * `node` is `traffic`.
+   */
+  scenario: Type.Object({
+    ...common,
+    kind: Type.Literal('scenario'),
+    status: Type.Enum(['started', 'ended']),
+    timeS: Type.Number({ description: 'SUMO time, in seconds.' }),
+  }),
+  /**
    * The last journal line that `greenwave up` writes. `findings` lists the safety violations, and
    * `traffic` summarises the simulated traffic.
    */
@@ -400,5 +410,6 @@ export type JournalLine = CommonFields &
     | ({ kind: 'activity' } & ActivityRecord)
     | ({ kind: 'roads' } & RoadsRecord)
     | ({ kind: 'traffic' } & TrafficRecord)
+    | { kind: 'scenario'; status: 'started' | 'ended'; timeS: number }
     | { kind: 'summary'; unsafe: number; seconds: number }
   );

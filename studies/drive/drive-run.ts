@@ -224,7 +224,10 @@ const driveInDirectory = async (
   const redWaits = new RedWaitTracker();
   const recording = new Recording({ intersections }, scenario.roads, trajectorySpan);
   const pedestrianWaits = new PedestrianWaits();
-  log?.begin(districts.now(), scenario.beginS);
+  const leadMs = districts.now() - scenario.beginS * 1000;
+  const reportScenario = (status: 'started' | 'ended', timeS: number) =>
+    onJournalLine({ t: leadMs + timeS * 1000, node: 'traffic', kind: 'scenario', status, timeS });
+  reportScenario('started', scenario.beginS);
   const components: RunComponents = {
     requests,
     districts,
@@ -241,7 +244,7 @@ const driveInDirectory = async (
     await traffic.close();
     throw error;
   });
-  log?.end(traffic.timeS);
+  reportScenario('ended', traffic.timeS);
   const { warnings } = await traffic.close();
   const { unsafe, unlisted } = safetyChecker.verdict();
   const wallMs = performance.now() - startedMs;

@@ -1,7 +1,7 @@
 /**
  * Reads a Greenwave journal (`--json`) as the event logs of its intersections. A journal contains
  * no detector events or vehicle calls. Intersection descriptions can appear anywhere in a journal,
- * so it is read twice.
+ * so it is read twice. The journal of a study gives the same period and times as its event log.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
@@ -10,6 +10,7 @@ import { LogError } from '../log-error.ts';
 import type { LogEvent } from '../log-event.ts';
 import { createJournalEvents } from '../recording/journal-events.ts';
 import { createLocalTimeConverter } from '../recording/local-time.ts';
+import { createStudyEvents } from '../recording/study-events.ts';
 import type { LogReader, LogSource } from './log-source.ts';
 import { readLines } from './text-lines.ts';
 
@@ -26,7 +27,9 @@ interface Opening {
 
 export const readJournalLog: LogReader = async function* (source, { note }) {
   const found = new Map<string, Intersection>();
+  let isStudy = false;
   const collectIntersections = (line: JournalLine | Opening) => {
+    isStudy ||= 'kind' in line && line.kind === 'scenario';
     for (const intersection of extractIntersections(line)) found.set(intersection.id, intersection);
   };
   for await (const visit of readJournalLines(source, note)) visit(collectIntersections);
@@ -36,9 +39,9 @@ export const readJournalLog: LogReader = async function* (source, { note }) {
     );
   }
   const intersections = [...found.values()].sort((one, other) => (one.id < other.id ? -1 : 1));
-  const { numbers, journal } = createConverter(source, intersections);
+  const { numbers, journal } = createConverter(source, intersections, { isStudy });
   const names = new Map([...numbers.intersections].map(([id, { device }]) => [`${device}`, id]));
-  const toLocalTime = createLocalTimeConverter();
+  const toLocalTime = isStudy ? (at: number) => at : createLocalTimeConverter();
   const localise = ({ device, at, ...event }: LogEvent): LogEvent => ({
     ...event,
     at: Math.round(toLocalTime(at)),
@@ -49,10 +52,15 @@ export const readJournalLog: LogReader = async function* (source, { note }) {
   for await (const visit of readJournalLines(source, () => {})) yield visit(convertLine);
 };
 
-const createConverter = (source: LogSource, intersections: readonly Intersection[]) => {
+const createConverter = (
+  source: LogSource,
+  intersections: readonly Intersection[],
+  { isStudy }: { readonly isStudy: boolean },
+) => {
+  const createEvents = isStudy ? createStudyEvents : createJournalEvents;
   try {
     const numbers = numbersOf({ intersections });
-    return { numbers, journal: createJournalEvents({ intersections }, numbers) };
+    return { numbers, journal: createEvents({ intersections }, numbers) };
   } catch {
     throw new LogError(`${source.name} contains an invalid intersection description`);
   }
@@ -80,6 +88,7 @@ async function* readJournalLines(
   source: LogSource,
   note: (text: string) => void,
 ): AsyncGenerator<LineVisitor> {
+  let hasEnded = false;
   for await (const { lines, first, isUnterminated } of readLines(source, LINE_LENGTH_MAX)) {
     for (const [index, text] of lines.entries()) {
       if (text.trim() === '') continue;
@@ -90,11 +99,15 @@ async function* readJournalLines(
       }
       yield (read) => {
         try {
-          return read(JSON.parse(text));
+          const line = JSON.parse(text);
+          hasEnded = line.kind === 'scenario' && line.status === 'ended';
+          return read(line);
         } catch {
           throw new LogError(`${source.name}:${first + index} is not a valid journal line`);
         }
       };
+      // The summary of a study follows its journal, and may be text.
+      if (hasEnded) return;
     }
   }
 }

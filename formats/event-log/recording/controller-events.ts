@@ -29,6 +29,8 @@ export interface RecordingContext extends CallTiming {
   readonly numbers: IntersectionNumbers;
   /** Returns the coordination pattern number to log for a plan id. */
   readonly planNumber: (id: string) => number;
+  /** How far the time in which offsets count is ahead of the log's time of day. Default: 0. */
+  readonly clockLeadS?: number;
 }
 
 /** Generates the log events of one category, such as calls or plan changes. */

@@ -12,7 +12,11 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { LogEvent } from '../log-event.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import { createControllerEvents, type LogEventSource } from './controller-events.ts';
+import {
+  createControllerEvents,
+  type LogEventSource,
+  type RecordingContext,
+} from './controller-events.ts';
 import { createLampEvents, type LampEvents } from './lamp-events.ts';
 
 interface Cabinet {
@@ -35,6 +39,7 @@ export interface JournalEvents {
 export const createJournalEvents = (
   { intersections }: Pick<District, 'intersections'>,
   numbers: DistrictNumbers,
+  options: Pick<RecordingContext, 'clockLeadS'> = {},
 ): JournalEvents => {
   const planNumber = createPlanNumberLookup(numbers);
   const byIntersection = new Map<string, Cabinet>();
@@ -42,7 +47,7 @@ export const createJournalEvents = (
   for (const intersection of intersections) {
     const own = numbers.intersections.get(intersection.id);
     if (!own) continue;
-    const context = { intersection, numbers: own, planNumber };
+    const context = { intersection, numbers: own, planNumber, ...options };
     const nodes = nodesOf(intersection);
     const cabinet = {
       device: `${own.device}`,

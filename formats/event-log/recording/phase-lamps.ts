@@ -9,7 +9,10 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 export type Phasing = Pick<Intersection, 'groups' | 'stages' | 'adaptiveStages'>;
 
 /** True if a signal group carries no through traffic, and some stage protects it. */
-export const hasArrow = ({ groups, stages, adaptiveStages = [] }: Phasing, id: string): boolean => {
+export const isProtectedTurn = (
+  { groups, stages, adaptiveStages = [] }: Phasing,
+  id: string,
+): boolean => {
   const { kind, movements = [] } = groups.find((group) => group.id === id) ?? {};
   return (
     kind !== 'pedestrian' &&
@@ -27,7 +30,7 @@ export const createPhaseLamps = (phasing: Phasing): ((lamps: Lamps) => Lamps) =>
   return (lamps) => {
     permissive = Object.entries(lamps).flatMap(([id, lamp]) => {
       const isEnding = (lamp === 'flashingGreen' || lamp === 'amber') && permissive.includes(id);
-      return isEnding || (lamp === 'greenPermissive' && hasArrow(phasing, id)) ? id : [];
+      return isEnding || (lamp === 'greenPermissive' && isProtectedTurn(phasing, id)) ? id : [];
     });
     return { ...lamps, ...Object.fromEntries(permissive.map((id) => [id, 'red' as const])) };
   };

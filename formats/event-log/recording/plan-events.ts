@@ -1,4 +1,5 @@
 /** Derives coordination events from the active plan: pattern, cycle length, offset and splits. */
+import { mod, roundToMs } from '../../../protocol/arithmetic.ts';
 import { planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { cycleTimingOf, NO_CYCLE, type Plan, runsFree } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
@@ -12,7 +13,7 @@ import {
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import type { LogEventSource, RecordingContext } from './controller-events.ts';
-import { hasArrow } from './phase-lamps.ts';
+import { isProtectedTurn } from './phase-lamps.ts';
 
 /** The NTCIP 1202 pattern number for free operation, also used when no plan is active. */
 const FREE_PATTERN = 254;
@@ -24,6 +25,7 @@ export const createPlanEvents = ({
   intersection,
   numbers,
   planNumber,
+  clockLeadS = 0,
 }: RecordingContext): LogEventSource => {
   let adopted: Plan | undefined;
   let activePlanId: string | null | undefined;
@@ -40,7 +42,7 @@ export const createPlanEvents = ({
     const splits = intersection.groups.flatMap(({ id }): [number, number][] => {
       const phase = numbers.groups.get(id) ?? Infinity;
       const stages = intersection.stages.filter((stage) =>
-        (hasArrow(intersection, id) ? stage.green : greenGroupsOf(stage)).includes(id),
+        (isProtectedTurn(intersection, id) ? stage.green : greenGroupsOf(stage)).includes(id),
       );
       const own = planned.filter(({ stage }) => stages.some((one) => one.id === stage));
       const splitS = own.reduce((sum, one) => sum + one.splitS, 0);
@@ -49,7 +51,7 @@ export const createPlanEvents = ({
     return [
       [CYCLE_LENGTH_CHANGE, Math.min(cycleS, PARAMETER_MAX)],
       [ADDITIONAL_CYCLE_LENGTH, Math.max(0, cycleS - PARAMETER_MAX)],
-      [OFFSET_CHANGE, offsetS],
+      [OFFSET_CHANGE, cycleS > 0 ? mod(roundToMs(offsetS - clockLeadS), cycleS) : 0],
       // If a pedestrian signal group and a vehicle signal group share a phase number, use the
       // vehicle split.
       ...new Map(splits.reverse()),

@@ -4,7 +4,7 @@
  */
 import { expect, test } from 'vitest';
 import { createControllerEvents } from '../../../../formats/event-log/recording/controller-events.ts';
-import { hasArrow } from '../../../../formats/event-log/recording/phase-lamps.ts';
+import { isProtectedTurn } from '../../../../formats/event-log/recording/phase-lamps.ts';
 import { isGreen } from '../../../../protocol/cabinet/lamp.ts';
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
 import { numbersOf } from '../../../../protocol/district/numbers.ts';
@@ -53,7 +53,7 @@ const runLogged = (seed: number, control: 'actuated' | 'coordinated') => {
   // Without stages, no group has an arrow, so the oracle also judges the ends of permissive greens.
   const events = readEventLog({ ...intersection, stages: [], adaptiveStages: [] }, bench);
   const isLogged = ({ atMs, group }: (typeof events)[number]) =>
-    !hasArrow(intersection, group) ||
+    !isProtectedTurn(intersection, group) ||
     bench.changes.findLast((change) => change.atMs < atMs)?.lamps[group] === 'green';
   expect(readEventLog(intersection, bench)).toEqual(events.filter(isLogged));
   return { ...record, sheet: drawn.sheet, events, ...(control === 'actuated' && { maxGreensMs }) };
