@@ -3958,6 +3958,21 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait; replica.committed
       mode.report.reason = noSensors; conditions.lampControl = running
 `);
 
+given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; stall 161000; arrivals.expected', `
+  in green.sensing
+  arrivals.lost → green.decided
+    says phases.assessed {control: adaptive, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: lost, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show of 335 characters, digest 5df9d81a9b4cf0c3
+    says clock.wake {id: phases:change, atMs: 170280}
+    current.untilMs = 170280; current.hold.rule = waitingLimit; current.hold.setsEnd = true; next =
+      344 characters, digest a9e183bfb7fce799; expected = null; hasLostSensors = true;
+      mode.sensorMode = null; mode.report.mode = free; mode.report.reason = sensorsLost;
+      conditions.detection = lost
+`);
+
 given('a node; lamps.ready, no canOverride; lamps.input, group p', `
   in startUp.waiting
   lamps.lost → dark

@@ -207,6 +207,13 @@ export const phases: EventDomain = {
     [inputActivated('call'), ...beforeFirstGreen],
     // A green begins while a bus waits for another.
     [lampsReady, allRed, wait, receive(transitPriority('q', 20)), wait, wait],
+    // The sensors fail while they extend a green, shortly before the waiting limit.
+    [
+      ...greenWithTraffic,
+      stall(161_000),
+      receive(arrivalsExpected(approachingTraffic('p'))),
+      receive({ type: 'arrivals.lost', reason: 'a reason' }),
+    ],
     // A preempt input ends with the connection to the lamp driver.
     [lampsReady, inputActivated('preempt'), lampsLost],
     // An operator requests a stage while none is running.
