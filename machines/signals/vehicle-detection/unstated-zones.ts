@@ -12,7 +12,7 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 
 export interface QueueStart {
   readonly loop: string;
-  /** Time for which the lane has had a protected green. */
+  /** Time for which the lane has had a protected green, including the amber after it. */
   readonly greenS: number;
   /** Vehicles counted in this green, or null if it began without a queue or has been judged. */
   readonly counted: number | null;
@@ -52,8 +52,10 @@ const trackStart = (
   { groups, passed, gapS }: LoopReading,
   { lamps, stepS }: { readonly lamps: Lamps; readonly stepS: number },
 ): QueueStart => {
-  if (!groups.every((group) => lamps[group] === 'green'))
-    return { ...start, greenS: 0, counted: gapS === 0 ? 0 : null };
+  // A green that ends on a moving queue lets the zone clear only during amber.
+  const mayGo = (group: string) =>
+    lamps[group] === 'green' || (lamps[group] === 'amber' && start.greenS > 0);
+  if (!groups.every(mayGo)) return { ...start, greenS: 0, counted: gapS === 0 ? 0 : null };
   if (start.counted === null) return start;
   const [greenS, counted] = [start.greenS + stepS, start.counted + passed];
   if (greenS <= SHORT_LOOP.withinS || counted === 0) return { ...start, greenS, counted };

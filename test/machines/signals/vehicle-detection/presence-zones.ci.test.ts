@@ -266,6 +266,15 @@ describe('a detector that is reported as undercounting', () => {
     ]);
   });
 
+  test('may clear only during amber', () => {
+    const serve = (street: Street) =>
+      street
+        .run(2, B, () => [loop('a', OCCUPIED)])
+        .run(8, A, () => [loop('a', OCCUPIED)])
+        .run(2, { a: 'amber', b: 'red' }, (second) => [loop('a', second === 0 ? CLEARS : EMPTY)]);
+    expect(listReports(repeat(serve))).toHaveLength(1);
+  });
+
   test.each([
     ['a zone with a length', (street: Street) => discharge(street, 8, ZONES)],
     ['a loop that states a short length', (street: Street) => discharge(street, 8, withLength(2))],
