@@ -12,7 +12,18 @@ export const listCalls = ({ lanes, actuations = [] }: TrafficEstimate): (readonl
   ...actuations.flatMap(({ groups, gapS }) => (gapS === 0 ? [groups] : [])),
 ];
 
-/** Returns the time since which each signal group has had a call without a break. */
+const findLongestWaitS = ({ lanes }: TrafficEstimate, group: string): number =>
+  Math.max(
+    0,
+    ...lanes.flatMap(({ vehicles }) =>
+      vehicles.flatMap(({ groups, waitedS }) => (groups.includes(group) ? waitedS : [])),
+    ),
+  );
+
+/**
+ * Returns the time since which each signal group has had a call without a break. If actuated control
+ * has just begun, as at a change of plan, there are no `previous` times, and the waits so far count.
+ */
 export const updateCallTimes = (
   previous: Readonly<Record<string, number>> | undefined,
   expected: TrafficEstimate,
@@ -22,7 +33,8 @@ export const updateCallTimes = (
     [...listCalls(expected).flat(), ...expected.overdue].map((group) => [
       group,
       // The vehicle may have arrived at any time since the previous reading.
-      previous?.[group] ?? at - expected.stepS * 1000,
+      previous?.[group] ??
+        at - 1000 * Math.max(expected.stepS, previous ? 0 : findLongestWaitS(expected, group)),
     ]),
   );
 

@@ -94,9 +94,22 @@ export const chooseFreeStage = (signal: FreeSignal): ActuatedChoice => {
     .filter(({ group }) => !group.timing.isCrossing || !lampIn(signal.stage, idOf(group)))
     .filter(({ group }) => group.dependants.some((one) => signal.due.includes(idOf(one))))
     .filter(isPassed);
+  // The only stage that keeps a green, such as a through overlap, may lie beyond a waiting phase.
+  const skipsCall = (to: Stage) =>
+    following.some(
+      ({ group, window }) =>
+        group.stages.has(to) &&
+        !group.timing.isCrossing &&
+        !servingGreenOf(situation, group) &&
+        waiting.some(
+          (call) => call.window.fromMs < window.fromMs && !areCompatible(group, call.group),
+        ),
+    );
   const { stage } = advanceRings(situation, {
-    stages: cycle.stages.filter((to) =>
-      holding.every(({ group }) => canContinue(signal, group, to)),
+    stages: cycle.stages.filter(
+      (to) =>
+        holding.every(({ group }) => canContinue(signal, group, to)) &&
+        (to.id === signal.stage.id || !skipsCall(to)),
     ),
     holding,
     waiting: [...waiting, ...due],

@@ -62,6 +62,15 @@ describe('the rings', () => {
     });
   });
 
+  test('a through overlap that is extended does not carry its ring past a call', () => {
+    const ids = ['1', '2', '4', '5', '6', '8', '9'];
+    const groups = ids.map((id) => vehicles(id, id === '2' || id === '6' ? RECALL : {}));
+    const stages = ['1+5', '2+5+9', '2+6+9', '4+8+9'];
+    const intersection = fromStages(groups, { stages, extra: ['1+6'] }, { control: 'actuated' });
+    const occupied = { 4: queue(60, 80), 1: queue(70, 130), 5: queue(70, 130), 9: queue(65, 90) };
+    expect(run(intersection, occupied)).toMatchObject({ 1: '94-130', 2: '-60 134-', 4: '64-90' });
+  });
+
   test('a turn that its ring has passed waits for the side street', () => {
     const greens = run(createRings(), { 1: queue(61, 110), 4: queue(60, 95), 6: queue(40, 80) });
     expect(greens).toMatchObject({ 2: '-80 114-', 4: '86-95', 1: '99-110' });
@@ -170,4 +179,16 @@ test('a long wait ends the extensions before it, but skips no call', () => {
     { seconds: 200 },
   );
   expect(greens).toMatchObject({ 3: expect.stringMatching(/^165-18[01]\b/) });
+});
+
+test('a call from before the change to a free plan has started the maximum', () => {
+  const seconds = { '2+6': 86, '3+7': 14, '4+8': 26, '1+5': 14 };
+  const plan = { offsetS: 0, coordinated: ['2', '6'], splits: splits(seconds) };
+  const intersection = { ...createRings(), control: 'coordinated', maxWaitS: 400 } as const;
+  const greens = run(
+    intersection,
+    { 2: ALWAYS, 4: [[149.5, 290]] },
+    { plan, freeFromS: 200, seconds: 290 },
+  );
+  expect(greens[2]).toMatch(/^-23[01]\b/);
 });

@@ -16,6 +16,8 @@ export interface LoopRun {
   /** The same for the signal groups that also have an advance loop. */
   readonly advance?: Readonly<Record<string, Periods>>;
   readonly seconds: number;
+  /** The time at which the plan is replaced by a free one with the same splits. */
+  readonly freeFromS?: number;
 }
 
 export const ALWAYS: Periods = [[0, Number.POSITIVE_INFINITY]];
@@ -61,6 +63,13 @@ export const runLoops = (intersection: Intersection, run: LoopRun) => {
   const ids = intersection.groups.flatMap(({ id, kind }) => (kind === 'vehicle' ? id : []));
   for (let atS = 1; atS <= run.seconds; atS += 1) {
     bench.clock.run(atS * 1000);
+    if (plan && run.plan && atS === run.freeFromS) {
+      const free = { id: 'x', offsetS: 0, free: true, splits: run.plan.splits };
+      bench.send({
+        type: 'timetable.selected',
+        plan: { ...plan, id: 'night', intersections: [free] },
+      });
+    }
     const readings = [
       ...ids.map((id) => readLoop(id, 'stopLine', run.occupied[id] ?? [], atS)),
       ...Object.entries(run.advance ?? {}).map(([id, own]) => readLoop(id, 'advance', own, atS)),
