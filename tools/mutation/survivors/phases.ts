@@ -13,7 +13,6 @@ const equivalent = {
     'green undecided always: target undecided removed',
   ],
   'Equivalent: the new target is the initial state of the original target.': [
-    'redClearance clock.due: green becomes phases.green.undecided',
     'lamps.refused: .startUp becomes phases.startUp.waiting',
   ],
   'Equivalent: whether a green is displayed is derived from the lamp states alone.': [
@@ -48,7 +47,7 @@ export const phases = {
       'hasNothingToRun: without findSequenceWarnings(intersection).leng…',
     ],
     'No test case detects a vehicle of a group that is served only on call.': [
-      'storeEstimate: ...addCalls(context, detected, event.at) is not assigned',
+      'storeEstimate: ...calls is not assigned',
     ],
     'No test case takes over from the fallback cycle while it shows amber.': [
       'storeLampStates: shown is not assigned',
@@ -59,7 +58,6 @@ export const phases = {
         'startUp asking clock.due: clearing becomes phases.startUp.assessing',
         'ordered orders.changed: ordered becomes phases.startUp.assessing',
         'green undecided always: held becomes phases.green.switching',
-        'green switching always: decided becomes phases.green.undecided',
       ],
   },
   byHand: {
