@@ -50,6 +50,14 @@ export const MAIN_STREET_LOOKAHEAD_S = 35;
 /** Candidate ends of the current green. The last lets every announced vehicle pass. */
 export const MAIN_STREET_ENDS_S = [...CANDIDATE_ENDS_S, 24, 28, 32, 36];
 
+// Free operation
+
+/**
+ * Below this flow of the whole intersection, the waiting limit rarely finds a green that is extended.
+ * An uncalled phase is then left to that limit, instead of running ahead of a call.
+ */
+export const QUIET_VPH = 180;
+
 // Congestion
 
 /** The weight of a lane rises linearly from 1 at this storage ratio to `full` on a full link. */

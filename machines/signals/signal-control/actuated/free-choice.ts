@@ -7,7 +7,7 @@
  *   it follows from the phases that are green.
  * - A leading turn that has its permissive green waits for the side street (backup prevention).
  * - A phase without a call is not skipped once half of its waiting limit has run. Otherwise the limit
- *   would often serve it out of turn, and cut another green short.
+ *   would often serve it out of turn, and cut another green short. A quiet signal has no green to cut.
  *
  * Departure: a long wait ends the extensions of all conflicting phases but the arrows of opposed
  * turns, and lifts the backup prevention. It skips no call, because that would cause the next long wait.
@@ -65,7 +65,7 @@ export interface FreeSignal {
   /** The earliest time at which a lamp can change. */
   readonly atMs: number;
   readonly timers: Timers;
-  /** The signal groups that have used half of the waiting limit. */
+  /** The signal groups that have used half of the waiting limit, unless the signal is quiet. */
   readonly due: readonly string[];
 }
 

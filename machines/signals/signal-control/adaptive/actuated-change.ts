@@ -3,10 +3,13 @@
  * intersection with rings, and `actuation.ts` at any other. Pure helper functions for
  * `sensor-control.ts`.
  */
+
+import { sumOf } from '../../../../protocol/arithmetic.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
 import type { EndOf } from '../../intersection-model/green-reasons.ts';
 import { lampIn, lastGreenOf } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
+import { QUIET_VPH } from '../../intersection-model/tuning.ts';
 import { chooseActuatedStage, explainActuatedEnds, type Timers } from '../actuated/actuation.ts';
 import { chooseFreeStage, explainFreeEnds, type FreeSignal } from '../actuated/free-choice.ts';
 import { type FreeCycle, findFreeCycle } from '../actuated/free-operation.ts';
@@ -89,7 +92,8 @@ const followRings = (update: Update, cycle: FreeCycle): StageChoice => {
 
 const describeSignal = (update: Update, cycle: FreeCycle): FreeSignal => {
   const { state, view, current, atMs } = update;
-  const due = findDeadlines(state, current.times, atMs)
+  const isQuiet = sumOf(view.expected.flows.map(({ perS }) => perS)) * 3600 < QUIET_VPH;
+  const due = (isQuiet ? [] : findDeadlines(state, current.times, atMs))
     .filter((deadline) => deadline.atMs - atMs < limitMsOf(state) / 2)
     .map(({ group }) => group);
   const stage = cycle.stages.find(({ id }) => id === current.stage.id) ?? current.stage;

@@ -77,12 +77,13 @@ describe('the rings', () => {
   });
 
   test.each([
-    ['is skipped at first', 60, {}],
-    ['is served in its turn after half of the waiting limit', 110, { 3: '116-121' }],
-  ])('a phase that may have unseen traffic %s', (_, callS, greens) => {
+    ['is skipped at first', 60, 5, {}],
+    ['is served in its turn after half of the waiting limit', 110, 5, { 3: '116-121' }],
+    ['does not delay a lone call at a quiet signal', 110, 60, {}],
+  ])('a phase that may have unseen traffic %s', (_, callS, headwayS, greens) => {
     const { 3: green } = run(
       createRings({ 3: { skipWhenEmpty: false } }),
-      { 4: queue(callS, callS + 25) },
+      { 2: stream(0, callS - 5, headwayS), 4: queue(callS, callS + 25) },
       { seconds: 150 },
     );
     expect({ 3: green }).toEqual(greens);
