@@ -53,13 +53,16 @@ export const runZones = (run: ZoneRun) => {
   let longestWaitS = 0;
   for (let second = 1; second <= seconds; second += 1) {
     bench.advance(1000);
+    // The waiting limit applies from the first green after start-up.
+    const hasStarted = bench.changes.some(({ lamps }) => Object.values(lamps).some(isGreen));
     const readings = lanes.map((one) => {
       const { lane } = one;
       const wasOccupied = one.gapS === 0;
       one.greenS = isGreen(bench.driver.lamps()[lane]) ? one.greenS + 1 : 0;
       if (one.greenS > 0 && one.greenS % 2 === 0) one.queue = Math.max(0, one.queue - 1);
       if (one.arrivals[second]) one.queue += 1;
-      one.waitS = one.queue > 0 && bench.driver.lamps()[lane] === 'red' ? one.waitS + 1 : 0;
+      const isWaiting = hasStarted && one.queue > 0 && bench.driver.lamps()[lane] === 'red';
+      one.waitS = isWaiting ? one.waitS + 1 : 0;
       longestWaitS = Math.max(longestWaitS, one.waitS);
       const isOccupied = one.queue > 0 || (lane === stuck?.lane && second >= stuck.fromS);
       one.gapS = isOccupied ? 0 : one.gapS + 1;
