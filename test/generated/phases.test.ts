@@ -43,6 +43,23 @@ const starts = {
       node: 'b', control: 'fixed',
     },
   },
+  'a node with actuated control': {
+    id: 'b', timing,
+    intersection: {
+      id: 'x', position: [0, 0],
+      groups: [
+        { id: 'p', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+        {
+          id: 'q', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2,
+          onCall: true,
+        },
+        { id: 'r', kind: 'vehicle', minGreenS: 5, maxGreenS: 12, amberS: 3, redClearanceS: 2 },
+      ],
+      conflicts: [['p', 'q'], ['p', 'r'], ['q', 'r']], yields: [],
+      stages: [{ id: 'P', green: ['p'] }, { id: 'Q', green: ['q'] }, { id: 'R', green: ['r'] }],
+      node: 'b', control: 'actuated',
+    },
+  },
   'a node with a fallback cycle': { id: 'b', timing, intersection, fallbackCycle: true },
   'a node with a long intergreen': {
     id: 'b', timing,
@@ -476,6 +493,40 @@ given('a node with fixed-time control', `
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 0}; conditions.detection = good
+`);
+
+given('a node with actuated control', `
+  starts in dark
+    says phases.assessed {control: actuated, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    plan = null; offsetMs = null; current = null; next = null; shown = null; calls = []; preemption
+      = null; priority = null; walks = []; walkCallsMs = {}; connectedMs = 0; startedMs = 0;
+      expected = null; forecasts = {forecasts: [], mispredictions: 0, fallbackUntilMs: null};
+      hasLostSensors = false; lampControl = waiting; mode = {report: {mode: free, reason:
+      awaitingLamps}}; conditions = {control: actuated, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}; subscribers = []; orders = []
+  arrivals.expected → stays
+    says phases.assessed {control: actuated, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 0}; mode.report.mode = actuated; mode.sensorMode = actuated;
+      conditions.detection = good; vehicleCallsMs = {p: -5000}
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: actuated, lampControl: waiting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    walks = [q]; walkCallsMs.q = 0; expected = arrivals.expected {sensing: vehicles, stepS: 1,
+      lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS:
+      0.2}], inside: 0, stuck: [], barred: [], overdue: [], at: 0}; mode.report.mode = actuated;
+      mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {q: -5000}
 `);
 
 given('a node with a fallback cycle', `
@@ -1964,6 +2015,30 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait', `
       [], barred: [], overdue: [], at: 5800}; conditions.detection = good
 `);
 
+given('a node with actuated control; lamps.ready; wait; lamps.shown; wait', `
+  in green.undecided
+  arrivals.expected → green.sensing
+    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; expected = arrivals.expected
+      {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups: [p], etaS: 1, waitedS:
+      5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred: [], overdue: [], at:
+      5800}; mode.report.mode = actuated; mode.report.reason = configured; mode.sensorMode =
+      actuated; conditions.detection = good; vehicleCallsMs = {p: 800}
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → green.sensing
+    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    current.hold.rule = minimumGreen; current.hold.setsEnd = null; walks = [q]; walkCallsMs.q =
+      5800; expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles:
+      [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS: 0.2}], inside: 0, stuck: [],
+      barred: [], overdue: [], at: 5800}; mode.report.mode = actuated; mode.report.reason =
+      configured; mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {q: 800}
+`);
+
 given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; timebase.changed, offsetMs 1', `
   in startUp.asking
   orders.changed, orders x flash → ordered
@@ -2501,6 +2576,57 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait; arr
   arrivals.expected → stays
 `);
 
+given('a node with actuated control; timetable.selected; lamps.ready; wait; timebase.changed, midnightMs 1; lamps.lost', `
+  in dark
+  lamps.lost → stays
+  lamps.ready → startUp.waiting
+    says phases.assessed {control: actuated, lampControl: starting, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    connectedMs = 600; lampControl = starting; mode.report.reason = startUp; conditions.lampControl
+      = starting
+`);
+
+given('a node with actuated control; timetable.selected; lamps.ready; wait; timebase.changed, midnightMs 1; lamps.refused', `
+  in startUp.waiting
+  lamps.refused → stays; says clock.wake {id: phases:start, atMs: 1200}
+`);
+
+given('a node with actuated control; timebase.changed, offsetMs 1; lamps.ready; wait; orders.changed, orders x flash; lamps.lost', `
+  in dark
+  lamps.ready → startUp.waiting
+    says phases.assessed {control: actuated, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:start, atMs: 1200}
+    connectedMs = 600; lampControl = starting; conditions.lampControl = starting
+`);
+
+given('a node with actuated control; timebase.changed, offsetMs 1; lamps.ready; wait; orders.changed, orders x flash; lamps.refused', `
+  in startUp.waiting
+  wait → ordered
+    says phases.assessed {control: actuated, lampControl: starting, orderedLamps: amber,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: true, keepsTimetable: false,
+      keepsActuation: false}
+    says lamps.show {notAfterMs: 241200, timelines: {}, flash: {lamps: amber, untilMs: 241200}}
+    says clock.wake {id: phases:flash, atMs: 31200}
+    lampControl = starting; conditions.lampControl = starting
+`);
+
+given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected', `
+  in green.sensing
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    walks = [q]; walkCallsMs.q = 5800; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS: 1,
+      waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]; vehicleCallsMs.p = null;
+      vehicleCallsMs.q = 4800
+  arrivals.expected, flows none, lanes none, sensing loops → stays
+    expected.sensing = loops; expected.lanes = []; expected.flows = []; vehicleCallsMs.p = null
+`);
+
 given('a node with a fallback cycle; timetable.selected; lamps.ready; wait; lamps.scheduleReported, schedule 600 red -20000 green 20000 amber 23000; timebase.changed, midnightMs 1', `
   in redClearance
   arrivals.expected → stays
@@ -2627,18 +2753,6 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
       group: q, rank: 100, fromMs: 5800, untilMs: 25800, adjustedGreenStartMs: 5800}]
 `);
 
-given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; lamps.lost', `
-  in dark
-  lamps.ready, no canOverride → startUp.waiting
-    says phases.assessed {control: adaptive, lampControl: starting, orderedLamps: none,
-      hasFixedOrder: false, call: none, isCallServed: false, detection: absent, hasMispredicted:
-      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
-      keepsActuation: false}
-    says clock.wake {id: phases:start, atMs: 6400}
-    connectedMs = 5800; lampControl = starting; mode.report.reason = startUp; conditions.lampControl
-      = starting
-`);
-
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; phases.ask, no alarmChanges, forMs 60000, no stateFrom', `
   in green.undecided
   replica.committed, command preempt.call fire, index 5 → stays
@@ -2677,6 +2791,40 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 3
     expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
       [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
       [], overdue: [], at: 17800}; conditions.detection = good
+`);
+
+given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected; wait', `
+  in green.decided
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    walks = [q]; walkCallsMs.q = 16800; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS:
+      1, waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]; expected.at = 16800;
+      vehicleCallsMs.p = null; vehicleCallsMs.q = 15800
+  arrivals.expected, flows none, lanes none, sensing loops → stays
+    expected.sensing = loops; expected.lanes = []; expected.flows = []; expected.at = 16800;
+      vehicleCallsMs.p = null
+`);
+
+given('a node with actuated control; lamps.ready; wait; lamps.shown; wait × 3', `
+  in amber
+  arrivals.expected → stays
+    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 17800}; mode.report.mode = actuated; mode.report.reason = configured;
+      mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {p: 12800}
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    walks = [q]; walkCallsMs.q = 17800; expected = arrivals.expected {sensing: vehicles, stepS: 1,
+      lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS:
+      0.2}], inside: 0, stuck: [], barred: [], overdue: [], at: 17800}; mode.report.mode = actuated;
+      mode.report.reason = configured; mode.sensorMode = actuated; conditions.detection = good;
+      vehicleCallsMs = {q: 12800}
 `);
 
 given('a node; timetable.selected; lamps.ready; wait; lamps.shown; wait × 3', `
@@ -3251,6 +3399,42 @@ given('a node with fixed-time control; lamps.ready; wait; lamps.shown; wait × 4
       [], overdue: [], at: 20800}; conditions.detection = good
 `);
 
+given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected; wait × 2', `
+  in amber
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    walks = [q]; walkCallsMs.q = 17800; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS:
+      1, waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]; expected.at = 17800;
+      vehicleCallsMs.p = null; vehicleCallsMs.q = 16800
+  arrivals.expected, flows none, lanes none, sensing loops → stays
+    expected.sensing = loops; expected.lanes = []; expected.flows = []; expected.at = 17800;
+      vehicleCallsMs.p = null
+`);
+
+given('a node with actuated control; lamps.ready; wait; lamps.shown; wait × 4', `
+  in redClearance
+  arrivals.expected → stays
+    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: 22800}
+    expected = arrivals.expected {sensing: vehicles, stepS: 1, lanes: [{lane: l, vehicles: [{groups:
+      [p], etaS: 1, waitedS: 5}]}], flows: [{group: p, perS: 0.2}], inside: 0, stuck: [], barred:
+      [], overdue: [], at: 20800}; mode.report.mode = actuated; mode.report.reason = configured;
+      mode.sensorMode = actuated; conditions.detection = good; vehicleCallsMs = {p: 15800}
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says phases.assessed {control: actuated, lampControl: running, orderedLamps: none,
+      hasFixedOrder: false, call: none, isCallServed: false, detection: good, hasMispredicted:
+      false, hasProgram: false, hasPlan: false, isSynced: false, keepsTimetable: false,
+      keepsActuation: false}
+    says clock.wake {id: phases:change, atMs: 22800}
+    walks = [q]; walkCallsMs.q = 20800; expected = arrivals.expected {sensing: vehicles, stepS: 1,
+      lanes: [{lane: l, vehicles: [{groups: [q], etaS: 1, waitedS: 5}]}], flows: [{group: q, perS:
+      0.2}], inside: 0, stuck: [], barred: [], overdue: [], at: 20800}; mode.report.mode = actuated;
+      mode.report.reason = configured; mode.sensorMode = actuated; conditions.detection = good;
+      vehicleCallsMs = {q: 15800}
+`);
+
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; replica.committed, command preempt.call fire, index 5; wait; timetable.selected', `
   in green.held
   timebase.changed → stays
@@ -3661,6 +3845,19 @@ given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown,
     current = null; lampControl = starting; mode.report.mode = flash; mode.report.reason = override;
       conditions.lampControl = starting; conditions.orderedLamps = amber; conditions.isCallServed =
       false; orders = [{intersection: x, order: flash}]
+`);
+
+given('a node with actuated control; lamps.ready; wait; lamps.shown; wait; arrivals.expected; wait × 3', `
+  in redClearance
+  arrivals.expected, flows q 0.2, lanes l q 1 5 → stays
+    says clock.wake {id: phases:change, atMs: 22800}
+    walks = [q]; walkCallsMs.q = 20800; expected.lanes = [{lane: l, vehicles: [{groups: [q], etaS:
+      1, waitedS: 5}]}]; expected.flows = [{group: q, perS: 0.2}]; expected.at = 20800;
+      vehicleCallsMs.p = null; vehicleCallsMs.q = 19800
+  arrivals.expected, flows none, lanes none, sensing loops → stays
+    says clock.wake {id: phases:change, atMs: 22800}
+    expected.sensing = loops; expected.lanes = []; expected.flows = []; expected.at = 20800;
+      vehicleCallsMs.p = null
 `);
 
 given('a node; lamps.ready, no canOverride; lamps.shown; wait × 2; lamps.shown, lamps green red; arrivals.expected; replica.committed, command preempt.call fire, index 5; orders.changed, orders x flash', `

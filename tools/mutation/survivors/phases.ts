@@ -5,6 +5,7 @@ const equivalent = {
       'isShared: without intersection !== null',
       'canStillSwitch: without !next',
       'isSensorControlled: without !state',
+      'missesWaitingLimit: without !state?.current',
     ],
   'Equivalent: the guard for holding the current green is checked first and already excludes this case.':
     ['canStillSwitch: without isServing(context, preemption)'],
@@ -46,8 +47,11 @@ export const phases = {
     'One test case covers this outcome of the guard, and its node has no intersection.': [
       'hasNothingToRun: without findSequenceWarnings(intersection).leng…',
     ],
-    'No test case detects a vehicle of a group that is served only on call.': [
-      'storeEstimate: ...calls is not assigned',
+    'No test case leaves actuated control while the sensors report.': [
+      'storeEstimate: vehicleCallsMs is not assigned (2)',
+    ],
+    'No test case has a priority call during a sensor-timed green near the waiting limit.': [
+      'missesWaitingLimit: without isSensorDriven(state)',
     ],
     'No test case takes over from the fallback cycle while it shows amber.': [
       'storeLampStates: shown is not assigned',
@@ -58,6 +62,7 @@ export const phases = {
         'startUp asking clock.due: clearing becomes phases.startUp.assessing',
         'ordered orders.changed: ordered becomes phases.startUp.assessing',
         'green undecided always: held becomes phases.green.switching',
+        'green switching always: held becomes phases.green.undecided',
       ],
   },
   byHand: {

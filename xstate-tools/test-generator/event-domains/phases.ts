@@ -35,6 +35,11 @@ const scheduleReported = (driver: { greenUntilMs: number; isArmed: boolean }): M
   return { type: 'lamps.scheduleReported', schedule: { nowMs: 600, timelines: { p }, isArmed } };
 };
 const fixedTimeIntersection: Intersection = { ...soleIntersection, control: 'fixed' };
+const actuatedIntersection: Intersection = {
+  ...soleIntersection,
+  control: 'actuated',
+  groups: soleIntersection.groups.map((one) => (one.id === 'q' ? { ...one, onCall: true } : one)),
+};
 /** The first green begins beyond the lamp driver's horizon, so its sequence is renewed. */
 const joinedLight: Intersection = { ...fixedTimeIntersection, intergreensS: { p: { q: 400 } } };
 const arrivalsExpected = (overrides: object): MachineEvent => ({
@@ -92,6 +97,7 @@ export const phases: EventDomain = {
   starts: {
     'a node': { ...input, intersection: soleIntersection },
     'a node with fixed-time control': { ...input, intersection: fixedTimeIntersection },
+    'a node with actuated control': { ...input, intersection: actuatedIntersection },
     'a node with a fallback cycle': {
       ...input,
       intersection: soleIntersection,
