@@ -57,7 +57,7 @@ export const alarmTable = {
     alert: 'GreenwaveCallDropped',
     text: 'has had a preemption dropped',
     meaning: 'The leader has dropped a preemption whose age no node knew.',
-    see: '[Expiry](../operate/traffic-control.md#expiry)',
+    see: '[Expiry](../operate/preemption.md#expiry)',
   },
   clockDiffers: {
     severity: 'passing',
@@ -434,7 +434,7 @@ export const alarmTable = {
     alert: 'GreenwavePlanUnusable',
     text: 'cannot use a scheduled plan at {about}',
     meaning: 'A plan of the schedule cannot run at that intersection, or because of its node.',
-    see: '[Plans](../operate/schedules.md#if-a-plan-cannot-be-used)',
+    see: '[Plans](../operate/plans.md#if-a-plan-cannot-be-used)',
   },
   processPaused: {
     severity: 'passing',

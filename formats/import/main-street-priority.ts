@@ -18,7 +18,7 @@ export const addMainStreetPriority = (
     throw new OperatorError(
       `--main-street-priority favours the coordinated signal groups of a plan, but ${source} has none; ` +
         'omit the option, or list the main street’s groups under "coordinated" in a plan of a ' +
-        'district file (see "Main-street priority" in docs/operate/traffic-control.md)',
+        'district file (see "Main-street priority" in docs/operate/priority.md)',
     );
   }
   const message = 'has no coordinated signal group in any plan, and gets no main-street priority';

@@ -1,6 +1,6 @@
 /**
- * Runs the `greenwave` commands of README.md on bundled inputs, and those commands of
- * docs/operate/traffic-control.md that `examples.sweep.test.ts` does not run.
+ * Runs the `greenwave` commands of README.md on bundled inputs, and those commands of the pages on
+ * preemption and priority that `examples.sweep.test.ts` does not run.
  */
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +24,9 @@ const tutorial = commandsOf('docs/start/first-study.md');
 const readme = commandsOf('README.md');
 const lines = [
   ...readme.filter((line) => !NEED_DISTRICT.includes(nameOf(line)) && !tutorial.includes(line)),
-  ...commandsOf('docs/operate/traffic-control.md').filter((line) => !isExample(line)),
+  ...['docs/operate/preemption.md', 'docs/operate/priority.md']
+    .flatMap(commandsOf)
+    .filter((line) => !isExample(line)),
 ];
 
 test('the documents contain each expected command', () => {

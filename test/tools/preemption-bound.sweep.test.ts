@@ -1,5 +1,5 @@
 /**
- * Tests the maximum preemption delay stated in `docs/operate/traffic-control.md` against a simulation of
+ * Tests the maximum preemption delay stated in `docs/operate/preemption.md` against a simulation of
  * the bundled example district.
  */
 import { expect, test } from 'vitest';

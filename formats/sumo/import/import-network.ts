@@ -172,7 +172,7 @@ const NOTHING_RELAXED: Warning = {
   place: 'network',
   message:
     'has no assumption that --trust-geometry can replace, so the option changes nothing ' +
-    '(see "Replace assumptions with the geometry" in docs/study/sumo.md)',
+    '(see docs/study/joined-junctions.md)',
 };
 
 /** SUMO has no limits, such as on the length of a cycle, whereas a district file does. */

@@ -1,6 +1,6 @@
 /**
  * Computes the upper bound on the time from a preemption call to its green at a single-node
- * intersection. `docs/operate/traffic-control.md` states the formula and its assumptions.
+ * intersection. `docs/operate/preemption.md` states the formula and its assumptions.
  *
  * A call cancels every start that road users have not seen yet (`preemption-stage.ts`). In the
  * worst case, a conflicting signal group has just begun its red-amber. It then runs for its minimum
