@@ -14,12 +14,14 @@ import { manualPages } from './pages.ts';
 const projectSources = readdirSync(join(ROOT, 'examples/project'))
   .filter((file) => file.endsWith('.ts'))
   .map((file) => readFileSync(join(ROOT, 'examples/project', file), 'utf8'));
-/** `test/programs/package.ci.test.ts` compiles and runs it. */
-const [tutorialSource = ''] = blocksOf('docs/start/first-cluster.md', 'ts');
+/** `test/programs/package.ci.test.ts` compiles and runs the first block of each. */
+const tutorialSources = ['docs/start/first-cluster.md', 'docs/start/first-worker.md'].map(
+  (page) => blocksOf(page, 'ts')[0],
+);
 const testedSources = [
   ...libraryExamples.map(({ source }) => source),
   ...projectSources,
-  tutorialSource,
+  ...tutorialSources,
 ];
 
 test("every code block that imports 'greenwave' is a tested program", () => {

@@ -1,10 +1,11 @@
-/** A user's project with the tarball and the programs of the README and the cluster tutorial. */
+/** A user's project with the tarball and the programs of the worker and cluster tutorials. */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, vi } from 'vitest';
+import { addInspector, configureMachine, workerSources } from '../../tools/docs/worker-tutorial.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { discoveryPort } from '../ports.ts';
 import { ROOT } from '../source-text.ts';
@@ -43,19 +44,12 @@ export class InstalledProject {
     this.#env = { ...process.env, XDG_STATE_HOME: join(this.folder, 'state'), ...env };
     tarball ??= this.#pack();
     writeFileSync(join(this.folder, 'greenwave.tgz'), tarball);
-    const [worker = ''] = blocksOf('README.md', 'ts');
     const [simulation = ''] = blocksOf('docs/start/first-cluster.md', 'ts');
     const options = `cluster: 'installed', data: 'data', discovery: { port: ${discoveryPort(0)} }`;
     this.write('package.json', '{ "type": "module" }');
-    this.write('worker.ts', worker.replace("cluster: 'workers'", options));
-    const [inspection = ''] = blocksOf('docs/start/own-machines.md', 'ts');
-    this.write(
-      'inspected.ts',
-      worker
-        .replace("cluster: 'workers'", options)
-        .replace(/^const actor = .*/ms, () => inspection)
-        .replace('createInspector()', 'createInspector({ url: process.argv[3] })'),
-    );
+    this.write('machine.ts', configureMachine(options));
+    this.write('worker.ts', workerSources.worker);
+    this.write('inspected.ts', addInspector('process.argv[3]'));
     this.write('simulation.ts', simulation);
     // CommonJS has no top-level await.
     this.write('wrapped.ts', `${simulation.replace('\n\n', '\n(async () => {')}})();`);

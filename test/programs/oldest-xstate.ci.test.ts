@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { WORKER_TUTORIAL } from '../../tools/docs/worker-tutorial.ts';
 import { InspectorServer } from '../../visualizer/inspector/server.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { ROOT } from '../source-text.ts';
@@ -51,13 +52,13 @@ test('the member runs on the project’s XState', async () => {
   await project.expectJob(node, 'worker.js');
 });
 
-test('the README’s command runs its program without a build', async () => {
-  const readme = readFileSync(join(ROOT, 'README.md'), 'utf8');
-  const [tool, ...args] = /(?<=`npx )\w+ worker[^`]*/.exec(readme)?.[0].split(' ') ?? [];
+test('the tutorial’s command runs its program without a build', async () => {
+  const tutorial = readFileSync(join(ROOT, WORKER_TUTORIAL), 'utf8');
+  const [tool, ...args] = /(?<=^npx )\w+ worker.*/m.exec(tutorial)?.[0].split(' ') ?? [];
   await project.expectJob(join(project.folder, `node_modules/.bin/${tool}`), ...args);
 });
 
-test('the manual’s inspected worker sends its actors, and ends by itself', async () => {
+test('the tutorial’s inspected worker sends its actors, and ends by itself', async () => {
   const names = new Set<unknown>();
   const server = new InspectorServer({
     frame: new URL('http://127.0.0.1'),

@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
+import { plantMistake, WORKER_TUTORIAL, workerSources } from '../../tools/docs/worker-tutorial.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { libraryExamples } from '../docs/library-examples.ts';
 import { discoveryPort } from '../e2e/processes.ts';
@@ -54,18 +55,17 @@ beforeAll(() => {
   ];
   cpSync(join(ROOT, 'examples/project'), project, { recursive: true });
   const localModule = (name: string) => join(ROOT, 'node_modules', name);
-  const dependencies = [...Object.keys(manifest.dependencies), 'typescript', '@types/node'].map(
-    localModule,
-  );
+  const tools = ['typescript', '@types/node', 'vitest'];
+  const dependencies = [...Object.keys(manifest.dependencies), ...tools].map(localModule);
   const install = ['install', '--offline', '--ignore-scripts', '--no-audit', '--no-fund'];
   run('npm', [...install, `./${packed.filename}`, ...dependencies]);
-  const [worker = ''] = blocksOf('README.md', 'ts');
   const [simulation = ''] = blocksOf('docs/start/first-cluster.md', 'ts');
-  const readme = [
-    { name: 'worker', source: worker },
-    { name: 'readme', source: simulation },
+  const tutorials = [
+    { name: 'machine', source: workerSources.machine },
+    { name: 'worker', source: workerSources.worker },
+    { name: 'first-cluster', source: simulation },
   ];
-  for (const { name, source } of [...readme, ...libraryExamples]) {
+  for (const { name, source } of [...tutorials, ...libraryExamples]) {
     writeFileSync(join(project, `${name}.ts`), source);
   }
 });
@@ -230,17 +230,17 @@ test('the example project’s node runs its stages on the custom lamp driver', a
 });
 
 test("the cluster tutorial's example prints one leader and two followers", async () => {
-  const readme = start('readme', project);
-  expect(await readme.ended, readme.output()).toBe(0);
+  const simulation = start('first-cluster', project);
+  expect(await simulation.ended, simulation.output()).toBe(0);
   expect(
-    readme
+    simulation
       .output()
       .match(/leader|follower/g)
       ?.sort(),
   ).toEqual(['follower', 'follower', 'leader']);
 });
 
-test("the README's job moves when its leader is frozen, stopped and killed", async () => {
+test("the worker tutorial's job moves when its leader is frozen, stopped and killed", async () => {
   const folder = home('workers', 0);
   const startWorker = (id: string) => {
     const worker = start('worker', folder, id);
@@ -268,9 +268,11 @@ test("the README's job moves when its leader is frozen, stopped and killed", asy
   await expect.poll(frozen.wasPaused).toBe(true);
 
   const stopped = await awaitWorking(all);
+  // npx can forward a Ctrl-C that the worker has already received from the terminal.
+  stopped.signal('SIGINT');
+  await expect.poll(stopped.isWorking, { interval: 5 }).toBe(false);
   stopped.signal('SIGINT');
   expect(await stopped.ended, stopped.output()).toBe(0);
-  expect(stopped.isWorking()).toBe(false);
   all.push(startWorker('w4'));
   await awaitWorking(without(stopped));
   // The new worker reports nothing while it follows, so allow for its start and its promotion.
@@ -283,6 +285,34 @@ test("the README's job moves when its leader is frozen, stopped and killed", asy
     const [starts, stops] = [`w${k + 1} starts the job\n`, `w${k + 1} stops the job\n`];
     expect(output()).toMatch(new RegExp(`^(${starts}${stops})*(${starts})?$`));
   }
+});
+
+test("the worker tutorial's generated tests pass, and find the planted mistake", () => {
+  const folder = join(project, 'first-worker');
+  mkdirSync(folder);
+  /** Runs the command of a transcript, expects its other lines in the output, and returns the exit code. */
+  const replay = (transcript = '') => {
+    const [command = '', ...shown] = transcript.split('\n');
+    const [tool = '', ...args] = command.replace('$ npx ', '').split(' ');
+    const { stdout, stderr, status } = spawnSync(join(project, 'node_modules/.bin', tool), args, {
+      cwd: folder,
+      env: { ...process.env, NO_COLOR: '1' },
+      encoding: 'utf8',
+    });
+    const printed = stdout + stderr;
+    expect(printed.split('\n'), printed).toEqual(expect.arrayContaining(shown));
+    return status;
+  };
+  const [generation, success, failure] = blocksOf(WORKER_TUTORIAL, 'console');
+
+  writeFileSync(join(folder, 'machine.ts'), workerSources.machine);
+  expect(replay(generation)).toBe(0);
+  const generated = readFileSync(join(folder, 'test/generated/worker.test.ts'), 'utf8');
+  expect(generated.slice(generated.indexOf("given('"))).toBe(workerSources.tests);
+  expect(replay(success)).toBe(0);
+
+  writeFileSync(join(folder, 'machine.ts'), plantMistake());
+  expect(replay(failure)).toBe(1);
 });
 
 /**

@@ -1,13 +1,11 @@
-/** Runs the README's `worker.ts` with the changes that the manual gives for inspecting it. */
+/** Runs the tutorial's worker in three processes that report to an inspector. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
+import { addInspector, configureMachine } from './worker-tutorial.ts';
 
 export const WORKER_IDS = ['w1', 'w2', 'w3'];
-
-const readProgram = (page: string): string =>
-  /```ts\n(.*?)```/s.exec(readFileSync(resolvePackagePath(page), 'utf8'))?.[1] ?? '';
 
 interface Options {
   /** An empty folder, which becomes a project that has Greenwave installed. */
@@ -19,11 +17,9 @@ interface Options {
 /** Starts one process for each of `WORKER_IDS`. */
 export const startWorkers = (options: Options): Map<string, ChildProcess> => {
   const { folder, inspectorUrl, discoveryPort } = options;
-  const worker = readProgram('README.md')
-    .replace(/^const actor = .*/ms, () => readProgram('docs/start/own-machines.md'))
-    .replace('createInspector()', `createInspector({ url: '${inspectorUrl}' })`)
-    .replace("cluster: 'workers'", `$&, discovery: { port: ${discoveryPort} }`);
-  writeFileSync(join(folder, 'worker.ts'), worker);
+  const memberOptions = `cluster: 'workers', discovery: { port: ${discoveryPort} }`;
+  writeFileSync(join(folder, 'machine.ts'), configureMachine(memberOptions));
+  writeFileSync(join(folder, 'worker.ts'), addInspector(`'${inspectorUrl}'`));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   mkdirSync(join(folder, 'node_modules'));
   symlinkSync(resolvePackagePath('./'), join(folder, 'node_modules/greenwave'), 'junction');

@@ -168,7 +168,7 @@ test('the selection follows a program that is restarted', async () => {
   expect(errors).toEqual([]);
 });
 
-test('the README’s worker can be watched in three processes while its job moves', async () => {
+test('the tutorial’s worker can be watched in three processes while its job moves', async () => {
   const { url, page, errors, findRow } = await prepare();
   const sandbox = new Sandbox();
   const { folder } = sandbox;
