@@ -10,7 +10,7 @@ const DESCRIPTIONS = {
   actuatedProgram: 'it runs an actuated program',
   innerStopLines: 'vehicles pass two stop lines in a row',
   earlierRelease: 'a member runs an earlier release, which would not retime it',
-  unstretchableTimetable: 'its timetable cannot be stretched, and stages would lose green',
+  unstretchableTimetable: 'its program cannot be stretched, and stages would lose green',
   noMeasurements: 'the leader has no recent measurements of its traffic',
 } as const;
 export type ExclusionReason = keyof typeof DESCRIPTIONS;

@@ -276,6 +276,6 @@ const compareCycleAmbers = (before: Intersection, after: Intersection): Differen
     const isShortened = listCycleAmbersS(before, id).some(
       (fromS, k) => Math.max(amberS, next[k] ?? 0) < fromS,
     );
-    const text = `an amber of ${id} in a timetable is shortened`;
+    const text = `an amber of ${id} in a program is shortened`;
     return isShortened ? [{ effect: 'relaxing', text }] : [];
   });

@@ -38,7 +38,7 @@ const DESCRIPTIONS = {
   registers: 'the origins of commands',
   freePlans: 'plans with free intersections',
   // No command needs this. The leader checks it before it computes a plan.
-  stretchedTimetables: 'timetables that are stretched to the splits of a plan',
+  stretchedTimetables: 'programs that are stretched to the splits of a plan',
   // No command needs this either. Each node checks it before it counts cycles from midnight.
   timeBase: 'cycles that count from midnight',
   // Nor this. A node asks only a member that has it for the remaining time of calls.

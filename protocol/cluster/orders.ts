@@ -12,7 +12,11 @@ import { auditFields } from './audit.ts';
 
 /** Maximum number of operator overrides per intersection. Further overrides are rejected. */
 export const ORDERS_MAX = 300;
-/** Maximum number of overrides that one override can suspend. */
+/**
+ * Maximum number of overrides that one override can suspend. Each repetition of a timed override
+ * counts as one. Beyond the limit, the oldest ones and the newest are kept, so that a crew's
+ * override without a duration always survives.
+ */
 export const SUSPENDED_MAX = 8;
 /** Maximum number of further intersections in one command. */
 const TARGETS_MAX = 1000;

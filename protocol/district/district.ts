@@ -229,7 +229,7 @@ export const groupSchema = Type.Object(
     onCall: Type.Optional(
       Type.Boolean({
         description:
-          'If true, the signal group stays red until it receives a call, for example from a push button. A fixed-time timetable shows its greens regardless of calls. By default, the signal group is served in every cycle.',
+          'If true, the signal group stays red until it receives a call, for example from a push button. The green intervals of a fixed-time program are shown regardless of calls. By default, the signal group is served in every cycle.',
       }),
     ),
     recall: Type.Optional(
@@ -361,9 +361,9 @@ export const cycleGreensSchema = Type.Object(
   },
   {
     additionalProperties: false,
-    title: 'Timetable',
+    title: 'Green intervals',
     description:
-      'The green intervals of each signal group in a fixed-time program. Under `fixed` control, the lamps follow this timetable exactly. A program without a timetable runs the stages in its `steps` field.',
+      'The green intervals of each signal group in a fixed-time program. Under `fixed` control, the lamps follow these intervals exactly. A program without them runs the stages in its `steps` field.',
   },
 );
 /** The green times of each signal group within a cycle, in seconds. */
@@ -452,7 +452,7 @@ export const intersectionSchema = Type.Object(
       Type.Array(pair('turn', 'oncoming'), {
         maxItems: PAIRS_MAX,
         description:
-          'The pairs of `opposing` for which the configured stage order or timetable contains a yellow trap that is accepted. Each causes a warning.',
+          'The pairs of `opposing` for which the configured stage order or program contains a yellow trap that is accepted. Each causes a warning.',
       }),
     ),
     flashYields: Type.Optional(

@@ -131,7 +131,7 @@ export const configuredPlanSchema = extendSchema(
         {
           additionalProperties: false,
           description:
-            'Time range in which this plan is in effect regardless of traffic. When no plan is scheduled, the leader starts with the first plan that has no `hours` field, and then selects plans according to the measured traffic.',
+            'Time range in which this plan is in effect regardless of traffic. When no plan is scheduled, the default plan runs.',
         },
       ),
     ),

@@ -59,7 +59,7 @@ const findTrapWarnings = (
     const [turn, oncoming] = pair;
     const source =
       timetable && findCycleGreenTraps([pair], timetable).length > 0
-        ? { name: 'the timetable', path: [...TIMETABLE_PATH, 'greens', turn] }
+        ? { name: 'the program', path: [...TIMETABLE_PATH, 'greens', turn] }
         : orders.find(({ stages }) => findStageTraps([pair], stages).length > 0);
     if (hasPair(accepted, turn, oncoming)) {
       const { name, path } = source ?? { name: 'the file', path: ['yellowTraps'] };
@@ -127,7 +127,7 @@ const findLateWalkWarnings = (
   const lateWalks = timetable ? findLateWalks(intersection, timetable) : [];
   return listCrossingPairs(intersection).flatMap(([turn, crossing]): TimingWarning[] => {
     if (hasPair(lateWalks, turn, crossing)) {
-      const message = `the timetable starts the walk of ${crossing} after the green of ${turn}, which yields to it; start the walk first`;
+      const message = `the program starts the walk of ${crossing} after the green of ${turn}, which yields to it; start the walk first`;
       return [{ code: 'lateWalk', path: [...TIMETABLE_PATH, 'greens', crossing], message }];
     }
     const order = orders.find(({ stages }) =>

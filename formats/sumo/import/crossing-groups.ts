@@ -2,6 +2,10 @@
  * Imports each stated crossing that no vehicle green covers (see `crossing-minimums.ts`) as a
  * pedestrian signal group without movements. Its position is unknown, so it conflicts with all
  * traffic that is red throughout its phases. The timing of that traffic does not change.
+ *
+ * If the phases are too short, the pedestrian clearance may run on until the buffer before
+ * conflicting traffic begins. If that is not enough, the walk is shortened to as little as 1 s, and
+ * then the clearance.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';

@@ -8,8 +8,14 @@
  *   a car before them. A late vehicle then waits there, under that junction's own conflicts.
  * - Head-on between the junctions. Either all roads lead the same way, or the street is two-way. A
  *   SUMO network usually draws a single-lane bridge as two ordinary edges, so only the program can
- *   prove that there is room: it must send cars in from both ends at once, with protected greens.
- * - Further away. The other roads that leave the two junctions must not join or pass each other.
+ *   prove that there is room: it must send cars in from both ends at once, with protected greens,
+ *   in a phase that lasts at least a minimum green. A U-turn, a signal that is never red and a lane
+ *   that is closed to cars do not count. Every road between the junctions must pass this test, and
+ *   have no branch, no further signal, no bus or tram lane, and no edge that is `bidi` or drawn on
+ *   top of the opposite one. The proof does not cover bicycles, buses and trams that have signals of
+ *   their own.
+ * - Further away. The other roads that leave the two junctions must not join or pass each other
+ *   within about three times the distance between the junctions.
  */
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Point, SumoConnection, SumoEdge } from '../network/sumo-network.ts';

@@ -1,6 +1,7 @@
 /**
  * Imports each stated crossing that is on call as a pedestrian signal group with `onCall`. The light
- * is converted without these crossings, so they change no green until they are called.
+ * is converted without these crossings, so they change no green until they are called. A called
+ * crossing gets its full walk and clearance in the stages of the parallel traffic.
  *
  * The position of a crossing is unknown. It therefore conflicts with every signal group that has no
  * protected green during its phases, and the groups that are permissive then must yield to it.
@@ -40,7 +41,7 @@ export const addOnCallCrossings = (
     if (!stages.some(({ green }) => green.includes(id)))
       return `has no stage for crossing ${id}; check the phases in its parameter`;
     return timetable && !timetable.greens[id]
-      ? `has no room for crossing ${id} in its timetable, so it stays red under fixed-time control`
+      ? `has no room for crossing ${id} in its program, so it stays red under fixed-time control`
       : [];
   });
   return { description, messages: [...warnAboutScatteredPhases(filed), ...messages] };

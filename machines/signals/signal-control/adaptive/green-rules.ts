@@ -10,7 +10,7 @@
  * The higher of two rules therefore does not always win. `gatedService` delays the `longWait` of a
  * vehicle, `transitPriority` and `stageOrder` force no change, the two walk rules yield to any other
  * demand, and a request is free of `gatedService` and, without `limitsRequests`, of the three limits.
- * `green-precedence.ci.test.ts` states the winner of each pair, and checks the manual's exceptions.
+ * `green-precedence.ci.test.ts` states the winner of each pair.
  *
  * NTCIP steering and the signal forecast leave out the rules that depend on a timed change, on the
  * node's walks or on an external controller. A steered controller times its own changes and serves

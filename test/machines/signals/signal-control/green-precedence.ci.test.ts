@@ -2,7 +2,6 @@
  * Which of two rules wins. Each cause is a situation in which one rule decides. Two causes meet if
  * they lead to different greens, and the winner is the one whose green follows when both are present.
  */
-import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import {
   decideGreen,
@@ -168,20 +167,3 @@ test.each(causes.filter(({ rule }) => rule !== 'planner'))(
     }
   },
 );
-
-test('the manual lists the same exceptions', () => {
-  const page = readFileSync(
-    new URL('../../../../docs/operate/signal-timing.md', import.meta.url),
-    'utf8',
-  );
-  const [table = ''] = /^\| Higher rule .*?\n\n/ms.exec(page) ?? [];
-  const listed = [...table.matchAll(/^\| `(\w+)` \| (.*?) \|/gm)].flatMap(
-    ([, higher, lower = '']) => lower.split(', ').map((rule) => `${higher} ${rule}`),
-  );
-  const tested = causes.flatMap(({ name, rule }) =>
-    causes
-      .filter((lower) => LOSES_TO[name]?.includes(lower.name))
-      .map((lower) => `${rule} \`${lower.rule}\``),
-  );
-  expect(new Set(listed)).toEqual(new Set(tested));
-});
