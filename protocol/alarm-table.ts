@@ -41,9 +41,9 @@ export interface AlarmDefinition {
    * states only what they have observed: a node cannot tell a failed peer from a failed link.
    */
   readonly text: string;
-  /** The description in `docs/reference/alarms.md`, and a link from that page. */
+  /** The description and the remedy in `docs/reference/alarms.md`. Links start at that page. */
   readonly meaning: string;
-  readonly see: string;
+  readonly action: string;
 }
 
 export const alarmTable = {
@@ -57,7 +57,7 @@ export const alarmTable = {
     alert: 'GreenwaveCallDropped',
     text: 'has had a preemption dropped',
     meaning: 'The leader has dropped a preemption whose age no node knew.',
-    see: '[Expiry](../operate/preemption.md#expiry)',
+    action: '[Call again](../operate/preemption.md#expiry) if the preemption is still needed.',
   },
   clockDiffers: {
     severity: 'passing',
@@ -69,7 +69,7 @@ export const alarmTable = {
     alert: 'GreenwaveClockDiffers',
     text: 'found that the clock of {about} differs from the majority time',
     meaning: "The clock of that node's host differs from the majority time.",
-    see: '[Clock](#clock)',
+    action: 'Repair NTP or the clock battery of that host, whose clock is more than 30 s off.',
   },
   clockJumped: {
     severity: 'passing',
@@ -81,7 +81,8 @@ export const alarmTable = {
     alert: 'GreenwaveClockJumped',
     text: 'saw the time of day jump',
     meaning: 'The majority time has jumped.',
-    see: '[Clock](#clock)',
+    action:
+      'Check the [new time](../operate/overrides.md#durations-and-clocks), which plans follow.',
   },
   commandRefused: {
     severity: 'urgent',
@@ -94,7 +95,7 @@ export const alarmTable = {
     text: 'does not follow a command',
     meaning:
       'The cabinet does not follow an order, a description or a retirement, because no valid key has signed it, or the cabinet has already seen that command end.',
-    see: '[Verification](../operate/security.md#what-a-cabinet-verifies)',
+    action: '[Give the command that should apply](../operate/security.md#what-a-cabinet-verifies).',
   },
   commandRevoked: {
     severity: 'urgent',
@@ -107,7 +108,8 @@ export const alarmTable = {
     text: 'follows a command of a revoked key',
     meaning:
       'The cabinet still follows an order or a description whose key is revoked, although the revocation does not list it as valid.',
-    see: '[Verification](../operate/security.md#what-a-cabinet-verifies)',
+    action:
+      '[Repeat or replace the command](../operate/security.md#what-a-cabinet-verifies) with a valid key.',
   },
   commitsStalled: {
     severity: 'passing',
@@ -120,7 +122,7 @@ export const alarmTable = {
     text: 'sees no commits',
     meaning:
       'The node has had a leader, but nothing was committed for 10 s although entries are waiting.',
-    see: '[No commits](#no-commits)',
+    action: '[Check the voters](#no-commits).',
   },
   controllerLost: {
     severity: 'passing',
@@ -132,7 +134,8 @@ export const alarmTable = {
     alert: 'GreenwaveControllerLost',
     text: 'has a signal controller that does not respond',
     meaning: 'The controller that `greenwave ntcip` supervises does not respond.',
-    see: '[NTCIP](#ntcip-controllers)',
+    action:
+      'Check the link, address and credentials. The controller has been silent for 3 s, and runs its own program.',
   },
   descriptionDiffers: {
     severity: 'urgent',
@@ -144,7 +147,7 @@ export const alarmTable = {
     alert: 'GreenwaveDescriptionDiffers',
     text: 'has a district file that differs from the district’s description',
     meaning: "The node's district file differs from the agreed description, or cannot be read.",
-    see: '[Files](../operate/intersections.md#if-a-file-differs)',
+    action: '[Approve or restore the file](../operate/intersections.md#if-a-file-differs).',
   },
   descriptionUnchecked: {
     severity: 'passing',
@@ -156,7 +159,8 @@ export const alarmTable = {
     alert: 'GreenwaveDescriptionUnchecked',
     text: 'shows no green until its file has been compared with the district',
     meaning: 'The node shows no green until it has compared its file with the district.',
-    see: '[Boards](../operate/intersections.md#replace-a-board)',
+    action:
+      'Check the network and the key of the board that [waits for its district](../operate/start-up.md#wait-for-the-district).',
   },
   driverTooOld: {
     severity: 'urgent',
@@ -168,7 +172,8 @@ export const alarmTable = {
     alert: 'GreenwaveDriverTooOld',
     text: 'has a lamp driver that is too old for the override',
     meaning: 'The lamp driver cannot carry out the active flash or dark override.',
-    see: '[Upgrade](../operate/installation.md#upgrade)',
+    action:
+      '[Upgrade](../operate/installation.md#upgrade) the driver. Until then, the lamps show the fail-safe flash, not the override.',
   },
   entriesLost: {
     severity: 'urgent',
@@ -180,7 +185,7 @@ export const alarmTable = {
     alert: 'GreenwaveEntriesLost',
     text: 'has committed entries that the leader lacks',
     meaning: 'This node does not follow a leader, because that leader lacks committed entries.',
-    see: '[Backups](../operate/installation.md#back-up)',
+    action: 'Erase no store, and [bring back the entries](../operate/installation.md#back-up).',
   },
   fallbackActive: {
     severity: 'passing',
@@ -193,7 +198,7 @@ export const alarmTable = {
     text: 'cannot reach the node of {about}',
     meaning:
       'The reporter cannot reach its node, so orders and preemption from there cannot either. If the node is down, the signals may be on their fallback cycle.',
-    see: '[Fallback](../operate/flash.md#fallback-cycle)',
+    action: '[Bring the node back](#failed-and-departed-nodes).',
   },
   fallbackUnavailable: {
     severity: 'passing',
@@ -206,7 +211,8 @@ export const alarmTable = {
     text: 'will flash if its node fails',
     meaning:
       'The lamp driver lacks or has rejected the fallback cycle, so a node failure causes flashing.',
-    see: '[Fallback](../operate/flash.md#fallback-cycle)',
+    action:
+      '[Upgrade](../operate/installation.md#upgrade) the driver, or find out why it [rejects](#rejected-commands) the cycle.',
   },
   keyFileUnusable: {
     severity: 'urgent',
@@ -218,7 +224,8 @@ export const alarmTable = {
     alert: 'GreenwaveKeyFileUnusable',
     text: 'cannot restart with its key file',
     meaning: 'The node could not start again with its key file.',
-    see: '[Files](../operate/installation.md#unusable-files)',
+    action:
+      'Correct the [file](../operate/installation.md#unusable-files) before the next power cut.',
   },
   keysNotStored: {
     severity: 'urgent',
@@ -230,7 +237,7 @@ export const alarmTable = {
     alert: 'GreenwaveKeysNotStored',
     text: 'cannot store revocations',
     meaning: 'The node cannot store grants and revocations, so a restart would forget them.',
-    see: '[Keys](../operate/security.md)',
+    action: 'Make the named directory writable, or free its disk. The node retries every 5 s.',
   },
   lampsFlashing: {
     severity: 'urgent',
@@ -243,7 +250,7 @@ export const alarmTable = {
     text: 'flashes without an order',
     meaning:
       'The signals of the node have flashed or been dark for 60 s, and neither an order nor another alarm explains it.',
-    see: '[Flashing](#flashing-without-an-order)',
+    action: '[Find the cause](#flashing-without-an-order).',
   },
   lampsLatched: {
     severity: 'urgent',
@@ -255,7 +262,7 @@ export const alarmTable = {
     alert: 'GreenwaveLampsLatched',
     text: 'is latched after a fault',
     meaning: 'The lamps are latched after a fault.',
-    see: '[Lamp fault](#lamp-fault)',
+    action: 'Repair the [lamp fault](#lamp-fault), and clear the latch.',
   },
   lampsLost: {
     severity: 'passing',
@@ -267,7 +274,7 @@ export const alarmTable = {
     alert: 'GreenwaveLampsLost',
     text: 'has no lamp driver',
     meaning: 'The lamp driver is not connected.',
-    see: '[Connection](#lamp-driver-connection)',
+    action: '[Check that the driver runs](#lamp-driver-connection).',
   },
   lampsMismatched: {
     severity: 'urgent',
@@ -279,7 +286,7 @@ export const alarmTable = {
     alert: 'GreenwaveLampsMismatched',
     text: 'has a lamp driver with a different district file',
     meaning: 'The node and the lamp driver have different district files.',
-    see: '[Mismatch](#district-file-mismatch)',
+    action: '[Give both the same file](#district-file-mismatch).',
   },
   leaderStalled: {
     severity: 'passing',
@@ -291,7 +298,8 @@ export const alarmTable = {
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'could not commit as the leader',
     meaning: 'The node stepped down because it could not commit.',
-    see: '[Networks](#half-broken-networks)',
+    action:
+      'Check the disks and the [firewalls](../operate/networks.md#slow-and-half-broken-networks).',
   },
   leaderUnreachable: {
     severity: 'passing',
@@ -303,7 +311,8 @@ export const alarmTable = {
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'cannot reach its leader',
     meaning: 'The node hears its leader, but has had no response for 10 s.',
-    see: '[Networks](#half-broken-networks)',
+    action:
+      'Check the [firewalls](../operate/networks.md#slow-and-half-broken-networks) of both hosts, and the MTU.',
   },
   leaderless: {
     severity: 'passing',
@@ -322,7 +331,8 @@ export const alarmTable = {
     alert: 'GreenwaveLeaderless',
     text: 'has no leader',
     meaning: 'The node has no leader.',
-    see: '[Leader loss](#leader-loss)',
+    action:
+      'Check the [network](../operate/networks.md#slow-and-half-broken-networks), and start the missing voters. The alarm begins after 10 s, and its reason says what the node observes.',
   },
   mergeBlocked: {
     severity: 'urgent',
@@ -334,7 +344,7 @@ export const alarmTable = {
     alert: 'GreenwaveMergeIncomplete',
     text: 'stays apart from another cluster',
     meaning: 'The node cannot join another cluster of its district without discarding commands.',
-    see: '[Merges](../design/merging.md#blocked-merges)',
+    action: '[Remove the obstacle](../design/merging.md#blocked-merges).',
   },
   mergeConflict: {
     severity: 'urgent',
@@ -347,7 +357,7 @@ export const alarmTable = {
     text: 'of two clusters needs an operator’s decision',
     meaning:
       'Two clusters that merged had different values for one setting, such as an order, or one had a command without a valid signature, which was not applied.',
-    see: '[Merges](../design/merging.md#registers)',
+    action: '[Give the command that should apply](../design/merging.md#registers).',
   },
   nodeLost: {
     severity: 'passing',
@@ -360,7 +370,7 @@ export const alarmTable = {
     text: 'cannot reach {about}',
     meaning:
       'The reporter cannot reach a node of the roster, which has failed, is stopped or is cut off.',
-    see: '[Nodes](#failed-and-departed-nodes)',
+    action: '[Start, replace or retire the node](#failed-and-departed-nodes).',
   },
   nodeOutsideCluster: {
     severity: 'passing',
@@ -372,7 +382,8 @@ export const alarmTable = {
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'can hear {about}, but not form one cluster with it',
     meaning: 'The reporter has heard that node for 10 s, but they form no common cluster.',
-    see: '[Networks](#half-broken-networks)',
+    action:
+      'Check the [firewalls](../operate/networks.md#slow-and-half-broken-networks) of both hosts.',
   },
   nodeRetired: {
     severity: 'urgent',
@@ -384,7 +395,8 @@ export const alarmTable = {
     alert: 'GreenwaveNodeRetired',
     text: 'is retired, but still running',
     meaning: 'The node is retired, but still runs.',
-    see: '[Retirement](../operate/installation.md#retire-a-node-or-an-intersection)',
+    action:
+      'Stop the node, or [let it join again](../operate/installation.md#retire-a-node-or-an-intersection).',
   },
   nodeUnreachable: {
     severity: 'passing',
@@ -396,7 +408,8 @@ export const alarmTable = {
     alert: 'GreenwaveNetworkPartlyBlocked',
     text: 'cannot fully reach {about}',
     meaning: 'The node runs, but TCP or UDP between it and the reporter fails.',
-    see: '[Networks](#half-broken-networks)',
+    action:
+      'Check the [firewalls](../operate/networks.md#slow-and-half-broken-networks) of both hosts, and the MTU.',
   },
   orderExpiryInDoubt: {
     severity: 'passing',
@@ -409,7 +422,8 @@ export const alarmTable = {
     text: 'has an order whose end is in doubt',
     meaning:
       "The countdown of an order is still running, but the time of day lies outside the order's period.",
-    see: '[Clock](#clock)',
+    action:
+      'Check the [clocks](../operate/overrides.md#durations-and-clocks), and whether work continues on site. Then end or renew the order.',
   },
   ordersUnknown: {
     severity: 'urgent',
@@ -422,7 +436,8 @@ export const alarmTable = {
     text: 'shows no green, because it may have lost an order',
     meaning:
       'The cabinet shows no green, because it may have lost an order. The reason begins with its start-up status.',
-    see: '[Start-up](../operate/start-up.md)',
+    action:
+      'Connect a peer, [correct a key](../operate/start-up.md#a-locked-out-board), or [end the wait](../operate/start-up.md#end-a-wait-at-the-cabinet).',
   },
   planUnusable: {
     severity: 'urgent',
@@ -434,7 +449,8 @@ export const alarmTable = {
     alert: 'GreenwavePlanUnusable',
     text: 'cannot use a scheduled plan at {about}',
     meaning: 'A plan of the schedule cannot run at that intersection, or because of its node.',
-    see: '[Plans](../operate/plans.md#if-a-plan-cannot-be-used)',
+    action:
+      '[Correct the plan](../operate/plans.md#if-a-plan-cannot-be-used), or upgrade the named node.',
   },
   processPaused: {
     severity: 'passing',
@@ -446,7 +462,7 @@ export const alarmTable = {
     alert: 'GreenwaveProcessPaused',
     text: 'was paused, and lost the leadership',
     meaning: 'The node lost the leadership within the last 20 s, because its process was paused.',
-    see: '[Leader loss](#leader-loss)',
+    action: 'Reduce the load of the host, or find what has blocked the event loop.',
   },
   revokedKey: {
     severity: 'passing',
@@ -459,7 +475,7 @@ export const alarmTable = {
     text: 'saw a revoked key of {about} in use',
     meaning:
       "A process has used a revoked key within the last minute, or the node's own key is revoked.",
-    see: '[Keys](../operate/security.md)',
+    action: 'Stop the process, or give it a [new key](../operate/security.md#add-a-key).',
   },
   sensorFailed: {
     severity: 'passing',
@@ -471,7 +487,7 @@ export const alarmTable = {
     alert: 'GreenwaveSensorFailed',
     text: 'has failed',
     meaning: 'The sensor is unresponsive, is stuck occupied, or reports implausible values.',
-    see: '[Sensors](#sensors-and-adaptive-control)',
+    action: '[Check the sensor](#sensors-and-adaptive-control).',
   },
   sensorsSilent: {
     severity: 'passing',
@@ -483,7 +499,7 @@ export const alarmTable = {
     alert: 'GreenwaveSensorsSilent',
     text: 'receives no sensor readings',
     meaning: 'All sensors at the intersection have stopped reporting.',
-    see: '[Sensors](#sensors-and-adaptive-control)',
+    action: '[Check the sensors](#sensors-and-adaptive-control).',
   },
   steeringSuspended: {
     severity: 'passing',
@@ -495,7 +511,7 @@ export const alarmTable = {
     alert: 'GreenwaveSteeringSuspended',
     text: 'is not steered',
     meaning: '`greenwave ntcip` cannot steer the controller, which runs its own program.',
-    see: '[NTCIP](#ntcip-controllers)',
+    action: 'Remove the [cause](../connect/ntcip.md#suspension).',
   },
   storeFailed: {
     severity: 'urgent',
@@ -507,7 +523,8 @@ export const alarmTable = {
     alert: 'GreenwaveStoreFailed',
     text: 'cannot use its store',
     meaning: 'The node cannot read or write its store, or its disk hangs.',
-    see: '[On site](#on-site-action-required)',
+    action:
+      '[Repair the disk](../operate/stores.md#a-full-or-failing-disk), and leave the node running.',
   },
   storeSlow: {
     severity: 'passing',
@@ -519,7 +536,8 @@ export const alarmTable = {
     alert: 'GreenwaveStoreSlow',
     text: 'writes slowly to its store',
     meaning: 'Writes to the store are slow.',
-    see: '[Store](#store)',
+    action:
+      'Check the load and other writers before you replace the disk. The alarm ends after about 30 s of fast writes.',
   },
   timeZoneRulesDiffer: {
     severity: 'passing',
@@ -531,7 +549,7 @@ export const alarmTable = {
     alert: 'GreenwaveTimeZoneRulesDiffer',
     text: 'has time zone rules that differ from its host’s',
     meaning: 'Node.js and the host disagree on the local time, now or within 14 days.',
-    see: '[Time zones](#time-zone-rules)',
+    action: '[Update Node.js or tzdata](#time-zone-rules).',
   },
 } as const satisfies Record<string, AlarmDefinition>;
 

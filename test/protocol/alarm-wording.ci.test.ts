@@ -22,6 +22,7 @@ import {
 } from '../../runtime/operator/obstacles.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { commands } from '../cli/all-commands.ts';
+import { loggedMessages } from '../docs/logged-messages.ts';
 import { createWatchedNode } from '../machines/district/alarms/watched-node.ts';
 import { watcherCases } from '../machines/district/alarms/watcher-cases.ts';
 import { ROOT } from '../source-text.ts';
@@ -119,13 +120,13 @@ test.each([
   expectReadable([reason ?? '']);
 });
 
-test('the messages that the manual quotes, among them all other reasons, have short sentences', () => {
+test('the messages in the source and in the manual, among them all other reasons, have short sentences', () => {
   const page = readFileSync(join(ROOT, 'docs/reference/alarms.md'), 'utf8');
   const quotes = [...page.matchAll(/```\n([^`]+)```|`([^`\n]+)`/g)].flatMap(([, block, span]) =>
     (block ?? span ?? '').split('\n'),
   );
   expect(quotes.length).toBeGreaterThan(200);
-  expect(listLongSentences(quotes)).toEqual([]);
+  expect(listLongSentences([...quotes, ...loggedMessages.map(({ text }) => text)])).toEqual([]);
 });
 
 test('a command for a cabinet has the real file only if the cabinets run on this host', () => {

@@ -40,7 +40,7 @@ import {
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
-import { alarmKinds } from './alarm-page.ts';
+import { alarmCodes, alarmKinds } from './alarm-page.ts';
 import { formatChartTables } from './chart-tables.ts';
 import { commandList, commandReference } from './command-pages.ts';
 import {
@@ -228,6 +228,7 @@ const SECTION_GENERATORS: Readonly<Record<string, () => string>> = {
   journalCommands,
   metrics,
   alarmKinds,
+  alarmCodes,
   rsmpStatuses,
   rsmpCommands,
   rsmpAlarms,
