@@ -6,7 +6,7 @@ import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { commands } from '../cli/all-commands.ts';
-import { commandsOf, splitWords } from '../docs/documented-lines.ts';
+import { commandsOf, listTableCommands, splitWords } from '../docs/documented-lines.ts';
 import { ROOT } from '../source-text.ts';
 import { Sandbox } from './processes.ts';
 
@@ -21,7 +21,10 @@ const examples = commands.flatMap(({ documentation }) => documentation.examples)
 const isExample = (line: string) => examples.some(({ run }) => run === `greenwave ${line}`);
 /** `first-study.ci.test.ts` runs these. */
 const tutorial = commandsOf('docs/start/first-study.md');
-const readme = commandsOf('README.md');
+const readme = [
+  ...listTableCommands('README.md').flatMap((line) => line.match(/(?<=^npx greenwave ).*/) ?? []),
+  ...commandsOf('README.md'),
+];
 const lines = [
   ...readme.filter((line) => !NEED_DISTRICT.includes(nameOf(line)) && !tutorial.includes(line)),
   ...['docs/operate/preemption.md', 'docs/operate/priority.md']
@@ -30,9 +33,9 @@ const lines = [
 ];
 
 test('the documents contain each expected command', () => {
-  expect(lines.map(nameOf)).toEqual(expect.arrayContaining(['new', 'simulate']));
+  expect(lines.map(nameOf)).toEqual(expect.arrayContaining(['new', 'simulate', 'retime']));
   const shared = readme.filter((line) => tutorial.includes(line));
-  expect(shared.map(nameOf)).toEqual(['retime', 'scenario', 'drive']);
+  expect(shared.map(nameOf)).toEqual(['scenario', 'drive']);
 });
 
 describe('on the bundled files', () => {

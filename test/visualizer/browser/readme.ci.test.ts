@@ -10,6 +10,7 @@ import { setTimeout as wait } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
+import { listTableCommands } from '../../docs/documented-lines.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
 import { hasTmux, Terminal } from '../../e2e/terminal.ts';
 import { ROOT } from '../../source-text.ts';
@@ -25,12 +26,15 @@ const fixture = new BrowserFixture();
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());
 
-/** Returns the commands of a section in their order, from its code blocks and its sentences. */
+/** Returns the commands in the code blocks of a section, in their order. */
 const readCommands = (heading: string): string[] => {
   const sections = readFileSync(join(ROOT, 'README.md'), 'utf8').split(/^#+ /m);
   const section = sections.find((text) => text.startsWith(`${heading}\n`)) ?? '';
-  return section.match(/^(npm|npx|kill) .*|(?<=`)npm run [^`]+/gm) ?? [];
+  return section.match(/^(npx|kill) .*/gm) ?? [];
 };
+
+const [start = '', node = '', watch = '', inspectCommand = ''] = listTableCommands('README.md');
+const [kill = '', status = '', ...untested] = readCommands('Try a failure');
 
 const run = (command: string, env: NodeJS.ProcessEnv = {}) =>
   new Terminal(sandbox, command, {
@@ -125,17 +129,13 @@ const expectInspection = async () => {
   onTestFinished(() => void frame.close());
   await once(frame, 'listening');
   const { port } = frame.address() as AddressInfo;
-  const [command] = readCommands('How it works');
-  const inspect = run(`${command} -- --port 0 --frame http://127.0.0.1:${port}`);
+  const inspect = run(`${inspectCommand} -- --port 0 --frame http://127.0.0.1:${port}`);
   const { page } = await openPrintedUrl(inspect);
   await waitForChart(page, /^election of n\d: leader$/);
   await expectAccessible(page);
   await page.close();
   await inspect.pressCtrlC();
 };
-
-const [, start = ''] = readCommands('Greenwave');
-const [kill = '', status = '', node = '', watch = '', ...untested] = readCommands('Try a failure');
 
 test('the district gives way to a fire engine, and shows the failure of its leader', async ({
   skip,
