@@ -89,7 +89,7 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
         'modified plan also counts as manually applied.',
       '`--cycle` does not affect an intersection that runs free, ignores plans or has an ' +
         'unrelated cycle of its own. If that leaves none, and nothing else is changed, nothing ' +
-        'is committed: the timetable stays in force, and `--json` prints `"unchanged": true`.',
+        'is committed: the schedule stays in force, and `--json` prints `"unchanged": true`.',
       'A manually applied plan stays active until it is replaced, or cancelled with ' +
         '`--automatic`. Once it is cancelled, the district again selects plans by time of ' +
         'day and traffic.',

@@ -41,8 +41,8 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
   .addOptions(operatorOptions())
   .document({
     notes: [
-      `Plan names refer to the district file; \`${AUTOMATIC_PLAN}\` lets the leader select ` +
-        'the plan. A plan stays active until the next timetable entry starts, even past ' +
+      `Plan names refer to the district file; \`${AUTOMATIC_PLAN}\` starts the default ` +
+        'plan. A plan stays active until the next timetable entry starts, even past ' +
         'midnight. The new entries replace all previous ones, and override the schedule in ' +
         'the district file on ordinary days. On holidays and special dates listed in the ' +
         'file, the schedule in the file still applies.',

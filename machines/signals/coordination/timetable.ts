@@ -1,5 +1,5 @@
 /**
- * Keeps the timetable while the node has no leader, as an ordinary controller does by its own clock.
+ * Follows the schedule while the node has no leader, as an ordinary controller does by its own clock.
  * After a minute without a leader's time, the node selects the plan that is due with the leader's
  * functions (`plan-selection.ts`). Nodes that know the same plans therefore select the same one,
  * although they cannot communicate. Nothing is committed.

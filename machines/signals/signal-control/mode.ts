@@ -206,7 +206,7 @@ export const modeMachine = setup({
           },
           { description: 'The plan has no cycle here.', guard: 'runsFree', target: '.free' },
           {
-            description: 'The plan keeps the program’s timetable.',
+            description: 'The plan keeps the program’s green intervals.',
             guard: 'isProgramPlanned',
             target: '.timetable',
           },
