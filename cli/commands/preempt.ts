@@ -208,7 +208,8 @@ const runCalls = async ({ district, file, route }: Request, options: Options) =>
       return trackCalls(session, resolveLegs(session.state(), route, options.for));
     },
     committed: (all) => all.map(formatCallCommit).join('\n'),
-    settled: (all, k) => all.map(formatPreemptionCall)[Number(k)],
+    settled: (all, k) =>
+      all.map((call) => formatPreemptionCall(call, options.json ? 'stderr' : 'stdout'))[Number(k)],
     inForce: formatCallsInForce,
     advise: adviseLocal,
   });

@@ -1,10 +1,12 @@
 /** Formats the vehicle account of a SUMO run, and its delay by class, intersection and approach. */
 import { withStreet } from '../../formats/sumo/network/approach-names.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { RunFigures } from '../../studies/drive/summary/run-figures.ts';
 
 /** Maximum number of intersections in the text. The JSON output has all of them. */
 const INTERSECTIONS_SHOWN_MAX = 10;
+const TABLE_STYLE = { align: 'right', frameless: { gap: 2 } } as const;
 
 /** Names the loaded vehicles that did not simply drive. Returns no line if there are none. */
 export const formatVehicleAccount = (figures: RunFigures): string[] => {
@@ -34,20 +36,18 @@ export const formatBreakdown = (figures: RunFigures): string[] => [
 
 const formatClasses = ({ classes, occupants, meanOccupantDelayS }: RunFigures): string[] => {
   if (classes.length === 0) return [];
-  const table = alignColumns([
-    ['class', 'vehicles', 'delay (s)', 'stops'],
-    ...classes.map(({ vehicleClass, vehicles, meanDelayS, meanStops }) => [
-      vehicleClass,
-      `${vehicles}`,
-      meanDelayS.toFixed(1),
-      meanStops.toFixed(1),
-    ]),
+  const rows = classes.map(({ vehicleClass, vehicles, meanDelayS, meanStops }) => [
+    vehicleClass,
+    `${vehicles}`,
+    meanDelayS.toFixed(1),
+    meanStops.toFixed(1),
   ]);
+  const table = formatTable(['class', 'vehicles', 'delay (s)', 'stops'], rows, TABLE_STYLE);
   const perPerson =
     meanOccupantDelayS === undefined
       ? []
       : [`mean delay per person ${meanOccupantDelayS.toFixed(1)} s (${occupants} in vehicles)`];
-  return ['', ...table, ...perPerson, ''];
+  return ['', table, ...perPerson, ''];
 };
 
 const formatIntersections = ({ intersections }: RunFigures): string[] => {
@@ -55,9 +55,9 @@ const formatIntersections = ({ intersections }: RunFigures): string[] => {
   const shown = [...intersections]
     .sort((a, b) => b.meanDelayS - a.meanDelayS)
     .slice(0, INTERSECTIONS_SHOWN_MAX);
-  const table = alignColumns([
+  const table = formatTable(
     ['intersection, approach', 'vehicles', 'delay (s)', 'queue (vehicles): mean', '95 %', 'max'],
-    ...shown.flatMap(({ id, vehicles, meanDelayS, approaches }) => [
+    shown.flatMap(({ id, vehicles, meanDelayS, approaches }) => [
       [shortenId(id), `${vehicles}`, meanDelayS.toFixed(1)],
       ...approaches.map((approach) => [
         withStreet(`  from ${approach.name}`, approach.street),
@@ -68,9 +68,10 @@ const formatIntersections = ({ intersections }: RunFigures): string[] => {
         approach.maxQueueVehicles.toFixed(0),
       ]),
     ]),
-  ]);
+    TABLE_STYLE,
+  );
   const omitted = intersections.length - shown.length;
-  return [...table, ...(omitted > 0 ? [`${omitted} more with less delay; see --json`] : []), ''];
+  return [table, ...(omitted > 0 ? [`${omitted} more with less delay; see --json`] : []), ''];
 };
 
 /** SUMO names a cluster of junctions after all its members. */
@@ -78,13 +79,3 @@ const ID_CHARACTERS_MAX = 36;
 
 export const shortenId = (id: string): string =>
   id.length > ID_CHARACTERS_MAX ? `${id.slice(0, ID_CHARACTERS_MAX - 1)}…` : id;
-
-/** Aligns the first column to the left and all others to the right. */
-const alignColumns = (rows: readonly (readonly string[])[]): string[] => {
-  const widthOf = (column: number) => Math.max(...rows.map((row) => row[column]?.length ?? 0));
-  return rows.map((row) =>
-    row
-      .map((cell, k) => (k === 0 ? cell.padEnd(widthOf(k)) : cell.padStart(widthOf(k))))
-      .join('  '),
-  );
-};

@@ -10,6 +10,7 @@ import type { LoopLength } from '../../protocol/cabinet/sensor-readings.ts';
 import { groupBy } from '../../protocol/collections.ts';
 import { formatLength } from '../../protocol/length.ts';
 import { formatList } from '../../protocol/list-text.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 
@@ -104,17 +105,11 @@ export class ChannelTable {
         `${describeAddress(wiring.address)}${failure ? `: ${failure}` : ''}`,
       ];
       const normal = value || ageMs < HIGHLIGHT_MS ? pc.green : String;
-      return { cells, colour: failure ? pc.red : normal };
+      const colour = failure ? pc.red : normal;
+      return cells.map((cell) => colour(cell));
     });
-    const all = [
-      { cells: ['Channel', 'State', 'Count', 'Changed', 'Source'], colour: pc.bold },
-      ...rows,
-    ];
-    const widthOf = (k: number) => Math.max(...all.map(({ cells }) => cells[k]?.length ?? 0));
-    const widths = [0, 1, 2, 3].map(widthOf);
-    return all.map(({ cells, colour }) =>
-      colour(cells.map((cell, k) => cell.padEnd(widths[k] ?? 0)).join('  ')),
-    );
+    const head = ['Channel', 'State', 'Count', 'Changed', 'Source'].map((cell) => pc.bold(cell));
+    return formatTable(head, rows, { frameless: { gap: 2 } }).split('\n');
   }
 }
 

@@ -6,6 +6,8 @@ import { isShared } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { columnsOf } from '../../runtime/io/fitted-text.ts';
+import type { StreamName } from '../../runtime/io/text-layout.ts';
 import type { LocalCall } from '../../runtime/operator/cabinet-input.ts';
 import type { ClearedCall } from '../../runtime/operator/preemption.ts';
 import type { CallOutcome } from '../../runtime/operator/preemption-tracking.ts';
@@ -32,9 +34,9 @@ export const formatCallsInForce = (calls: readonly CallOutcome[]): string | unde
 
 /**
  * Formats the outcome of a preemption call. For a shared intersection, adds a table with one row
- * per node.
+ * per node, which fits the terminal of `stream`.
  */
-export const formatPreemptionCall = (call: CallOutcome): string => {
+export const formatPreemptionCall = (call: CallOutcome, stream: StreamName): string => {
   const { intersection, group, nodes } = call;
   const line = `${intersection} ${group}: ${formatOutcome(call)}`;
   if (nodes.length < 2) return line;
@@ -48,7 +50,8 @@ export const formatPreemptionCall = (call: CallOutcome): string => {
       formatOptionalDuration(litMs),
     ]);
   }
-  return `${line}\n${formatConflicts(call)}\n${formatTable(head, rows)}`;
+  const table = formatTable(head, rows, { widthMax: columnsOf(stream) });
+  return `${line}\n${formatConflicts(call)}\n${table}`;
 };
 
 const formatOutcome = ({ greenMs, isCleared, hasExpired, clearedBy }: CallOutcome): string => {

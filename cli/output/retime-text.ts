@@ -1,6 +1,7 @@
 /** Formats the result of `greenwave retime`: its JSON summary, its text and its timing sheet. */
 
 import { toImportWarning } from '../../formats/import/import-result.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import {
   type Estimate,
@@ -132,15 +133,9 @@ const formatComparison = ({ comparison, outcome, seeds }: ReturnType<typeof summ
     return [[label, formatEstimate(filed, digits), formatEstimate(candidate, digits), change]];
   });
   if (rows.length === 0) return [];
-  const table = [
-    ['', 'filed', outcome === 'nothing-better' ? 'candidate' : 'retimed', 'change'],
-    ...rows,
-  ];
-  const widthOf = (column: number) => Math.max(...table.map((row) => row[column]?.length ?? 0));
+  const head = ['', 'filed', outcome === 'nothing-better' ? 'candidate' : 'retimed', 'change'];
   return [
-    ...table.map((row) =>
-      `  ${row.map((cell, k) => cell.padEnd(widthOf(k))).join('   ')}`.trimEnd(),
-    ),
+    formatTable(head, rows, { frameless: { indent: 2, gap: 3 } }),
     `means with 95 % intervals on seeds ${seeds[0]}..${seeds.at(-1)}; changes are paired by seed`,
   ];
 };

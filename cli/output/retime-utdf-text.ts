@@ -1,4 +1,5 @@
 /** Formats the result of retiming a Synchro file, for the terminal and as CSV. */
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { describeOutcome } from '../../studies/retime-synchro/output/finding.ts';
 import type { SheetCell } from '../../studies/retime-synchro/output/sheets.ts';
 import {
@@ -19,24 +20,21 @@ import { groupWarnings } from '../../studies/retime-synchro/output/warnings.ts';
 import type { Verification } from '../../studies/scenario/verification.ts';
 import { formatCsvField } from './row-text.ts';
 
-const SIGNALS_MAX = 30;
+const ROWS_MAX = 30;
 const ITEMS_MAX = 5;
 
-const alignColumns = (rows: readonly (readonly string[])[]): string[] => {
-  const widthOf = (k: number) => Math.max(...rows.map((row) => row[k]?.length ?? 0));
-  return rows.map((row) =>
-    row
-      .map((cell, k) => cell.padEnd(widthOf(k)))
-      .join('   ')
-      .trimEnd(),
-  );
-};
+const formatOmitted = (count: number): string[] =>
+  count > 0 ? [`  and ${count} more in the report`] : [];
 
-const abridge = (lines: readonly string[], count: number): string[] =>
-  [
-    ...lines.slice(0, count),
-    ...(lines.length > count ? [`and ${lines.length - count} more in the report`] : []),
-  ].map((line) => `  ${line}`);
+/** Formats the rows after an empty line. The first row has the headings, if there are any. */
+const formatRows = ([first, ...rest]: readonly (readonly string[])[]): string[] =>
+  first
+    ? [
+        '',
+        formatTable(first, rest.slice(0, ROWS_MAX), { frameless: { indent: 2, gap: 3 } }),
+        ...formatOmitted(rest.length - ROWS_MAX),
+      ]
+    : [];
 
 export const formatUtdfRetiming = (
   summary: UtdfSummary,
@@ -62,13 +60,12 @@ export const formatUtdfRetiming = (
   const streets = directions.length > 0 ? [STREET_HEADINGS, ...directions] : [];
   return [
     describeOutcome(summary, verification),
-    ...[tabulateTotals(summary), streets, rows].flatMap((table) =>
-      table.length > 0 ? ['', ...abridge(alignColumns(table), SIGNALS_MAX + 1)] : [],
-    ),
+    ...[tabulateTotals(summary), streets, rows].flatMap(formatRows),
     '',
     ...groupWarnings(summary).flatMap(({ topic, note, items }) => [
       note ? `${topic}. ${note}` : `${topic}:`,
-      ...abridge(items, ITEMS_MAX),
+      ...items.slice(0, ITEMS_MAX).map((item) => `  ${item}`),
+      ...formatOmitted(items.length - ITEMS_MAX),
     ]),
     `Traffic: ${describeCounts(summary)}. ${describeBalance(summary)}`,
     describeFileVolumes(summary, fileVolumes),

@@ -7,6 +7,7 @@ import pc from 'picocolors';
 import widthOf from 'string-width';
 import { LAMP_NAMES, type Lamp } from '../../protocol/cabinet/lamp.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
+import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { breakLine, wrapLines } from '../../runtime/io/fitted-text.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { describeControl, type NodeView, roleOf } from '../../visualizer/model/district-view.ts';
@@ -147,28 +148,27 @@ export class DistrictPanel {
   #formatTable({ columns, rows }: Size): string[] {
     const { nodes } = this.#state;
     const shown = nodes.length < rows ? nodes : selectNodes(nodes, Math.max(0, rows - 2));
-    const formatters = [
-      (column: Column) => pc.bold(column),
-      ...shown.map((node) => (column: Column) => COLUMNS[column](node, this.#state)),
-    ];
+    const formatCell = (node: NodeView, column: Column) => COLUMNS[column](node, this.#state);
     const widthOfColumn = (column: Column) => this.#widths.get(column) ?? 0;
     for (const column of ALL_COLUMNS) {
-      const widths = formatters.map((format) => widthOf(format(column)));
-      this.#widths.set(column, Math.max(widthOfColumn(column), ...widths));
+      const widths = shown.map((node) => widthOf(formatCell(node, column)));
+      this.#widths.set(column, Math.max(widthOfColumn(column), column.length, ...widths));
     }
     let kept = ALL_COLUMNS;
     for (const optional of OPTIONAL_COLUMNS) {
       const width = kept.reduce((sum, one) => sum + widthOfColumn(one) + GAP.length, -GAP.length);
       if (width > columns) kept = kept.filter((column) => column !== optional);
     }
-    const pad = (cell: string, column: Column) =>
-      cell + ' '.repeat(widthOfColumn(column) - widthOf(cell));
-    const lines = formatters.map((format) =>
-      kept
-        .map((column) => pad(format(column), column))
-        .join(GAP)
-        .trimEnd(),
-    );
+    const lines = formatTable(
+      kept.map((column) => pc.bold(column)),
+      shown.map((node) => kept.map((column) => formatCell(node, column))),
+      {
+        // A node must take one row, so the panel omits columns and cuts lines instead of wrapping.
+        widthMax: Number.POSITIVE_INFINITY,
+        frameless: { gap: GAP.length },
+        reservedWidths: kept.map(widthOfColumn),
+      },
+    ).split('\n');
     const omitted = nodes.length - shown.length;
     const rest = omitted > 0 ? [pc.dim(`and ${pluralise(omitted, 'more node')}`)] : [];
     return [...lines, ...rest].slice(0, Math.max(0, rows));

@@ -27,7 +27,7 @@ export const columnsOf = (stream: StreamName): number =>
   process[stream].isTTY ? process[stream].columns || DEFAULT_COLUMNS : Number.POSITIVE_INFINITY;
 
 /** Splits a line at the spaces at which it may be wrapped. A command counts as one word. */
-export const splitWords = (line: string): string[] => {
+const splitWords = (line: string): string[] => {
   const words: string[] = [];
   let commandEnd: RegExp | undefined;
   for (const word of line.split(' ')) {

@@ -148,7 +148,7 @@ test('greenwave preempt waits for an unreachable node that holds a conflicting g
       return call;
     },
   );
-  expect(held && formatPreemptionCall(held)).toContain('did not respond');
+  expect(held && formatPreemptionCall(held, 'stdout')).toContain('did not respond');
   const checker = createSafetyChecker(district.intersections);
   for (const line of lamps.lines) if (line.kind === 'lamps') checker.see(line);
   expect(checker.verdict().unsafe).toEqual([]);

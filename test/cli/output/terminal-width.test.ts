@@ -1,4 +1,5 @@
 /** Tests how text and tables are fitted to a terminal. */
+import widthOf from 'string-width';
 import { expect, test } from 'vitest';
 import { createProgram } from '../../../cli/program.ts';
 import { formatTable } from '../../../runtime/io/fitted-table.ts';
@@ -40,6 +41,48 @@ test.each([
     expect.arrayContaining([...head, ...row].join(' ').split(' ')),
   );
   expect(text.match(/│ ?n1 /g)).toHaveLength(partCount);
+});
+
+test.each([
+  [28, ['  street     delay     stops', '  Main       84 → 45   1.5', '    Street']],
+  [
+    20,
+    [
+      ...['  street     delay', '  Main       84 → 45', '    Street', ''],
+      ...['  street       stops', '  Main         1.5', '    Street'],
+    ],
+  ],
+])(
+  'in %d columns, a table without a frame indents the further lines of a row',
+  (widthMax, lines) => {
+    const options = { widthMax, frameless: { indent: 2, gap: 3 } };
+    const text = formatTable(
+      ['street', 'delay', 'stops'],
+      [['Main Street', '84 → 45', 1.5]],
+      options,
+    );
+    expect(text.split('\n')).toEqual(lines);
+  },
+);
+
+test('the printer leaves a table alone, whatever its cells hold and however narrow the terminal is', () => {
+  const head = ['名前', 'command', 'address'];
+  const row = [
+    '  \u001B[31m東京 駅前\u001B[39m',
+    ' greenwave flash a1 "my town.json"',
+    'x'.repeat(90),
+  ];
+  useTerminal(80);
+  for (let columns = 20; columns <= 100; columns += 5) {
+    Object.assign(process.stdout, { columns });
+    for (const options of [{}, { frameless: { indent: 2, gap: 3 } }]) {
+      const text = formatTable(head, [row], options);
+      expect(Math.max(...text.split('\n').map((line) => widthOf(line)))).toBeLessThanOrEqual(
+        columns,
+      );
+      expect(fitToTerminal(text, 'stdout')).toBe(text);
+    }
+  }
 });
 
 test('the lists of commands and options fit in 60 columns', async () => {
