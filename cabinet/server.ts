@@ -35,6 +35,7 @@ import {
 } from './connected-client.ts';
 import { type DescriptionSource, loadDescription } from './description-loader.ts';
 import { createDriver, type Driver } from './driver.ts';
+import { describeFallbackStart } from './fallback-report.ts';
 import { type AnyHardware, describeMissingBulbs } from './hardware/hardware.ts';
 import { type HardwareLock, lockHardware } from './hardware/hardware-lock.ts';
 import { LampOutput } from './hardware/lamp-output.ts';
@@ -235,10 +236,8 @@ class CabinetServer implements Cabinet {
         fault: () => this.#outputs.get(id)?.fault(),
         ...getStoredState(),
         onFirstGreen: (shown) => this.#descriptions.get(id)?.remember(shown),
-        onFallback: () => {
-          const message = `no commands from the node: playing the fallback cycle; orders and preemption cannot reach ${id}`;
-          report({ kind: 'error', intersection: id, message });
-        },
+        onFallback: () =>
+          report({ kind: 'error', intersection: id, message: describeFallbackStart(id) }),
         onLoaded: () => {
           this.#outputs.get(id)?.redescribe(driver.intersection);
           this.#disconnectNodes(id);

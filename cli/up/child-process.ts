@@ -105,6 +105,13 @@ export interface ChildExit {
   readonly stderrLines: readonly string[];
 }
 
+/** A process that is still loading has no handlers for these signals yet. */
+const STOP_REQUESTS: readonly ChildExit['signal'][] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
+
+/** True if the process has ended because it was asked to. */
+export const isGracefulExit = ({ code, signal }: ChildExit): boolean =>
+  code === 0 || STOP_REQUESTS.includes(signal);
+
 /**
  * Captures the last lines of a child's standard error. The returned array is updated as lines
  * arrive.

@@ -1,6 +1,6 @@
 /**
- * Lays out the live panel of `greenwave up` for the size of the terminal. The addresses always
- * appear; the table gives up columns and nodes to fit.
+ * Lays out the live panel of `greenwave up` for the size of the terminal. The addresses appear
+ * until the run ends; the table gives up columns and nodes to fit.
  */
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
@@ -42,9 +42,16 @@ const formatRole = (node: NodeView): string => {
   return role === 'leader' ? pc.cyan(role) : nameRole(role, { isLearner });
 };
 
+/** Returns nothing for a node that has not been started yet. */
+const formatProcess = (node: NodeView): string => {
+  if (isRunning(node)) return `${node.pid}`;
+  if (node.standing !== 'down') return '';
+  return node.hasStopped ? 'stopped' : pc.red('down');
+};
+
 const COLUMNS = {
   node: ({ node }) => node,
-  process: (node) => (isRunning(node) ? `${node.pid}` : pc.red('down')),
+  process: formatProcess,
   intersection: ({ intersection = '' }) => truncate(intersection, NAME_CHARS_MAX),
   role: formatRole,
   term: (node) => (isRunning(node) ? `${node.term}` : ''),
@@ -71,10 +78,9 @@ const OPTIONAL_COLUMNS: readonly Column[] = [
   'intersection',
 ];
 
-/** Returns at most `count` nodes in their order, preferring the leader and those that are down. */
+/** Returns at most `count` nodes in their order, preferring the leader, then those that are down or stopped. */
 const selectNodes = (nodes: readonly NodeView[], count: number): readonly NodeView[] => {
-  const rank = (node: NodeView) =>
-    ['down', 'leader'].indexOf(node.standing === 'down' ? 'down' : roleOf(node));
+  const rank = (node: NodeView) => ['retired', 'stopped', 'down', 'leader'].indexOf(roleOf(node));
   const selected = nodes.toSorted((a, b) => rank(b) - rank(a)).slice(0, count);
   return nodes.filter((node) => selected.includes(node));
 };
@@ -91,7 +97,7 @@ export const formatTraffic = ({ traffic }: TerminalState): string => {
 
 export class DistrictPanel {
   readonly #state: TerminalState;
-  readonly #addresses: string[] = [];
+  #addresses: string[] = [];
   /** Columns only grow and the legend keeps its symbols, so that the layout does not flicker. */
   readonly #widths = new Map<Column, number>();
   readonly #seenLamps = new Set<string>();
@@ -103,6 +109,11 @@ export class DistrictPanel {
   /** Adds text that stays visible at the bottom. */
   pin(text: string): void {
     this.#addresses.push(text);
+  }
+
+  /** Removes the addresses, which lead nowhere once the run has ended. */
+  unpinAll(): void {
+    this.#addresses = [];
   }
 
   render({ columns, rows }: Size): string[] {
@@ -146,7 +157,7 @@ export class DistrictPanel {
   }
 
   #formatTable({ columns, rows }: Size): string[] {
-    const { nodes } = this.#state;
+    const nodes = this.#state.displayedNodes;
     const shown = nodes.length < rows ? nodes : selectNodes(nodes, Math.max(0, rows - 2));
     const formatCell = (node: NodeView, column: Column) => COLUMNS[column](node, this.#state);
     const widthOfColumn = (column: Column) => this.#widths.get(column) ?? 0;

@@ -33,6 +33,8 @@ import { FaultController } from './fault-controller.ts';
 import { createActionHandler, PROCESS_ACTIONS } from './page-actions.ts';
 import { hostTimers, type RestartAfter, RestartPolicy } from './restart-policy.ts';
 import { type GatewayOptions, RsmpGateway } from './rsmp-gateway.ts';
+import { RunHistory } from './run-history.ts';
+import { formatSummary } from './summary-text.ts';
 import { formatSummaryLine, TerminalState } from './terminal-state.ts';
 import { createTerminalView } from './terminal-view.ts';
 import type { TrafficListener, TrafficSource } from './traffic-source.ts';
@@ -77,6 +79,7 @@ export class Supervisor {
   readonly #options: UpOptions;
   readonly #onListening: DistrictSetup['onListening'];
   readonly #state: TerminalState;
+  readonly #history: RunHistory;
   readonly #print: (line: string) => void;
   readonly #screen: ReturnType<typeof createTerminalView>;
   readonly #data: string;
@@ -101,6 +104,7 @@ export class Supervisor {
     this.#onListening = onListening;
     this.#print = createLivePrinter(options.json && journalNotice(() => 'up'));
     this.#state = new TerminalState(district);
+    this.#history = new RunHistory(district);
     this.#screen = createTerminalView(this.#state, {
       isQuiet: options.json === true,
       print: this.#print,
@@ -167,7 +171,7 @@ export class Supervisor {
       supervisor === undefined
         ? undefined
         : new RsmpGateway(this.#files(), { ...this.#options, supervisor }, (message) =>
-            this.#reportError('rsmp', message),
+            this.#history.applyLine(this.#reportError('rsmp', message)),
           );
     const limit = limitS === undefined ? undefined : setTimeout(this.#stop, limitS * 1000);
     await stopped;
@@ -244,6 +248,7 @@ export class Supervisor {
 
   #display(line: JournalLine): void {
     this.#state.applyLine(line);
+    this.#history.applyLine(line);
     this.#screen.handleJournalLine(line);
     this.#stream.append(line);
   }
@@ -251,6 +256,8 @@ export class Supervisor {
   #handleChildExit(exit: ChildExit): void {
     const { name, code, signal, stderrLines } = exit;
     this.#children.delete(name);
+    this.#state.recordExit(exit);
+    this.#history.recordExit(name === 'lamps' ? 'the lamp driver' : name, exit);
     if (this.#isStopping) return;
     const how = signal ? `was terminated by ${signal}` : `exited with code ${code}`;
     const restartNote = name === 'lamps' ? undefined : this.#restartPolicy.onNodeExited(exit);
@@ -264,12 +271,13 @@ export class Supervisor {
     this.#endRun(message);
   }
 
-  #reportError(name: string, message: string): void {
+  #reportError(name: string, message: string): JournalLine {
     const line: JournalLine = { t: Date.now(), node: name, kind: 'error', message };
     if (this.#options.json) this.#print(JSON.stringify(line));
     // A lamp driver failure is printed when the run ends, so do not print it here as well.
     if (name !== 'lamps') this.#screen.handleJournalLine(line);
     this.#stream.append(line);
+    return line;
   }
 
   /** Ends the run. If `failure` is given, the run fails with that message. */
@@ -282,6 +290,7 @@ export class Supervisor {
   async #stopAll(): Promise<void> {
     this.#isStopping = true;
     this.#state.beginShutdown();
+    this.#history.beginShutdown();
     this.#restartPolicy.stop();
     const nodes = [...this.#children.keys()].filter((name) => name !== 'lamps');
     await Promise.all(
@@ -304,7 +313,11 @@ export class Supervisor {
     const summary = { ...this.#state.summary(), ...(traffic && { traffic }) };
     const isSafe = summary.unsafe.length === 0;
     if (this.#failure === undefined || !isSafe)
-      this.#print(this.#options.json ? formatSummaryLine(summary) : this.#screen.summary(summary));
+      this.#print(
+        this.#options.json
+          ? formatSummaryLine(summary)
+          : formatSummary(summary, this.#history.summary()),
+      );
     if (this.#failure !== undefined) throw new OperatorError(this.#failure);
     return isSafe && summary.lampLines > 0 && !this.#isForced ? 0 : 1;
   }

@@ -22,10 +22,12 @@ import { listAlarmRows } from '../../visualizer/model/alarm-rows.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import {
   createEmptyView,
+  createNodeView,
   type DistrictView,
   extractStreets,
   type NodeView,
 } from '../../visualizer/model/district-view.ts';
+import { type ChildExit, isGracefulExit } from './child-process.ts';
 import { describeWait } from './first-green.ts';
 
 /** Maximum number of exceeded waiting limits that the summary lists. */
@@ -42,6 +44,7 @@ export interface Summary {
   readonly largestView: number;
   readonly lampLines: number;
   readonly refused: number;
+  /** The journal lines of the kind `error` that are not injected faults. Only the journal has this. */
   readonly errors: number;
   readonly unsafe: readonly SafetyViolation[];
 }
@@ -75,6 +78,8 @@ export class TerminalState {
   readonly #startedMs = performance.now();
   /** The intersections that have not shown a green yet. */
   readonly #awaitingGreen: Map<string, Intersection>;
+  /** The last exit of each process that has not been started again. */
+  readonly #exits = new Map<string, ChildExit>();
   readonly #elections = new Set<string>();
   #lastElection: { readonly leader: string; readonly term: number } | undefined;
   #largestView = 0;
@@ -101,6 +106,16 @@ export class TerminalState {
     return this.district.intersections
       .flatMap(nodesOf)
       .flatMap((node) => this.#view.nodes.get(node) ?? []);
+  }
+
+  /** Like `nodes`, but with the exits during the shutdown, which the journal does not record. */
+  get displayedNodes(): NodeView[] {
+    return this.nodes.map((node) => {
+      const exit = this.#exits.get(node.node);
+      if (!exit) return node;
+      const ended = createNodeView(node.node, node.intersection);
+      return { ...ended, standing: 'down', hasStopped: isGracefulExit(exit) };
+    });
   }
 
   lampsOf(intersection: string): readonly Lamp[] {
@@ -140,6 +155,9 @@ export class TerminalState {
       case 'activity':
         this.#recordWaits(this.#waitChecker.seeActivity(line));
         return;
+      case 'process':
+        if (line.standing === 'started') this.#exits.delete(line.node);
+        return;
       case 'refused':
         this.#refused += 1;
         return;
@@ -152,6 +170,10 @@ export class TerminalState {
         this.traffic = line;
         return;
     }
+  }
+
+  recordExit(exit: ChildExit): void {
+    this.#exits.set(exit.name, exit);
   }
 
   /** Stops counting elections, because a leader that shuts down hands over to another node. */

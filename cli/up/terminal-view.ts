@@ -15,12 +15,7 @@ import {
 import { DistrictPanel, formatTraffic } from './district-panel.ts';
 import { WAIT_ENDED } from './first-green.ts';
 import { LivePanel } from './live-panel.ts';
-import {
-  isRunning,
-  type Summary,
-  type TerminalState,
-  type TrafficSummary,
-} from './terminal-state.ts';
+import { isRunning, type TerminalState } from './terminal-state.ts';
 
 /** Identical messages within this time window are printed only once. */
 const DEDUPLICATION_WINDOW_MS = 3000;
@@ -33,15 +28,12 @@ const TRAFFIC_INTERVAL_MS = 30_000;
  */
 const isApart = (t: number, other: number, ms: number) => Math.abs(t - other) > ms;
 
-type RunSummary = Summary & { readonly traffic?: TrafficSummary };
-
 export interface TerminalView {
   handleJournalLine(line: JournalLine): void;
   /** Shows a status message from the `greenwave up` supervisor process. */
   note(text: string): void;
-  /** Shows an address, which stays visible in a terminal. */
+  /** Shows an address, which stays visible in a terminal until the view is closed. */
   pin(text: string): void;
-  summary(summary: RunSummary): string;
   close(): void;
 }
 
@@ -54,7 +46,6 @@ export const createTerminalView = (
       handleJournalLine: () => {},
       note: () => {},
       pin: () => {},
-      summary: formatSummary,
       close: () => {},
     };
   return process.stdout.isTTY ? createLiveView(state) : createPlainView(state, print);
@@ -84,7 +75,6 @@ const createPlainView = (state: TerminalState, print: (line: string) => void): T
     },
     note: print,
     pin: print,
-    summary: formatSummary,
     close: () => {},
   };
 };
@@ -100,8 +90,10 @@ const createLiveView = (state: TerminalState): TerminalView => {
     },
     note: (text) => panel.log(text),
     pin: (text) => content.pin(text),
-    summary: formatSummary,
-    close: () => panel.close(),
+    close: () => {
+      content.unpinAll();
+      panel.close();
+    },
   };
 };
 
@@ -142,43 +134,4 @@ const createLineFormatter = () => {
 const formatConvergence = ({ nodes }: TerminalState): string => {
   const up = nodes.filter(isRunning);
   return `${pluralise(up.length, 'node')} ${up.length === 1 ? 'agrees' : 'agree'} on the membership, leader ${up[0]?.leader}, term ${up[0]?.term}`;
-};
-
-const formatSummary = (summary: RunSummary): string => {
-  const { seconds, nodes, leader, term, commit, leaderChanges, largestView, lampLines } = summary;
-  const isChecked = summary.unsafe.length > 0 || lampLines > 0;
-  const safetyText = !isChecked
-    ? pc.yellow(
-        `No lamp was lit within ${seconds} s, so safety could not be ` +
-          'checked. Run for longer, for example with --for 60.',
-      )
-    : summary.unsafe.length === 0
-      ? pc.green('No safety violations.')
-      : pc.red(
-          [
-            `${pluralise(summary.unsafe.length, 'safety violation')}:`,
-            ...summary.unsafe.map(
-              ({ t, intersection, message }) => `  ${formatLogTime(t)} ${intersection}: ${message}`,
-            ),
-          ].join('\n'),
-        );
-  return [
-    `${pluralise(nodes, 'node')} ran for ${seconds} s: at most ${pluralise(largestView, 'member')}, last leader ` +
-      `${leader ?? 'none'} in term ${term}, ${pluralise(leaderChanges, 'leader change')}, ` +
-      `${pluralise(commit, 'command')} committed, ${pluralise(lampLines, 'lamp change')}, ` +
-      `${pluralise(summary.refused, 'message')} rejected, ${pluralise(summary.errors, 'error')}.`,
-    ...(summary.traffic ? [formatTrafficSummary(summary.traffic)] : []),
-    ...(isChecked && nodes > 1 && largestView < 2
-      ? [pc.yellow('The nodes did not discover each other.')]
-      : []),
-    safetyText,
-  ].join('\n');
-};
-
-const formatTrafficSummary = ({ by, came, left, perHour, meanDelayS }: TrafficSummary): string => {
-  const delayText = meanDelayS === null ? '' : `, mean delay ${meanDelayS} s`;
-  return (
-    `Traffic: ${pluralise(perHour, 'vehicle')} per hour (simulated by ` +
-    `${by}); ${came} entered, ${left} left${delayText}.`
-  );
 };

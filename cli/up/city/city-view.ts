@@ -36,7 +36,10 @@ const createLiveView = (): CityView => {
   const addresses: string[] = [];
   const waits = new Map<string, string>();
   const commands: string[][] = [];
+  let isClosed = false;
   const panel = new LivePanel((size) => {
+    // The addresses and commands lead nowhere once the city has ended.
+    if (isClosed) return [];
     const texts = [...addresses, ...waits.values()];
     return fitItems([...texts.map((text) => wrapLines(text, size.columns)), ...commands], size);
   });
@@ -51,7 +54,10 @@ const createLiveView = (): CityView => {
       if (text === undefined) waits.delete(district);
       else waits.set(district, `${district}: ${text}`);
     },
-    close: () => panel.close(),
+    close: () => {
+      isClosed = true;
+      panel.close();
+    },
   };
 };
 

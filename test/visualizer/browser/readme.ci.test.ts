@@ -176,6 +176,12 @@ test('the district gives way to a fire engine, and shows the failure of its lead
   await expect.poll(() => up.output).toMatch(new RegExp(`${former} .*playing the fallback cycle`));
   await up.pressCtrlC();
   await up.waitFor(/No safety violations/);
+  const ending = up.output.slice(up.output.search(/^node +process/m)).replace(/\s+/g, ' ');
+  expect(ending).toContain(`${former} was killed`);
+  expect(ending).toMatch(new RegExp(`${intersection} .*ran (its|their) fallback cycle`));
+  expect(ending).toContain(`${former} down`);
+  expect(ending).toMatch(/n\d stopped/);
+  expect(ending).not.toMatch(/Web UI|Error: \S+ n\d no commands/);
   expect(up.output).not.toMatch(/\b(n\d) \1\b|\b1\s+(errors|messages|leader\s+changes)/);
   expect(up.output.match(/admits n\d/g)).toHaveLength(6);
 });
