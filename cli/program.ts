@@ -7,7 +7,6 @@ import { existsSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
-import { formatCommand } from '../protocol/suggested-command.ts';
 import { redirectDistrictWarnings } from '../runtime/files/district-warnings.ts';
 import { resolvePackagePath } from '../runtime/files/installation.ts';
 import {
@@ -17,6 +16,7 @@ import {
 } from '../runtime/files/operator-error.ts';
 import { formatSystemError } from '../runtime/files/system-errors.ts';
 import { closeLog, printError } from '../runtime/io/live-output.ts';
+import { formatLocalCommand } from '../runtime/io/local-command.ts';
 import { layOutText, setTextLayout } from '../runtime/io/text-layout.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
@@ -103,7 +103,8 @@ const isFile = (name: string) => existsSync(name) && statSync(name).isFile();
 const describeUserError = (error: unknown, called: Command): string | undefined => {
   if (error instanceof MissingFileError) {
     const reordered = reorderArguments(called.args, error.file, isFile);
-    const suggestion = reordered && formatCommand({ name: called.name(), operands: reordered });
+    const suggestion =
+      reordered && formatLocalCommand({ name: called.name(), operands: reordered });
     return `${error.message}${suggestion ? `. Did you mean ${suggestion}?` : ''}`;
   }
   if (error instanceof OperatorError || error instanceof ConfigError) return error.message;

@@ -23,6 +23,8 @@ export interface Invocation {
   readonly isLocal?: boolean;
   /** Returns true if the cabinet of that intersection runs on this host. */
   readonly hasCabinet?: (intersection: string) => boolean;
+  /** Quotes an argument for the reader's shell. Defaults to `quoteArgument`. */
+  readonly quote?: (word: string) => string;
 }
 
 /** A cabinet is reached without the network, and only its own host knows the path of its file. */
@@ -55,7 +57,7 @@ export const formatCommand = (command: SuggestedCommand, invocation: Invocation 
   const words = operands.some((operand) => operand.startsWith('-'))
     ? [...options, '--', ...operands]
     : [...operands, ...options];
-  return ['greenwave', command.name, ...words.map(quoteArgument)].join(' ');
+  return ['greenwave', command.name, ...words.map(invocation.quote ?? quoteArgument)].join(' ');
 };
 
 /** Formats a command for use within a sentence. */

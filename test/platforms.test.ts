@@ -8,18 +8,21 @@ import { text } from 'node:stream/consumers';
 import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { replacePrivateFilesSync } from '../cabinet/host/durable-file.ts';
 import { toEndpoint } from '../cabinet/host/local-socket.ts';
+import { readInvocation } from '../cli/options/invocation.ts';
 import { stopChild } from '../cli/up/child-process.ts';
 import { findSumo } from '../formats/sumo/io/executables.ts';
 import { WarningCollector } from '../formats/sumo/warnings.ts';
+import { completeCommands, suggestCommand } from '../protocol/suggested-command.ts';
 import {
   killShellCommand,
   quoteForShell,
   startShellCommand,
 } from '../runtime/io/child-processes.ts';
+import { formatLocalCommand } from '../runtime/io/local-command.ts';
 import { createHardware } from '../runtime/lamp-driver/lamp-hardware.ts';
 import { Multicast } from '../transport/sockets/multicast.ts';
 import { quickCrossing, temporaryFolder } from './cabinet/quick-district.ts';
-import { ROOT } from './source-text.ts';
+import { ROOT, readFolder } from './source-text.ts';
 import { ownDiscovery } from './transport/ports.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -75,6 +78,36 @@ test('a quoted command line runs in the shell of this system', async () => {
   onTestFinished(() => killShellCommand(child));
   const [output] = await Promise.all([text(child.stdout!), once(child, 'exit')]);
   expect(output).toBe("O'Neil & Co\n");
+});
+
+test.each([
+  ['C:\\keys\\x1.key', 'C:\\keys\\x1.key'],
+  ['C:\\Users\\RUNNER~1\\my town.json', '"C:\\Users\\RUNNER~1\\my town.json"'],
+  ['\\\\server\\R&D\\a,b.json', '"\\\\server\\R&D\\a,b.json"'],
+  ['ann@4f2a', 'ann@4f2a'],
+  ['@ann', '"@ann"'],
+  // A single backslash would escape the closing quotation mark.
+  ['C:\\my keys\\', '"C:\\my keys\\\\"'],
+  ['go!on "now"', '"go!on ""now"""'],
+])('on Windows, a suggested command has the argument %s as %s', (word, quoted) => {
+  usePlatform('win32');
+  expect(formatLocalCommand({ name: 'up', operands: [word] })).toBe(`greenwave up ${quoted}`);
+});
+
+test('on Windows, a command in a node’s message keeps its quoting until the CLI completes it', () => {
+  usePlatform('win32');
+  const command = { name: 'clear', operands: ['a\\1'] };
+  const received = `run ${suggestCommand(command)}`;
+  expect(received).toBe('run `greenwave clear "a\\\\1"`');
+  expect(completeCommands(received, [command], readInvocation('C:\\my town.json', {}))).toBe(
+    'run `greenwave clear a\\1 "C:\\my town.json"`',
+  );
+});
+
+test('the CLI suggests commands only with the functions that quote for this system', () => {
+  const portable = /\b(formatCommand|suggestCommand|quoteArgument)\b/;
+  const paths = readFolder('cli').flatMap(({ path, code }) => (portable.test(code) ? path : []));
+  expect(paths, 'use runtime/io/local-command.ts').toEqual([]);
 });
 
 test('npm scripts use nothing that cmd.exe lacks', () => {

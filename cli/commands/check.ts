@@ -6,9 +6,9 @@
  */
 
 import pc from 'picocolors';
-import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
+import { suggestLocalCommand } from '../../runtime/io/local-command.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { processClock } from '../../runtime/process-clock.ts';
@@ -84,7 +84,7 @@ const selectModels = (names: readonly string[]): readonly Model[] => {
   const unknown = names.filter((name) => !available.includes(name));
   const file = unknown.find((name) => /\.json$/i.test(name));
   if (file !== undefined) {
-    const simulate = suggestCommand({ name: 'simulate', options: { '--district': file } });
+    const simulate = suggestLocalCommand({ name: 'simulate', options: { '--district': file } });
     throw new OperatorError(`check takes models, not a district file; to test it, run ${simulate}`);
   }
   if (unknown.length > 0) {

@@ -1,10 +1,11 @@
 /** `greenwave flash`: lets a technician at the cabinet switch the signals to flash, without a node. */
 
 import { cabinetSocket } from '../../cabinet/host/address.ts';
-import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import { type CabinetFlashResult, flashAtCabinet } from '../../runtime/operator/cabinet-flash.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { readInvocation } from '../options/invocation.ts';
@@ -22,7 +23,7 @@ const formatResult = (
   invocation: Invocation,
 ): string =>
   refused === undefined
-    ? `${intersection} flashes until you run: ${formatCommand({ name: 'clear', operands: [intersection] }, invocation)}`
+    ? `${intersection} flashes until you run: ${formatLocalCommand({ name: 'clear', operands: [intersection] }, invocation)}`
     : `${intersection} may still be cycling: ${refused}`;
 
 export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')

@@ -28,7 +28,6 @@ import {
   INTERSECTIONS_MAX,
 } from '../../protocol/district/district.ts';
 import { findSharedGreens } from '../../protocol/district/turn-warnings.ts';
-import { formatCommand } from '../../protocol/suggested-command.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { formatDistrict, formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import {
@@ -39,6 +38,7 @@ import {
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
 import {
   mainStreetPriorityOption,
@@ -264,7 +264,7 @@ const importFile = async (
  */
 const formatSplitHint = (output: string): string =>
   `a district can have at most ${INTERSECTIONS_MAX} intersections; split the city with: ` +
-  `${formatCommand({ name: 'split', operands: [output === '-' ? 'CITY.json' : output], options: { '-o': 'FOLDER' } })}\n`;
+  `${formatLocalCommand({ name: 'split', operands: [output === '-' ? 'CITY.json' : output], options: { '-o': 'FOLDER' } })}\n`;
 
 const parseTimes = ({
   amber,

@@ -2,9 +2,10 @@
 
 import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import {
   assertAdministrator,
   listRetiredKeys,
@@ -55,7 +56,7 @@ const warnOfRetiredKeys = (
   for (const label of keyring ? listRetiredKeys(keyring, state) : []) {
     printError(
       `warning: ${label} is a valid key of a retired node; unless it is the key of a replacement, ` +
-        `run ${formatCommand({ name: 'key revoke', operands: [label] }, invocation)}`,
+        `run ${formatLocalCommand({ name: 'key revoke', operands: [label] }, invocation)}`,
     );
   }
 };

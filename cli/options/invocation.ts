@@ -5,6 +5,7 @@ import { cabinetSocket } from '../../cabinet/host/address.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
+import { quoteLocalArgument } from '../../runtime/io/local-command.ts';
 
 const REPEATED_OPTIONS = [
   'interface',
@@ -39,5 +40,6 @@ export const readInvocation = (
     options: Object.fromEntries(entries),
     isLocal,
     hasCabinet: (id) => district !== undefined && existsSync(cabinetSocket(district, id)),
+    quote: quoteLocalArgument,
   };
 };

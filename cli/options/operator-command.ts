@@ -5,13 +5,10 @@
 
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
-import {
-  completeCommands,
-  formatCommand,
-  type SuggestedCommand,
-} from '../../protocol/suggested-command.ts';
+import { completeCommands, type SuggestedCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError, UnknownOutcomeError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
 import {
   type Link,
@@ -72,7 +69,7 @@ export const runOperatorCommand = async <L extends Link, R>(
   const formatUndo = (undo: readonly SuggestedCommand[]) =>
     [
       'To restore the previous state, run:',
-      ...undo.map((one) => `  ${formatCommand(one, readInvocation(file, options))}`),
+      ...undo.map((one) => `  ${formatLocalCommand(one, readInvocation(file, options))}`),
     ].join('\n');
   const named = new Set<string>();
   const { result, isPending, obstacles, undo } = await runCommand(command, {

@@ -3,8 +3,8 @@
  * lines for replays and child processes.
  */
 
-import { quoteArgument } from '../../protocol/suggested-command.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { quoteLocalArgument } from '../../runtime/io/local-command.ts';
 import type { NodesPerIntersection } from '../../simulation/district/shared-district.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
 import type { SimulateOptions } from '../../simulation/scenarios/run-seed.ts';
@@ -78,7 +78,7 @@ export const replayCommand = (
 ): string =>
   [
     `greenwave simulate --seed ${seed}`,
-    ...districtArgs(options).map(quoteArgument),
+    ...districtArgs(options).map(quoteLocalArgument),
     ...durationArgs(options),
     ['--faults', options.faults, ...modeArgs(options)].join(' '),
     ...(only ? [`--only ${only.join(',') || "''"}`] : []),

@@ -1,7 +1,7 @@
 /** Formats the summary of `greenwave new`. */
 
 import type { Design } from '../../formats/intersection-design/design.ts';
-import { formatCommand } from '../../protocol/suggested-command.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 
 export const summariseDesign = (design: Design, file: string) => {
@@ -39,7 +39,7 @@ export const formatDesign = (design: Design, file: string): string => {
     `${summary.name}: ${counts.join(', ')}`,
     'The file is marked as unreviewed: drivers of real lamps refuse it until a traffic engineer ' +
       'has checked it and removed the mark. Try it with:',
-    `  ${formatCommand({ name: 'up', operands: [file === '-' ? 'FILE' : file] })}`,
+    `  ${formatLocalCommand({ name: 'up', operands: [file === '-' ? 'FILE' : file] })}`,
     '',
   ].join('\n');
 };

@@ -3,8 +3,9 @@
 import { removeControlCharacters } from '../../protocol/cluster/audit.ts';
 import type { Holder } from '../../protocol/cluster/key-records.ts';
 import { type OperatorLimits, PERMISSIONS } from '../../protocol/cluster/operator-limits.ts';
-import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type {
   Addition,
   Listing,
@@ -65,7 +66,7 @@ export const formatInitialisation = (keys: readonly IssuedKey[], invocation: Inv
   [
     ...keys.map((key) => formatIssuedKey(key)),
     'Next, add the boards:',
-    `  ${formatCommand({ name: 'key add', options: { '--all-boards': true, '--offline': true, '--key-file': keys.at(-1)?.file } }, invocation)}`,
+    `  ${formatLocalCommand({ name: 'key add', options: { '--all-boards': true, '--offline': true, '--key-file': keys.at(-1)?.file } }, invocation)}`,
   ].join('\n');
 
 export const formatAddition = (

@@ -1,7 +1,8 @@
 /** Formats the output of `greenwave retire`. */
 
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
-import { formatCommand, type Invocation } from '../../protocol/suggested-command.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
+import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type { RetiredKeys } from '../../runtime/keys/administration/administration.ts';
 import type { RetirementEffect, RetirementResult } from '../../runtime/operator/retirement.ts';
 import { formatConfirmation, SHARED_KEYS_WARNING } from './holder-text.ts';
@@ -13,7 +14,7 @@ const formatKeys = (keys: RetiredKeys, invocation: Invocation): string[] => [
   ...keys.revoked.map((label) => `  revoked the key ${label}`),
   ...keys.valid.map(
     (label) =>
-      `  a key is still valid; once its node does not vote, run ${formatCommand({ name: 'key revoke', operands: [label] }, invocation)}`,
+      `  a key is still valid; once its node does not vote, run ${formatLocalCommand({ name: 'key revoke', operands: [label] }, invocation)}`,
   ),
   ...formatConfirmation(keys).map((line) => `  ${line}`),
   ...(keys.acceptsSharedKeys ? [SHARED_KEYS_WARNING] : []),

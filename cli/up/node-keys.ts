@@ -4,8 +4,9 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { type Invocation, suggestCommand } from '../../protocol/suggested-command.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { suggestLocalCommand } from '../../runtime/io/local-command.ts';
 import { keyFileOf } from '../../runtime/keys/administration/key-issuing.ts';
 import { isHolderFile } from '../../runtime/keys/holders/holder-file.ts';
 import { readAnyKeyFile } from '../../runtime/keys/key-file.ts';
@@ -32,7 +33,7 @@ export const findBoardKeys = (
   } as const;
   throw new OperatorError(
     `each node needs a key of its own, but these files are missing: ${missing.join(', ')}. ` +
-      `Create them with ${suggestCommand({ name: 'key add', options }, { file })}`,
+      `Create them with ${suggestLocalCommand({ name: 'key add', options }, { file })}`,
   );
 };
 

@@ -29,10 +29,11 @@ import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts'
 import type { Reading, Readings } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { type Invocation, suggestCommand } from '../../protocol/suggested-command.ts';
+import type { Invocation } from '../../protocol/suggested-command.ts';
 import { readDistrictFile } from '../../runtime/files/district-file.ts';
 import { formatDistrict } from '../../runtime/files/district-text.ts';
 import { printError } from '../../runtime/io/live-output.ts';
+import { suggestLocalCommand } from '../../runtime/io/local-command.ts';
 import { SensorSockets } from '../../runtime/sockets/sensor-socket.ts';
 import {
   stampTrafficLine,
@@ -104,7 +105,7 @@ const printPlanOfCounts = (
 ): void => {
   const due = countedHour && findPlanOfHour(district, countedHour).due;
   if (!countedHour || due === undefined) return;
-  const command = suggestCommand({ name: 'plan', options: { '--plan': due } }, invocation);
+  const command = suggestLocalCommand({ name: 'plan', options: { '--plan': due } }, invocation);
   printError(
     `note: the nodes run the plan that is due now, but the traffic was counted from ${formatCountedHour(countedHour)}; ` +
       `for the plan of that hour, run ${command}`,

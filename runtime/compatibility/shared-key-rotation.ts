@@ -3,8 +3,8 @@
  * it, and remove the old key. Also repairs key files that missed a step.
  */
 
-import { formatCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import { formatLocalCommand } from '../io/local-command.ts';
 import { readKeyFile, replaceKeyFiles } from '../keys/key-file.ts';
 import { operatorFileOf } from './shared-key-creation.ts';
 import {
@@ -86,7 +86,7 @@ const formatRepairAdvice = (first: { file: string; content: KeyFile }, other: st
   const order = isOperatorKeyFile(first.content) ? [other, first.file] : [first.file, other];
   return (
     ': one of them missed a rotation step. List the file that the nodes use first: ' +
-    formatCommand({ name: 'key repair', operands: order })
+    formatLocalCommand({ name: 'key repair', operands: order })
   );
 };
 
@@ -112,7 +112,7 @@ const assertComplete = (contents: readonly { file: string; content: KeyFile }[])
   const all = [...contents.map(({ file }) => file), missing];
   throw new OperatorError(
     `the operator key file (${missing}) belongs to the same district but was not specified. ` +
-      `Rotate all files together, or operators will be locked out: ${formatCommand({ name: 'key rotate', operands: all })}`,
+      `Rotate all files together, or operators will be locked out: ${formatLocalCommand({ name: 'key rotate', operands: all })}`,
   );
 };
 

@@ -67,9 +67,14 @@ export const killShellCommand = (child: ChildProcess): void => {
   }
 };
 
-/** Quotes a word of a command line that the user may paste into this system's shell. */
+/**
+ * Quotes a word of a command line that the user may paste into this system's shell. On Windows, a
+ * backslash is an escape only before a quotation mark, so only those backslashes are doubled.
+ */
 export const quoteForShell = (word: string): string => {
-  if (HAS_SIGNALS)
+  if (process.platform !== 'win32')
     return /^[\w.,:=/+%@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
-  return /^[\w.:=/\\+-]+$/.test(word) ? word : `"${word.replaceAll('"', '""')}"`;
+  // PowerShell interprets a comma, and an at sign that begins a word.
+  if (/^(?!@)[\w.:=/\\+@-]+$/.test(word)) return word;
+  return `"${word.replace(/\\+(?="|$)/g, '$&$&').replaceAll('"', '""')}"`;
 };

@@ -7,11 +7,11 @@
 import type { ChildProcess } from 'node:child_process';
 import { computeMaxShutdownMs } from '../../../cabinet/rules/timing-rules.ts';
 import type { CentreLine } from '../../../gateways/city/centre/run-centre.ts';
-import { formatCommand } from '../../../protocol/suggested-command.ts';
 import { readCity } from '../../../runtime/files/city-file.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { printError } from '../../../runtime/io/live-output.ts';
+import { formatLocalCommand } from '../../../runtime/io/local-command.ts';
 import { onStopSignal } from '../../../runtime/io/process-io.ts';
 import { NO_TIMING_WARNINGS, type TimingWarningOptions } from '../../options/timing-warnings.ts';
 import { formatCentreLine } from '../../output/centre-text.ts';
@@ -112,7 +112,7 @@ const showCentreOutput = (view: CityView, text: string): void => {
 };
 
 const formatStatusCommand = ({ districts: [first], hub, operatorCreds }: CityFiles): string =>
-  formatCommand(
+  formatLocalCommand(
     { name: 'status' },
     { file: first?.file, options: { '--nats': hub.url, '--nats-creds': operatorCreds } },
   );

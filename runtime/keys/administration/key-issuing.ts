@@ -8,9 +8,9 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Holder, type KeyGrant, SHARED_KEY } from '../../../protocol/cluster/key-records.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
-import { formatCommand } from '../../../protocol/suggested-command.ts';
 import { OperatorError } from '../../files/operator-error.ts';
 import { makeFolder } from '../../files/system-errors.ts';
+import { formatLocalCommand } from '../../io/local-command.ts';
 import { Keyring } from '../authentication/keyring.ts';
 import { type HolderFile, isHolderFile } from '../holders/holder-file.ts';
 import { type KeyPair, newKeyPair, toKeyPair } from '../holders/key-pair.ts';
@@ -146,7 +146,7 @@ export const issueKeys = (
     if (namesake) {
       throw new OperatorError(
         `${request.name} already has a valid key: choose another name, or first run ` +
-          formatCommand({ name: 'key revoke', operands: [labelOf(namesake)] }),
+          formatLocalCommand({ name: 'key revoke', operands: [labelOf(namesake)] }),
       );
     }
     const pair = newKeyPair();
