@@ -34,6 +34,21 @@ test('a second Ctrl-C still ends the greens, and leaves no processes behind', {
   await expect.poll(() => processesWith(file), { timeout: 30_000 }).toEqual([]);
 });
 
+test('in a pipe, the last lines name a node that was killed and restarted', {
+  tags: 'linux',
+}, async () => {
+  const file = sandbox.file('crossroads.json', crossroads(1, discoveryPort(7)));
+  const up = sandbox.start('up', file, '--no-ui', '--restart', '0.1');
+  const countElections = () => up.stdout.match(/is the leader/g)?.length;
+  await up.until('an election', () => countElections() === 1);
+  const [pid] = processesWith(`node\0${file}\0n1`);
+  process.kill(Number(pid), 'SIGKILL');
+  await up.until('another election', () => countElections() === 2);
+  up.signal('SIGINT');
+  expect(await up.ended(45_000)).toBe(0);
+  expect(up.stdout).toMatch(/ rejected\.\n.*^n1 was killed, .*n1 was restarted/ms);
+});
+
 test('if `greenwave up` is killed, its district shuts down and can be started again', {
   tags: 'linux',
 }, async () => {
