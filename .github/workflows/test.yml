@@ -27,14 +27,20 @@ jobs:
         node: ['20.19', 22, 24, 26, current]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
+    # A user's clone may have a space or a tilde in its path.
+    defaults:
+      run:
+        working-directory: my clone~1
     steps:
       - uses: actions/checkout@v5
         with:
+          path: my clone~1
           persist-credentials: false
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}
           cache: npm
+          cache-dependency-path: my clone~1/package-lock.json
       - run: npm ci
       # PowerShell would remove the two dashes.
       - run: npm start -- --for 20

@@ -25,6 +25,7 @@ const VITEST = `if [ "$1" = list ]; then
 fi
 trap 'exit 130' INT
 echo "$2" >>started
+echo "$2 uses $TMPDIR"
 if [ "$2" = "$INTERRUPTED" ]; then kill -INT 0; fi
 echo "$2 passed" >>"$GREENWAVE_TEST_RESULTS"`;
 
@@ -81,6 +82,12 @@ describe('.ci/run', { tags: ['linux'] }, () => {
     const { code, output } = await runCi(['--failed'], {}, { FAILING_SCRIPT: 'check:source' });
     expect(output).toMatch(/source +FAILED/);
     expect(code).toBe(1);
+  });
+
+  test('only the quick tier gets a temporary directory with a space and a tilde', async () => {
+    const { output } = await runCi(['--resume'], { 'quick:virtual': '', 'ci:alone': '' });
+    expect(output).toMatch(/^quick:virtual uses .*\/my temp~1$/m);
+    expect(output).toMatch(/^ci:alone uses (?!.*\/my temp~1$)/m);
   });
 
   test('no stage starts after Ctrl-C', async () => {

@@ -17,6 +17,7 @@ import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createKeys } from '../../../runtime/compatibility/shared-key-creation.ts';
 import { type KeyFile, toKeySet } from '../../../runtime/compatibility/shared-key-file.ts';
 import { repairKeys, rotateKeys } from '../../../runtime/compatibility/shared-key-rotation.ts';
+import { formatLocalCommand } from '../../../runtime/io/local-command.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, loadKeyring, watchKeyFile } from '../../../runtime/keys/keyring.ts';
@@ -97,12 +98,9 @@ describe('a key rotation', () => {
     const before = contentOf(one.operator);
     rotateKeys([one.node, one.operator]);
     writeFileSync(one.operator, JSON.stringify(before));
-    expect(() => rotateKeys([one.node, one.operator])).toThrow(
-      `greenwave key repair ${one.node} ${one.operator}`,
-    );
-    expect(() => rotateKeys([one.operator, one.node])).toThrow(
-      `greenwave key repair ${one.node} ${one.operator}`,
-    );
+    const repair = formatLocalCommand({ name: 'key repair', operands: [one.node, one.operator] });
+    expect(() => rotateKeys([one.node, one.operator])).toThrow(repair);
+    expect(() => rotateKeys([one.operator, one.node])).toThrow(repair);
     expect(contentOf(one.operator)).toEqual(before);
   });
 
@@ -142,7 +140,9 @@ describe('a key rotation', () => {
   test('is rejected without the operator key file, because operators would be locked out', () => {
     const { node, operator } = pair();
     const before = contentOf(node);
-    expect(() => rotateKeys([node])).toThrow(`greenwave key rotate ${node} ${operator}`);
+    expect(() => rotateKeys([node])).toThrow(
+      formatLocalCommand({ name: 'key rotate', operands: [node, operator] }),
+    );
     expect(contentOf(node)).toEqual(before);
   });
 
