@@ -3,26 +3,21 @@
  * are listed in `options/documented-command.ts`.
  */
 
-import { existsSync, statSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { Command, CommanderError } from 'commander';
 import { ConfigError } from '../protocol/assert.ts';
 import { redirectDistrictWarnings } from '../runtime/files/district-warnings.ts';
-import { resolvePackagePath } from '../runtime/files/installation.ts';
-import {
-  MissingFileError,
-  OperatorError,
-  UnknownOutcomeError,
-} from '../runtime/files/operator-error.ts';
+import { OperatorError, UnknownOutcomeError } from '../runtime/files/operator-error.ts';
 import { formatSystemError } from '../runtime/files/system-errors.ts';
 import { closeLog, printError } from '../runtime/io/live-output.ts';
-import { formatLocalCommand } from '../runtime/io/local-command.ts';
-import { layOutText, setTextLayout } from '../runtime/io/text-layout.ts';
+import { setTextLayout } from '../runtime/io/text-layout.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
-import { reorderArguments } from './options/argument-order.ts';
-import { EXIT_CODE_DESCRIPTIONS, readHelpWidth } from './options/documented-command.ts';
+import { rejectUnknownCommand } from './mistakes/unknown-command.ts';
+import { findCalledCommand, recordOptions, type TypedOptions } from './options/command-line.ts';
+import { readHelpWidth } from './options/documented-command.ts';
 import { rejectOmittedName } from './options/omitted-name.ts';
+import { formatHelpEnd, formatHelpStart, HELP_POINTER } from './options/program-help.ts';
 import { warnOfRepeatedOptions } from './options/repeated-options.ts';
 import { rejectWorkbooks } from './options/workbook-arguments.ts';
 
@@ -33,19 +28,12 @@ const NATS_EXIT_DELAY_MS = 1_000;
 const HELP_LAYOUT = { minWidthToWrap: 10 };
 const HELP_WIDTH = { getOutHelpWidth: readHelpWidth, getErrHelpWidth: readHelpWidth };
 
-const AFTER_HELP = `
-Examples:
-  Run six intersections with simulated traffic, live in your terminal:
-    greenwave up
-  Show the help and examples for one command:
-    greenwave preempt --help
-
-Exit codes:
-${Object.entries(EXIT_CODE_DESCRIPTIONS)
-  .map(([code, meaning]) => `  ${code}  ${meaning}`)
-  .join('\n')}
-
-Manual: ${resolvePackagePath('docs/reference/commands.md')}`;
+/** The errors of Commander that a misplaced argument can cause. */
+const ARGUMENT_ERRORS = [
+  'commander.excessArguments',
+  'commander.invalidArgument',
+  'commander.missingArgument',
+];
 
 /**
  * Builds the Commander program. Only the subcommand `calledName` is loaded; the others are stubs
@@ -64,7 +52,9 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
         .description('Show help for a command')
         .helpGroup('Help:'),
     )
-    .addHelpText('after', () => layOutText(AFTER_HELP));
+    .showHelpAfterError(HELP_POINTER)
+    .addHelpText('before', formatHelpStart)
+    .addHelpText('after', formatHelpEnd);
   for (const [group, commands] of Object.entries(commandGroups)) {
     for (const listed of commands) {
       const { name, description } = listed;
@@ -87,39 +77,35 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
     .exitOverride();
 };
 
-/**
- * True if `arg` is neither an option nor a known command. This check is needed because Commander
- * prints the general help for `help NAME` and `NAME --help` even if the command does not exist.
- */
-const isUnknownCommand = (program: Command, arg = '-') =>
-  !arg.startsWith('-') && !program.commands.some((command) => command.name() === arg);
-
-const isFile = (name: string) => existsSync(name) && statSync(name).isFile();
-
-/**
- * Returns the message for a user error, with a corrected command line if one can be inferred.
- * Returns undefined for all other errors.
- */
-const describeUserError = (error: unknown, called: Command): string | undefined => {
-  if (error instanceof MissingFileError) {
-    const reordered = reorderArguments(called.args, error.file, isFile);
-    const suggestion =
-      reordered && formatLocalCommand({ name: called.name(), operands: reordered });
-    return `${error.message}${suggestion ? `. Did you mean ${suggestion}?` : ''}`;
-  }
-  if (error instanceof OperatorError || error instanceof ConfigError) return error.message;
-  return formatSystemError(error);
-};
+/** Returns the message for a user error, and undefined for all other errors. */
+const describeUserError = (error: unknown): string | undefined =>
+  error instanceof OperatorError || error instanceof ConfigError
+    ? error.message
+    : formatSystemError(error);
 
 /** Prints an error thrown by the running command, and returns the exit code. */
-const reportError = (error: unknown, called: Command): number => {
+const reportError = async (
+  error: unknown,
+  called: Command,
+  options: TypedOptions,
+): Promise<number> => {
+  const explain = async () =>
+    (await import('./mistakes/misplaced-arguments.ts')).explainMisplacedArguments(called, options);
   // Commander has already printed its message. It also throws for help and version, with exit code
   // 0.
-  if (error instanceof CommanderError) return error.exitCode === 0 ? 0 : 2;
-  const userError = describeUserError(error, called);
-  printError(`greenwave: ${userError ?? (error instanceof Error ? error.stack : String(error))}`);
-  if (error instanceof UnknownOutcomeError) return 5;
-  return userError === undefined ? 1 : 2;
+  if (error instanceof CommanderError) {
+    const explanation = ARGUMENT_ERRORS.includes(error.code) ? await explain() : undefined;
+    if (explanation !== undefined) printError(explanation);
+    return error.exitCode === 0 ? 0 : 2;
+  }
+  const userError = describeUserError(error);
+  if (userError === undefined) {
+    printError(`greenwave: ${error instanceof Error ? error.stack : String(error)}`);
+    return 1;
+  }
+  const isUnknown = error instanceof UnknownOutcomeError;
+  printError(`greenwave: ${(isUnknown ? undefined : await explain()) ?? userError}`);
+  return isUnknown ? 5 : 2;
 };
 
 /** Runs the subcommand specified by `args`, and sets the exit code of this process. */
@@ -135,17 +121,13 @@ export const runProgram = async (args: readonly string[]): Promise<void> => {
   process.on('exit', () => process.exit());
 
   warnOfRepeatedOptions(program, (message) => printError(`warning: ${message}`));
-  let called = program;
-  program.hook('preAction', (_, command) => {
-    called = command;
-  });
+  const options = recordOptions(program);
   try {
-    const argsToParse = isUnknownCommand(program, argsWithoutHelp[0])
-      ? argsWithoutHelp.slice(0, 1)
-      : args;
-    await program.parseAsync(argsToParse, { from: 'user' });
+    rejectUnknownCommand(program, argsWithoutHelp);
+    await program.parseAsync(args, { from: 'user' });
   } catch (error) {
-    process.exitCode = reportError(error, called);
+    const called = findCalledCommand(program);
+    process.exitCode = await reportError(error, called, options);
     // The NATS client never closes a socket on which the server has not answered.
     if ('nats' in called.opts()) setTimeout(() => process.exit(), NATS_EXIT_DELAY_MS).unref();
   }

@@ -44,8 +44,9 @@ import {
 } from '../options/options.ts';
 import { reportOption } from '../options/report-option.ts';
 import {
+  controllerOptions,
+  priorityOptions,
   type RequestArguments,
-  requestOptions,
   summariseRequestSettings,
   toRequestOptions,
 } from '../options/request-options.ts';
@@ -132,7 +133,8 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   )
   .addOption(senseOption().argParser(collectSense))
   .addOption(warmUpOption())
-  .addOptions(requestOptions())
+  .addOptions(controllerOptions())
+  .addOptions(priorityOptions())
   .addOption(jobsOption())
   .addOption(
     new Option(

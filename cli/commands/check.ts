@@ -8,7 +8,6 @@
 import pc from 'picocolors';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
-import { suggestLocalCommand } from '../../runtime/io/local-command.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { runWorkers } from '../../runtime/io/worker-processes.ts';
 import { processClock } from '../../runtime/process-clock.ts';
@@ -82,11 +81,6 @@ const expandName = (name: string): string[] =>
 const selectModels = (names: readonly string[]): readonly Model[] => {
   const available = models.map(({ name }) => name);
   const unknown = names.filter((name) => !available.includes(name));
-  const file = unknown.find((name) => /\.json$/i.test(name));
-  if (file !== undefined) {
-    const simulate = suggestLocalCommand({ name: 'simulate', options: { '--district': file } });
-    throw new OperatorError(`check takes models, not a district file; to test it, run ${simulate}`);
-  }
   if (unknown.length > 0) {
     throw new OperatorError(
       `unknown model ${unknown.join(', ')}; available models: ${available.join(', ')}`,

@@ -50,7 +50,11 @@ import {
 } from '../options/options.ts';
 import { RenamedOption } from '../options/renamed-option.ts';
 import { reportOption } from '../options/report-option.ts';
-import { requestOptions, toRequestOptions } from '../options/request-options.ts';
+import {
+  controllerOptions,
+  priorityOptions,
+  toRequestOptions,
+} from '../options/request-options.ts';
 import { senseOption } from '../options/sense-option.ts';
 import { warmUpOption } from '../options/warm-up-option.ts';
 import { formatComparison } from '../output/comparison-text.ts';
@@ -98,6 +102,7 @@ const collect = (text: string, previous: readonly string[]): string[] => [...pre
 
 export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .argument('<scenario>', 'SUMO configuration file (SCENARIO.sumocfg)')
+  .optionsGroup('Control:')
   .addOption(
     new Option('--control <mode>', 'control mode')
       .choices(DRIVE_CONTROLS)
@@ -110,22 +115,15 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   )
   .addOption(lightsOption())
   .addOption(senseOption().default(DRIVE_DEFAULTS.sensing))
-  .option(
-    '--seed <number>',
-    'random seed for SUMO and the nodes',
-    integerInRange(0, SEED_MAX),
-    DRIVE_DEFAULTS.seed,
-  )
+  .option('--no-forecasts', 'ignore the neighbours’ arrival forecasts and reports of full links')
   .addOption(
-    new Option(
-      '--seeds <range>',
-      'compare with the existing program over a range of seeds, such as 1..5 (the default with --report)',
-    )
-      .argParser(parseSeedRange)
-      .conflicts(SINGLE_RUN_OPTIONS),
+    new RenamedOption(
+      '--max-intersections <count>',
+      'maximum number of intersections per district, as in greenwave split; each district ' +
+        'has its own leader (default: all intersections form one district)',
+    ).argParser(integerInRange(1, INTERSECTIONS_MAX)),
   )
-  .addOption(reportOption().conflicts(SINGLE_RUN_OPTIONS))
-  .addOption(jobsOption())
+  .optionsGroup('Signal times and phasing:')
   .option(
     '--amber <seconds>',
     'amber time for vehicle signals (default: from the network)',
@@ -141,28 +139,40 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .addOption(asFiledOption())
   .addOption(newPhasingOption())
   .addOption(trustGeometryOption())
+  .optionsGroup('Priority:')
+  .addOptions(priorityOptions())
+  .optionsGroup('Your own controller:')
+  .addOptions(controllerOptions())
+  .optionsGroup('Simulation:')
   .option(
-    '--teleport <seconds>',
-    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
-    parseSeconds,
-    DRIVE_DEFAULTS.teleportAfterS,
+    '--seed <number>',
+    'random seed for SUMO and the nodes',
+    integerInRange(0, SEED_MAX),
+    DRIVE_DEFAULTS.seed,
   )
-  .option('--no-forecasts', 'ignore the neighbours’ arrival forecasts and reports of full links')
   .addOption(
-    new RenamedOption(
-      '--max-intersections <count>',
-      'maximum number of intersections per district, as in greenwave split; each district ' +
-        'has its own leader (default: all intersections form one district)',
-    ).argParser(integerInRange(1, INTERSECTIONS_MAX)),
+    new Option(
+      '--seeds <range>',
+      'compare with the existing program over a range of seeds, such as 1..5 (the default with --report)',
+    )
+      .argParser(parseSeedRange)
+      .conflicts(SINGLE_RUN_OPTIONS),
   )
+  .addOption(jobsOption())
   .option(
     '--until <seconds>',
     'end time, in scenario time (default: the scenario’s end time)',
     parseSeconds,
   )
   .addOption(warmUpOption())
-  .addOptions(requestOptions())
+  .option(
+    '--teleport <seconds>',
+    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
+    parseSeconds,
+    DRIVE_DEFAULTS.teleportAfterS,
+  )
   .addOption(reachOption())
+  .optionsGroup('Faults:')
   .addOption(
     new Option(
       '--kill <node@from[..to]>',
@@ -181,6 +191,8 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       .argParser(collect)
       .default([], 'none'),
   )
+  .optionsGroup('Output:')
+  .addOption(reportOption().conflicts(SINGLE_RUN_OPTIONS))
   .option('--svg <folder>', 'write a time-space diagram and Purdue coordination diagrams')
   .option(
     '--corridor <a,b…>',
@@ -199,6 +211,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
   .option('--gui', 'show the simulation in sumo-gui')
   .option('--journal', 'print the journal as JSON lines, before the summary')
   .option('--json', 'print the summary as a final JSON line')
+  .helpOption(true)
   .document({
     notes: [
       'A single run is followed by one of the existing program with the same seed, and the ' +

@@ -67,17 +67,18 @@ export const exportCommand: DocumentedCommand = new DocumentedCommand('export')
     examples: [
       {
         does: 'Export the signal programs of a district for a SUMO network',
-        run: `greenwave import test/formats/sumo/two-lights.net.xml -o two-lights.json
-greenwave export two-lights.json --sumo test/formats/sumo/two-lights.net.xml -o programs.add.xml`,
-        prints: `…
-two-lights: 2 programs, 0 warnings, written to programs.add.xml`,
+        run: `greenwave import town.net.xml -o town.json
+greenwave export town.json --sumo town.net.xml -o programs.add.xml`,
+        needs: 'SUMO',
       },
       {
         does: 'Export actuated SUMO programs that match the controllers in a Synchro file',
-        run: `greenwave import test/formats/synchro/main-street.csv -o main-street.json
-greenwave export main-street.json --sumo test/formats/sumo/export/main-street.net.xml --nema test/formats/synchro/main-street.csv -o nema.add.xml`,
+        run: `greenwave import examples/two-signals/UTDF.csv -o street.json
+greenwave scenario examples/two-signals/UTDF.csv -o street
+greenwave export street.json --sumo street/corridor.net.xml --nema examples/two-signals/UTDF.csv -o nema.add.xml`,
         prints: `…
-main-street: 2 programs, 0 warnings, written to nema.add.xml`,
+UTDF: 2 programs, 0 warnings, written to nema.add.xml`,
+        needs: 'SUMO',
       },
       {
         does: 'Export a district as a map',

@@ -10,6 +10,7 @@ import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
 import { createProgressPrinter } from '../../xstate-tools/test-generator/command/progress.ts';
 import {
+  assertKnownMachines,
   generateTests,
   isCoverageComplete,
 } from '../../xstate-tools/test-generator/command/test-files.ts';
@@ -66,6 +67,7 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
   .action(async (names: readonly string[], options: Options) => {
     const { chart, output, check, coverage } = options;
     const isDryRun = Boolean(check || coverage);
+    assertKnownMachines(names);
     if (!isDryRun) {
       makeWritableFolder(output);
       if (chart !== undefined) assertWritableFile(chart);

@@ -129,10 +129,15 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
     ],
     examples: [
       {
-        does: 'Import a network of two intersections',
-        run: 'greenwave import test/formats/sumo/two-lights.net.xml -o two-lights.json',
+        does: 'Import the bundled Synchro file',
+        run: 'greenwave import examples/corridor/UTDF.csv -o corridor.json',
         prints: `…
-two-lights: 2 intersections, 2 links, 4 warnings, written to two-lights.json`,
+UTDF: 4 intersections, 6 links, 0 warnings, written to corridor.json`,
+      },
+      {
+        does: 'Import your own SUMO network',
+        run: 'greenwave import town.net.xml -o town.json',
+        needs: 'SUMO',
       },
     ],
     exits: { 0: 'the district file was written' },

@@ -37,6 +37,8 @@ export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
         'their hosts and wait until every node has reloaded them. A restricted key of ' +
         '`greenwave key limit` is revoked by leaving it out of all three steps. Nothing revokes ' +
         'the shared operator key except `greenwave key migrate` and `greenwave key disable-shared`.',
+      'A FILE without a dot or a slash is refused if it resembles a command, such as `lst` or ' +
+        '`help`. To create a file with such a name, write `./lst`.',
     ],
     examples: [
       {

@@ -10,7 +10,6 @@ import { defaultDistrictName, isCity } from '../../formats/import/import-result.
 import { findSumo } from '../../formats/sumo/io/executables.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
-import { isVolumeFile } from '../../formats/synchro/counts/volume-file.ts';
 import { isUtdfFile } from '../../formats/synchro/import/import-synchro.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
@@ -22,7 +21,6 @@ import {
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
-import { readFirstChunk } from '../../runtime/files/text-stream.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
@@ -273,15 +271,7 @@ const rejectOptions = (names: readonly string[], input: string): void => {
 /** A damaged file is recognised by its name, so that the right reader explains what is wrong. */
 const isSynchroFile = async (file: string): Promise<boolean> => {
   if (/\.sumocfg$/i.test(file)) return false;
-  if (/\.syn$/i.test(file))
-    throw new OperatorError(
-      `${file} is a Synchro project; export it from Synchro as a combined UTDF file`,
-    );
-  if (await isUtdfFile(file)) return true;
-  if (!isVolumeFile(await readFirstChunk(file))) return /\.csv(\.gz)?$/i.test(file);
-  throw new OperatorError(
-    `${file} has only counts; name the Synchro file, and add --counts ${file}`,
-  );
+  return (await isUtdfFile(file)) || /\.csv(\.gz)?$/i.test(file);
 };
 
 const run = async (file: string, options: Options, signal: AbortSignal): Promise<void> => {

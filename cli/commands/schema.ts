@@ -23,7 +23,7 @@ export const schemaCommand: DocumentedCommand = new DocumentedCommand('schema')
     const files = new Map(
       [...buildSchemaFiles()].map(([name, text]) => [join(output, name), text]),
     );
-    if (check) return assertUpToDate(files, 'run npm run schema');
+    if (check) return assertUpToDate(files, 'run this command without --check');
     makeFolder(output);
     writeFiles(files);
   });

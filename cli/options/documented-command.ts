@@ -5,8 +5,10 @@
  */
 import { Command, type Help, type Option } from 'commander';
 import { layOutText } from '../../runtime/io/text-layout.ts';
+import { locateBundledFiles } from './bundled-paths.ts';
+import { qualifiedNameOf } from './command-line.ts';
 import { RenamedOption } from './renamed-option.ts';
-import { findSimilarOptions } from './similar-options.ts';
+import { findSimilarOptions } from './similar-words.ts';
 
 /** A terminal that does not know its size, such as a serial console, reports 0 columns. */
 export const readHelpWidth = (): number => process.stdout.columns || 80;
@@ -14,7 +16,7 @@ export const readHelpWidth = (): number => process.stdout.columns || 80;
 export interface Example {
   /** Description of the example: a short sentence without a full stop. */
   readonly does: string;
-  /** Shell commands, one per line, to run from the repository root. */
+  /** Shell commands, one per line, to run from the package's root. The help adapts the paths. */
   readonly run: string;
   /** Sample output, with `…` for omitted text. Numbers vary between runs. */
   readonly prints?: string;
@@ -49,6 +51,17 @@ export const USAGE_OR_DISTRICT_ERROR =
 
 /** Description of exit code 5 for commands that write to the replicated log. */
 export const UNKNOWN_OUTCOME = 'unknown: the command was sent, and may still take effect';
+
+export const formatExamples = (examples: readonly Example[]): string => {
+  const locate = (text: string) => locateBundledFiles(text, process.cwd());
+  const texts = examples.map(({ does, run, needs }) =>
+    [
+      layOutText(`  ${locate(does)}${needs === undefined ? '' : ` (needs ${needs})`}:`),
+      ...locate(run).split('\n'),
+    ].join('\n    '),
+  );
+  return ['Examples:', ...texts].join('\n');
+};
 
 export class DocumentedCommand extends Command {
   documentation: Documentation = { examples: [], exits: {} };
@@ -101,7 +114,7 @@ export class DocumentedCommand extends Command {
     const remedy =
       similar.length > 0
         ? `did you mean ${similar.join(' or ')}?`
-        : `see greenwave ${this.parent?.parent ? `${this.parent.name()} ` : ''}${this.name()} --help`;
+        : `see greenwave ${qualifiedNameOf(this)} --help`;
     this.error(`error: unknown option ${flag}; ${remedy}`, {
       code: 'commander.unknownOption',
     });
@@ -112,17 +125,10 @@ export class DocumentedCommand extends Command {
     const help = this.createHelp();
     help.helpWidth = readHelpWidth();
     const wrap = (text: string) => help.boxWrap(text, readHelpWidth());
-    const exampleTexts = examples.map(({ does, run, needs }) =>
-      [
-        layOutText(`  ${does}${needs === undefined ? '' : ` (needs ${needs})`}:`),
-        ...run.split('\n'),
-      ].join('\n    '),
-    );
     const codes = this.exits().map(([code, meaning]) => help.formatItem(code, 1, meaning, help));
     return [
       ...notes.map((note) => `\n${wrap(note)}`),
-      '\nExamples:',
-      ...exampleTexts,
+      `\n${formatExamples(examples)}`,
       '\nExit codes:',
       ...codes,
     ].join('\n');

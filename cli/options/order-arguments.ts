@@ -81,6 +81,16 @@ export const parseOrderArguments = (
   };
 };
 
+/** Returns the corrected operands if the override stands before the intersection. */
+export const correctOrderOperands = (operands: readonly string[]): string[] | undefined => {
+  const isOrder = (word = '') => Object.hasOwn(ORDER_PARAMETERS, word);
+  const [first = '', second, ...rest] = operands;
+  if (!isOrder(first) || isOrder(second)) return undefined;
+  return second === undefined || isFile(second)
+    ? ['INTERSECTION', ...operands]
+    : [second, first, ...rest];
+};
+
 const parseRequest = (order: OrderSpec['order'], [of, value]: readonly string[]): OrderSpec => {
   const values = VALUES[order];
   if (!values || value === undefined) return { order, ...(of !== undefined && { of }) };

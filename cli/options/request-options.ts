@@ -18,7 +18,7 @@ export interface RequestArguments {
 
 const parseTimeout = durationInRange(CONTROLLER_TIMEOUT_S.min, CONTROLLER_TIMEOUT_S.max, 's');
 
-export const requestOptions = (): Option[] => [
+export const controllerOptions = (): Option[] => [
   new Option(
     '--controller <command>',
     'shell command of your own controller, which reads the traffic and names stages as JSON lines',
@@ -31,6 +31,9 @@ export const requestOptions = (): Option[] => [
     '--limit-requests',
     'give your own controller or max-pressure the limits of adaptive control: stage order, dilemma zones, and only those maximum greens that an import has not assumed',
   ),
+];
+
+export const priorityOptions = (): Option[] => [
   new Option('--priority', 'let buses and trams call transit priority'),
   new Option('--preemption', 'let emergency vehicles call preemption'),
   new Option(

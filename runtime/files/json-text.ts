@@ -109,8 +109,7 @@ const parseValidTree = (file: string, text: string, kind: string): Node => {
   if (text.trim() === '' || !first)
     throw new OperatorError(`${file} is not a ${kind} file: it is empty`);
   if (IMPORTED_EXTENSION.test(file)) {
-    const remedy = kind === 'district' ? '; `greenwave import` creates one' : '';
-    throw new OperatorError(`${file} is not a ${kind} file, which is JSON${remedy}`);
+    throw new OperatorError(`${file} is not a ${kind} file, which is JSON`);
   }
   const position = formatPosition(file, indexLines(text).positionOf(first.offset));
   throw new OperatorError(`${position} is not valid JSON: ${describeSyntaxError(first, text)}`);

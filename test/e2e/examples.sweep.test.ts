@@ -138,14 +138,9 @@ const others = examples.filter(
 
 beforeAll(() => {
   const isNeeded = (file: string) => !file.endsWith('.map');
-  const networks = ['two-lights.net.xml', 'export/main-street.net.xml'];
-  const samples = [
-    ...networks.map((file) => `test/formats/sumo/${file}`),
-    'test/formats/synchro/main-street.csv',
-    'examples/corridor',
-    'examples/event-log',
-    'examples/inputs',
-  ];
+  const samples = ['corridor', 'event-log', 'inputs', 'two-signals'].map(
+    (one) => `examples/${one}`,
+  );
   for (const part of ['dist', 'package.json', ...samples]) {
     cpSync(join(ROOT, part), sandbox.path(part), { recursive: true, filter: isNeeded });
   }

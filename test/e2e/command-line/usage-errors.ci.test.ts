@@ -3,11 +3,12 @@
  * remedy, never a stack trace.
  */
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { join } from 'node:path';
+import { join, sep } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { createKeys } from '../../../runtime/compatibility/shared-key-creation.ts';
+import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
 import { discoveryPort, Sandbox } from '../processes.ts';
 
@@ -18,7 +19,8 @@ const writeFile = (name: string, text: string): void =>
   writeFileSync(join(sandbox.folder, name), text);
 writeFile('town.json', JSON.stringify(crossroads(2, discoveryPort(3), 'mistaken')));
 writeFile('town.net.xml', '<net/>');
-writeFile('UTDF.CSV', '[Network]\nNetwork Settings\n');
+writeFile('UTDF.CSV', '[Network]\nNetwork Settings\nRECORDNAME,DATA\n');
+writeFile('notes.csv', 'a,b\n');
 writeFile('copied.json', '```json\n{}\n```\n');
 mkdirSync(join(sandbox.folder, 'folder'));
 createKeys(join(sandbox.folder, 'town.key'), true);
@@ -30,14 +32,22 @@ test.each([
     'up copied.json',
     'copied.json:1:1 is not valid JSON: the file contains Markdown code fences; remove the lines that begin with ```',
   ],
-  ['clear town.json x1', 'Did you mean greenwave clear x1 town.json?'],
-  ['up UTDF.CSV', 'UTDF.CSV is not a district file, which is JSON; `greenwave import` creates one'],
-  ['plan town.net.xml town.json', 'town.net.xml is not a plan file, which is JSON\n'],
+  ['clear town.json x1', 'Did you mean `greenwave clear x1 town.json`?'],
+  ['up UTDF.CSV', 'greenwave import UTDF.CSV -o DISTRICT.json'],
+  ['up notes.csv', 'notes.csv is not a district file, which is JSON'],
+  ['drive UTDF.CSV', 'greenwave scenario UTDF.CSV'],
+  ['simulate town.json --seed 7', '`greenwave simulate --seed 7 --district town.json`'],
+  [
+    'order town.json flash x1 --for 2h --json',
+    '`greenwave order x1 flash town.json --for 2h --json`',
+  ],
+  ['start', 'run `greenwave up`'],
+  ['plan town.net.xml town.json', 'town.net.xml is a SUMO network'],
   ['preempt x1 town.json', 'missing <group>; specify it before the district file town.json'],
-  ['priority x1 town.json', 'missing <group>; specify it before the district file town.json'],
-  ['clear town.json', 'missing <intersection>; specify it before the district file town.json'],
-  ['retire town.json', 'missing <ids>; specify it before the district file town.json'],
-  ['acknowledge town.json', 'missing <about>; specify it before the district file town.json'],
+  ['priority x1 town.json', '`greenwave priority x1 GROUP town.json`'],
+  ['clear town.json', '`greenwave clear INTERSECTION town.json`'],
+  ['retire town.json', '`greenwave retire IDS town.json`'],
+  ['acknowledge town.json', '`greenwave acknowledge ABOUT town.json`'],
   ['call x1 none.json', 'has no intersection x1'],
   ['plan none.json town.json', 'none.json does not exist\n'],
   ['plan town.json', 'town.json is a district file without plans'],
@@ -47,15 +57,30 @@ test.each([
   ['key rotate town.key', 'greenwave key rotate town.key town.operator.key'],
   ['key rotate', "missing required argument 'files'"],
   ['up --port 3', 'unknown option --port; did you mean --page-port?'],
-  ['drive town.net.xml', 'the file is a network; specify the scenario (.sumocfg)'],
-  ['import town.json', 'town.json: line 1: not an XML file; nothing was imported'],
-  ['bench-traffic town.json', 'town.json is a file, not a directory'],
+  ['drive town.net.xml', 'expected: SUMO configuration file (SCENARIO.sumocfg)'],
+  ['import town.json', 'town.json is a district file'],
+  ['bench-traffic notes.csv', 'notes.csv is a file, not a directory'],
   ['lamps town.json x1 --driver files:town.json', 'cannot be written: a component of the path'],
 ])('greenwave %s', async (line, message) => {
   const process = sandbox.start(...line.split(' '));
   expect(await process.ended()).toBe(2);
   expect(process.stderr).toContain(message);
   expect(process.stderr).not.toMatch(/^ {4}at /m);
+});
+
+test.each(['key lst', 'key help', 'generate help', 'generate electoin'])(
+  'greenwave %s creates no file',
+  async (line) => {
+    const before = readdirSync(sandbox.folder);
+    expect(await sandbox.start(...line.split(' ')).ended()).toBe(2);
+    expect(readdirSync(sandbox.folder)).toEqual(before);
+  },
+);
+
+test('the examples of the help name the bundled files where they are', async () => {
+  const process = sandbox.start('measures', '--help');
+  expect(await process.ended()).toBe(0);
+  expect(process.stdout).toContain(join(ROOT, 'examples').replaceAll(sep, '/'));
 });
 
 test('a web UI port that is already in use is reported', async () => {

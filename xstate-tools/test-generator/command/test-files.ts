@@ -43,7 +43,8 @@ interface Options {
 
 const isModulePath = (name: string): boolean => /[./\\]/.test(name);
 
-const selectBuiltInMachines = (names: readonly string[]) => {
+/** Throws an `OperatorError` if a name is neither a built-in machine nor the path of a module. */
+export const assertKnownMachines = (names: readonly string[]): void => {
   const builtInNames = allMachines.map(({ name }) => name);
   const unknown = names.filter((name) => !isModulePath(name) && !builtInNames.includes(name));
   if (unknown.length > 0) {
@@ -52,6 +53,10 @@ const selectBuiltInMachines = (names: readonly string[]) => {
         'to load a module, specify its path, such as ./machine.js',
     );
   }
+};
+
+const selectBuiltInMachines = (names: readonly string[]) => {
+  assertKnownMachines(names);
   return allMachines.filter(({ name }) => names.length === 0 || names.includes(name));
 };
 

@@ -1,6 +1,7 @@
 /**
- * Suggests corrections for an unknown option. Commander's built-in suggestions are too loose: they
- * include options that only share a few letters, such as `--for` for `--port`.
+ * Suggests corrections for an unknown option or command. Commander's built-in suggestions are too
+ * loose: they include words that only share a few letters, such as `--for` for `--port`, or `spat`
+ * for `start`.
  */
 
 /**
@@ -34,4 +35,24 @@ const isMistyped = (typed: string, intended: string): boolean => {
   const [wrong, right] = [typed.slice(start, end), intended.slice(start, intendedEnd)];
   const isTransposed = wrong.length === 2 && wrong === [...right].reverse().join('');
   return isTransposed || (wrong.length <= 1 && right.length <= 1);
+};
+
+/** A shorter command also begins unrelated words, as `add` begins `address`. */
+const STEM_LENGTH_MIN = 6;
+
+/**
+ * Returns the commands of which `typed` is a misspelling (`lsit`), an abbreviation (`mig`, `ls`) or
+ * a longer form (`list-keys`, `rotation`). A misspelling excludes the others.
+ */
+export const findSimilarCommands = (typed: string, commands: readonly string[]): string[] => {
+  const word = typed.toLowerCase();
+  const misspelt = commands.filter((command) => isMistyped(word, command));
+  if (misspelt.length > 0 || word.length < 2) return misspelt;
+  return commands.filter(
+    (command) =>
+      command.startsWith(word) ||
+      command.replace(/\B[aeiou]/g, '').startsWith(word) ||
+      word.startsWith(`${command}-`) ||
+      (command.length >= STEM_LENGTH_MIN && word.startsWith(command.replace(/e$/, ''))),
+  );
 };

@@ -1,7 +1,7 @@
 /** Tests which similar options are suggested for an unknown option. */
 import { expect, test } from 'vitest';
 import { upCommand } from '../../../cli/commands/up.ts';
-import { findSimilarOptions } from '../../../cli/options/similar-options.ts';
+import { findSimilarOptions } from '../../../cli/options/similar-words.ts';
 
 const options = upCommand
   .createHelp()
