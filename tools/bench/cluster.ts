@@ -50,6 +50,10 @@ export class Cluster implements MeasuredCluster, IdleCluster {
   readonly #folder: string | undefined;
   readonly #children = new Map<string, ChildProcess>();
   readonly #reports = new EventEmitter();
+  /** A node exits when its parent does, but not while it is still loading or is suspended. */
+  readonly #killAll = () => {
+    for (const id of this.ids) this.kill(id);
+  };
   leader = '';
   term = 0;
 
@@ -60,6 +64,7 @@ export class Cluster implements MeasuredCluster, IdleCluster {
     this.#district = createBenchDistrict(count, port);
     this.#folder = isDurable ? createTempFolder(true) : undefined;
     this.#reports.setMaxListeners(0);
+    process.on('exit', this.#killAll);
     for (const { node = '' } of this.#district.intersections) this.start(node);
   }
 
@@ -201,6 +206,7 @@ export class Cluster implements MeasuredCluster, IdleCluster {
   }
 
   async close(): Promise<void> {
+    process.off('exit', this.#killAll);
     await Promise.all(
       [...this.#children.values()].map(
         (child) => new Promise((resolve) => child.on('exit', resolve).kill('SIGKILL')),

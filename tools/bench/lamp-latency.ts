@@ -90,8 +90,6 @@ interface Environment {
   readonly log: (text: string) => void;
 }
 
-/** No-op stop handler: the benchmark does not cancel commands on Ctrl-C. */
-
 class LatencyRounds {
   readonly #environment: Environment;
   readonly #shared: ReadonlySet<string>;

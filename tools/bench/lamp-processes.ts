@@ -89,7 +89,10 @@ export class LampProcesses {
   }
 
   #spawn(name: string, args: readonly string[]): ChildProcess {
-    const child = startGreenwave(args, { stdio: ['ignore', 'pipe', 'inherit'] });
+    // The district's times are implausibly short on purpose.
+    const child = startGreenwave([...args, '--timing-warnings', 'none'], {
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
     this.#children.set(name, child);
     return child;
   }
