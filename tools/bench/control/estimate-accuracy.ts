@@ -2,6 +2,18 @@
  * `node dist/tools/bench/control/estimate-accuracy.js DATA WORK`: compares the queues and waits that
  * vehicle detection estimates from loops with SUMO's true ones. The corridors run their existing
  * timing, so every build sees the same traffic.
+ *
+ * The figures of Greenwave 0.10.0 are for 48th Street and Guadalupe Road, which are held out
+ * (`--only 48th-83 guadalupe-181`). They give the mean and the range of three runs of 30 minutes,
+ * with `--seed` 1 to 3, in vehicles:
+ *
+ * | Queue                                         | Length           | Mean error     |
+ * |-----------------------------------------------|------------------|----------------|
+ * | On an approach, if it passes the advance loop | 26.5 (21.5–31.8) | 8.1 (5.8–11.3) |
+ * | In a turn bay                                 | 4.6 (3.9–5.3)    | 2.6 (2.1–3.0)  |
+ *
+ * The error in a turn bay is large because a loop before the bay does not show who turns.
+ * `docs/design/benchmarks.md` quotes these figures.
  */
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';

@@ -2,6 +2,19 @@
  * The `actors` benchmark: measures the Actors view of `greenwave inspect --accept-actors` in
  * Chromium. A machine of 200 states is sent by the real `@statelyai/inspect`. The benchmark measures
  * when its chart appears, and whether the page lags or grows at 200 events a second.
+ *
+ * The page has 1366 × 768 pixels and no GPU. The events last 80 s, each changes the state, and the
+ * last 60 s are measured. On two otherwise idle cores, `npm run bench -- --only actors` gives:
+ *
+ * | Measurement                                        | n  | Median | Range      |
+ * |----------------------------------------------------|----|--------|------------|
+ * | From the actor's start to its chart, nested states | 5  | 373 ms | 357–418 ms |
+ * | The same with flat states                          | 5  | 431 ms | 364–471 ms |
+ * | From an event to the page                          | 61 | 119 ms | 62–265 ms  |
+ * | Processor time of the page's main thread           | 61 | 58 %   | 46–79 %    |
+ * | The page's heap, every 20 s                        | 4  | 8.4 MB | 8.4–8.7 MB |
+ *
+ * `docs/start/own-machines.md` quotes these figures.
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { createWebSocketInspector } from '@statelyai/inspect';
