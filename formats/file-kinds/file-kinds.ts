@@ -58,8 +58,8 @@ const XML_ROOTS: Rules<RegExp> = [
 
 /** The top-level keys that a JSON file must have. The first rule that matches applies. */
 const JSON_KEYS: Rules<readonly string[]> = [
-  [['cycleS', 'intersections'], 'plan'],
   [['name', 'intersections'], 'district'],
+  [['cycleS', 'intersections'], 'plan'],
   [['district', 'root'], 'key'],
   [['district', 'about'], 'key'],
   [['channels'], 'wiring'],
@@ -79,6 +79,9 @@ const EXTENSIONS: Rules<RegExp> = [
   [/\.osm\.bz2$/i, 'map'],
 ];
 
+/** The first line of a module can contain the words of any table's headings. */
+const SOURCE_CODE = /\.[cm]?[jt]sx?$/i;
+
 const findKind = <Test>(rules: Rules<Test>, matches: (test: Test) => boolean) =>
   rules.find(([test]) => matches(test))?.[1];
 
@@ -92,6 +95,7 @@ const matchText = (rules: Rules<RegExp>, text: string) =>
  */
 export const recogniseFile = (name: string, head: Uint8Array): FileKind | undefined => {
   if (describeWorkbook(head) !== undefined) return 'workbook';
+  if (SOURCE_CODE.test(name)) return undefined;
   return (
     matchText(SIGNATURES, String.fromCharCode(...head.subarray(0, 16))) ??
     recogniseText(decodeHead(head)) ??

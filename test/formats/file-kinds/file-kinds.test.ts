@@ -27,6 +27,7 @@ test.each(samples.filter(([kind]) => !BINARY.includes(kind)))(
 test.each([
   ['// "cycleS": {\n{"name": "a", "intersections": [{"cycleS": 1, "id": "x', 'district'],
   ['{"timing": {}, "name": "a", "intersections": []}', 'district'],
+  ['{"cycleS": 70, "name": "a", "intersections": []}', 'district'],
   ['{"about": "Node key file.", "district": []}', 'key'],
   ['[{"TimeStamp": "", "EventId": 1, "Parameter": 2}]', 'eventLog'],
   ['Date,Time,IntID,EventCode,EventParam\n', 'eventLog'],
@@ -39,4 +40,11 @@ test.each([
   ['', undefined],
 ])('case %# has the kind that its content gives', (content, kind) => {
   expect(recogniseFile('town.json', Buffer.from(content))).toBe(kind);
+});
+
+test.each([
+  ['machine.ts', "import { type Phase, detectorMachine } from './signals.js';"],
+  ['machine.mjs', "import { assertEvent, updateParams } from './actions.js';"],
+])('the module %s is not taken for a table', (name, content) => {
+  expect(recogniseFile(name, Buffer.from(content))).toBeUndefined();
 });
