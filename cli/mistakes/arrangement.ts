@@ -31,6 +31,9 @@ export const isMisplaced = (word: Word): word is MisplacedFile => {
   return kind !== undefined && !slot?.takes.includes(kind) && !slot?.tolerates?.includes(kind);
 };
 
+const fits = ({ kind }: Word, slot: Slot | undefined): boolean =>
+  kind !== undefined && slot?.takes.includes(kind) === true;
+
 /** Returns undefined if a word finds no slot. An argument that stays empty gets a placeholder. */
 export const arrangeWords = (
   words: readonly Word[],
@@ -47,10 +50,22 @@ export const arrangeWords = (
   const placeFile = (word: Word): boolean =>
     place(
       word,
-      slots.filter(({ takes }) => takes.some((kind) => kind === word.kind)),
+      slots.filter((slot) => fits(word, slot)),
     );
 
-  const staying = words.filter((word) => !isMisplaced(word));
+  // A slot that only tolerates a file gives it up to a required argument that no other word fits, as
+  // in `retime COUNTS --counts SYNCHRO`.
+  const isNeeded = (word: Word): boolean =>
+    !fits(word, word.slot) &&
+    argumentSlots.some(
+      (slot) =>
+        slot.isRequired &&
+        fits(word, slot) &&
+        words.every((other) => other === word || !fits(other, slot)),
+    );
+
+  const moving = words.filter((word) => isMisplaced(word) || isNeeded(word));
+  const staying = words.filter((word) => !moving.includes(word));
   const inOptions = staying.filter(({ slot }) => slot && optionSlots.includes(slot));
   const operands = staying.filter((word) => !inOptions.includes(word));
   const files = operands.filter(({ kind }) => kind !== undefined);
@@ -58,7 +73,7 @@ export const arrangeWords = (
   // A misplaced file goes before the others, which may have to give way, as in `plan DISTRICT PLAN`.
   const isComplete =
     inOptions.every((word) => place(word, word.slot ? [word.slot] : [])) &&
-    [...words.filter(isMisplaced), ...files].every(placeFile) &&
+    [...moving, ...files].every(placeFile) &&
     names.every((word) => place(word, argumentSlots));
   if (!isComplete) return undefined;
 

@@ -52,6 +52,12 @@ test.each([
   ['simulate town.json --seed=7', 'simulate --seed 7 --district town.json'],
   ['retime street.csv counts.csv', 'retime street.csv --counts counts.csv'],
   ['retime counts.csv', 'retime SCENARIO --counts counts.csv'],
+  ['retime counts.csv --counts=street.csv', 'retime street.csv --counts counts.csv'],
+  [
+    'retime street.csv counts.csv --counts=street.csv.gz',
+    'retime street.csv --counts street.csv.gz --counts counts.csv',
+  ],
+  ['measures detectors.csv --detectors=log.csv', 'measures log.csv --detectors detectors.csv'],
   ['scenario counts.csv street.csv', 'scenario street.csv --counts counts.csv'],
   ['drive town.json', 'drive SCENARIO --district town.json'],
   ['drive town.json --district=town.sumocfg', 'drive town.sumocfg --district town.json'],
