@@ -63,7 +63,11 @@ export const formatJsonRow = (row: Row): string =>
 const formatCell = (value: Value): string =>
   typeof value === 'number' ? `${Math.round(value * 1000) / 1000}` : formatCsvField(value);
 
+/** The leading columns with these names identify a row. */
+const KEY_COLUMNS = ['TimeStamp', 'DeviceId', 'Phase', 'Detector', 'EventId'];
+
 export const formatMeasureTable = ({ columns }: MeasureInfo, rows: readonly Row[]): string => {
   const cells = rows.map((row) => columns.map((column) => formatCell(row[column] ?? null)));
-  return formatTable(columns, cells);
+  const keyCount = columns.findIndex((column) => !KEY_COLUMNS.includes(column));
+  return formatTable(columns, cells, { keyCount: Math.max(1, keyCount) });
 };

@@ -1,7 +1,7 @@
 /**
  * Formats the tables of all commands for the width of the terminal, without omitting anything. The
  * cells of the widest columns are wrapped, and then the padding is dropped. Columns that still do
- * not fit continue in another table, which repeats the first column.
+ * not fit continue in another table, which repeats the columns that identify a row.
  *
  * No line is wider than the terminal, so the printers, which wrap longer lines like sentences, leave
  * a table alone. A caller must therefore add nothing to its lines.
@@ -25,6 +25,8 @@ interface TableOptions {
   readonly widthMax?: number;
   /** The alignment of all columns but the first. */
   readonly align?: Alignment;
+  /** The number of leading columns that identify a row. The default is 1. */
+  readonly keyCount?: number;
   /** Separates the columns by spaces instead of a frame. */
   readonly frameless?: Spacing;
   /** The columns take these widths even if their cells need less, so that a redrawn table is steady. */
@@ -50,6 +52,9 @@ interface Style {
   /** Draws columns whose cells fit their widths. */
   readonly draw: (columns: readonly Column[]) => string;
 }
+
+/** A figure before and after a change, such as `110 → 85`, counts as one word. */
+const PAIR = /^[^→]+ → [^→]+$/;
 
 const listRows = (columns: readonly Column[]): string[][] =>
   (columns[0]?.cells ?? []).map((_, k) => columns.map(({ cells }) => cells[k] ?? ''));
@@ -105,17 +110,22 @@ const measureTable = (columns: readonly Column[], key: 'width' | 'widthMin', sty
 const hangingIndentOf = (columnIndex: number, style: Style): string =>
   columnIndex === 0 ? style.hangingIndent : '';
 
+/** Each group begins with as many key columns as leave room for every other column. */
 const groupColumns = (
-  [first, ...rest]: readonly Column[],
-  widthMax: number,
-  style: Style,
+  columns: readonly Column[],
+  keyCount: number,
+  fits: (group: readonly Column[]) => boolean,
 ): Column[][] => {
-  if (!first) return [];
-  let group = [first];
+  const keys = columns.slice(0, keyCount);
+  const rest = columns.slice(keyCount);
+  if (keys.length === 0) return [];
+  const hasRoom = fits(keys) && rest.every((column) => fits([...keys, column]));
+  if (keyCount > 1 && !hasRoom) return groupColumns(columns, keyCount - 1, fits);
+  let group = [...keys];
   const groups = [group];
   for (const column of rest) {
-    if (measureTable([...group, column], 'widthMin', style) > widthMax) {
-      group = [first];
+    if (!fits([...group, column])) {
+      group = [...keys];
       groups.push(group);
     }
     group.push(column);
@@ -148,20 +158,25 @@ const fitColumns = (columns: readonly Column[], widthMax: number, style: Style):
 export const formatTable = (
   head: readonly string[],
   rows: readonly TableRow[],
-  { widthMax = columnsOf('stdout'), align = 'left', frameless, reservedWidths }: TableOptions = {},
+  options: TableOptions = {},
 ): string => {
+  const { widthMax = columnsOf('stdout'), align = 'left', keyCount = 1 } = options;
+  const { frameless, reservedWidths } = options;
   const usual = frameless ? createFramelessStyle(frameless) : createFramedStyle(1);
   const narrowest = frameless ? usual : createFramedStyle(0);
   const half = Math.max(1, Math.floor((widthMax - usual.measureMargins(2)) / 2));
   const columns = head.map((heading, k): Column => {
     const cells = [heading, ...rows.map((row) => `${row[k] ?? ''}`)];
     const lines = cells.flatMap((cell) => cell.split('\n'));
-    const words = lines.flatMap((line) => wrapLines(line, 1, hangingIndentOf(k, usual)));
+    const words = lines.flatMap((line) =>
+      PAIR.test(line) ? line : wrapLines(line, 1, hangingIndentOf(k, usual)),
+    );
     const width = Math.max(measureWidest(lines), reservedWidths?.[k] ?? 0);
     const widthMin = Math.min(half, measureWidest(words));
     return { cells, align: k === 0 ? 'left' : align, width, widthMin };
   });
-  return groupColumns(columns, widthMax, narrowest)
+  const fits = (group: readonly Column[]) => measureTable(group, 'widthMin', narrowest) <= widthMax;
+  return groupColumns(columns, keyCount, fits)
     .map((group) => {
       const style = measureTable(group, 'widthMin', usual) > widthMax ? narrowest : usual;
       return style.draw(fitColumns(group, widthMax, style));

@@ -6,6 +6,7 @@ import { ChannelTable } from '../../../cli/output/inputs-view.ts';
 import { formatPreemptionCall } from '../../../cli/output/preemption-text.ts';
 import { formatRetiming } from '../../../cli/output/retime-text.ts';
 import { formatUtdfRetiming } from '../../../cli/output/retime-utdf-text.ts';
+import { formatMeasureTable } from '../../../cli/output/row-text.ts';
 import { fitToTerminal } from '../../../runtime/io/fitted-text.ts';
 import type { StreamName } from '../../../runtime/io/text-layout.ts';
 import { computeMeans, type StudyRow } from '../../../studies/comparison/means.ts';
@@ -163,4 +164,34 @@ intersection, approach  vehicles  delay (s)  queue (vehicles): mean  95 %  max
 x1                          1200       61.0
   from N (Elm)               612      104.3                    12.5    31   40
 `);
+});
+
+const named = retime(street(2).replaceAll('Main Street', '中央通り東京都千代田区丸の内一丁目'));
+
+test.each([80, 60])('in %d columns, a long name divides no figure of a retiming', (columns) => {
+  const listPairs = () =>
+    formatUtdfRetiming(named, [])
+      .match(/\S+ → \S+/g)
+      ?.sort();
+  const piped = listPairs();
+  expect(piped?.length).toBeGreaterThan(5);
+  useTerminal(columns);
+  expect(listPairs()).toEqual(piped);
+});
+
+test.each([
+  [80, ['TimeStamp', 'DeviceId', 'Phase']],
+  [40, ['TimeStamp', 'DeviceId']],
+])('in %d columns, each part of a measure’s table begins with %j', (width, keys) => {
+  const values = ['Green_Time', 'Green_Occupancy', 'Red_Occupancy', 'Split_Failure'];
+  const columns = ['TimeStamp', 'DeviceId', 'Phase', ...values];
+  const row = { TimeStamp: new Date(0), DeviceId: '12', Phase: 2 };
+  useTerminal(width);
+  const lines = formatMeasureTable({ name: 'split_failures', title: '', columns }, [row]).split(
+    '\n',
+  );
+  const heads = lines.filter((line) => line.includes('TimeStamp'));
+  expect(heads.length).toBeGreaterThan(1);
+  for (const head of heads) expect(head.match(/\w+/g)?.slice(0, keys.length)).toEqual(keys);
+  expect(lines.filter(({ length }) => length > width)).toEqual([]);
 });
