@@ -13,8 +13,14 @@ import { closeLog, printError } from '../runtime/io/live-output.ts';
 import { setTextLayout } from '../runtime/io/text-layout.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
+import { rejectReplacedInput } from './mistakes/replaced-input.ts';
 import { rejectUnknownCommand } from './mistakes/unknown-command.ts';
-import { findCalledCommand, recordOptions, type TypedOptions } from './options/command-line.ts';
+import {
+  findCalledCommand,
+  qualifiedNameOf,
+  recordOptions,
+  type TypedOptions,
+} from './options/command-line.ts';
 import { readHelpWidth } from './options/documented-command.ts';
 import { rejectOmittedName } from './options/omitted-name.ts';
 import { formatHelpEnd, formatHelpStart, HELP_POINTER } from './options/program-help.ts';
@@ -28,12 +34,15 @@ const NATS_EXIT_DELAY_MS = 1_000;
 const HELP_LAYOUT = { minWidthToWrap: 10 };
 const HELP_WIDTH = { getOutHelpWidth: readHelpWidth, getErrHelpWidth: readHelpWidth };
 
-/** The errors of Commander that a misplaced argument can cause. */
-const ARGUMENT_ERRORS = [
+/** The errors of Commander that name no remedy. */
+const USAGE_ERRORS = [
   'commander.excessArguments',
-  'commander.invalidArgument',
   'commander.missingArgument',
+  'commander.missingMandatoryOptionValue',
 ];
+
+/** The errors of Commander that a misplaced argument can cause. */
+const ARGUMENT_ERRORS = [...USAGE_ERRORS, 'commander.invalidArgument'];
 
 /**
  * Builds the Commander program. Only the subcommand `calledName` is loaded; the others are stubs
@@ -74,6 +83,7 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
   return program
     .hook('preAction', (_, command) => rejectWorkbooks(command))
     .hook('preAction', (_, command) => rejectOmittedName(command))
+    .hook('preAction', (_, command) => rejectReplacedInput(command))
     .exitOverride();
 };
 
@@ -96,6 +106,10 @@ const reportError = async (
   if (error instanceof CommanderError) {
     const explanation = ARGUMENT_ERRORS.includes(error.code) ? await explain() : undefined;
     if (explanation !== undefined) printError(explanation);
+    else if (USAGE_ERRORS.includes(error.code))
+      printError(
+        `To list the arguments and options, run \`greenwave ${qualifiedNameOf(called)} --help\`.`,
+      );
     return error.exitCode === 0 ? 0 : 2;
   }
   const userError = describeUserError(error);

@@ -1,6 +1,5 @@
 /** The part of `greenwave retime` that starts from a Synchro file. */
-import { statSync } from 'node:fs';
-import { basename, join, resolve } from 'node:path';
+import { basename, join } from 'node:path';
 import {
   defaultDistrictName,
   isCity,
@@ -21,6 +20,7 @@ import {
   withWriteErrors,
   writeDistrict,
 } from '../../runtime/files/district-writer.ts';
+import { identifyFile } from '../../runtime/files/file-identity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
@@ -173,12 +173,6 @@ const prepareFiles = (file: string, { output, report, counts = [] }: UtdfRetimeO
     taken.add(identifyFile(path));
   }
   return files;
-};
-
-/** Paths may differ by links or by letter case, so an existing file is identified by its inode. */
-const identifyFile = (path: string): string => {
-  const stats = statSync(path, { bigint: true, throwIfNoEntry: false });
-  return stats?.ino ? `${stats.dev} ${stats.ino}` : resolve(path);
 };
 
 const listArguments = (file: string, options: UtdfRetimeOptions): string[] => {

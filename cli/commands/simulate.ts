@@ -7,6 +7,7 @@
 import { Option } from 'commander';
 import pc from 'picocolors';
 import { simulateCity } from '../../gateways/city/scenarios/simulate-city.ts';
+import { formatTimeSpan } from '../../protocol/time-span.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/process-io.ts';
@@ -41,7 +42,7 @@ import {
 } from '../options/simulate-arguments.ts';
 import { timingWarningsOption } from '../options/timing-warnings.ts';
 import { createProgressReporter } from '../output/progress.ts';
-import { formatCityTotals, formatHours, formatRunTotals } from '../output/simulation-text.ts';
+import { formatCityTotals, formatRunTotals } from '../output/simulation-text.ts';
 import { readDistrictWithWarnings } from '../output/timing-warning-text.ts';
 
 const NODES_MAX = 1000;
@@ -137,7 +138,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
         does: 'Run six nodes for five virtual minutes',
         run: 'greenwave simulate --seed 7 --nodes 6 --minutes 5',
         prints: `1 run of 6 nodes
-0.09 h of virtual time in 4.1 s (80.3 × real time)
+5.5 min of virtual time in 4.1 s (80.3 × real time)
 10 leader changes, 10 crashes, 0 lost disks
 …
 no violations; converged within 0.1 s of the last fault`,
@@ -204,7 +205,7 @@ const runOne = async (seed: number, options: SimulateArguments): Promise<boolean
     ...toSimulateOptions(seed, options),
     ...(options.json && { journal: createJsonPrinter() }),
     progress: (nowMs, untilMs) =>
-      report(() => `seed ${seed}: ${formatHours(nowMs)} of ${formatHours(untilMs)}`),
+      report(() => `seed ${seed}: ${formatTimeSpan(nowMs)} of ${formatTimeSpan(untilMs)}`),
   });
   const total = sumOutcomes([outcome], performance.now() - startedMs);
   createPrinter()(options.json ? JSON.stringify({ ...total, seed }) : formatRunTotals(total));

@@ -2,16 +2,15 @@
 
 import pc from 'picocolors';
 import type { CityTotals } from '../../gateways/city/scenarios/simulate-city.ts';
+import { formatTimeSpan } from '../../protocol/time-span.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import type { RunTotals } from '../../simulation/scenarios/run-totals.ts';
-
-export const formatHours = (ms: number) => `${(ms / 3_600_000).toFixed(2)} h`;
 
 export const formatRunTotals = (total: RunTotals): string => {
   const { nodes, virtualSeconds, wallSeconds, speed, violations } = total;
   const statistics = [
     `${pluralise(total.runs, 'run')} of ${pluralise(nodes, 'node')}`,
-    `${formatHours(virtualSeconds * 1000)} of virtual time in ${wallSeconds} s (${speed} × real time)`,
+    `${formatTimeSpan(virtualSeconds * 1000)} of virtual time in ${wallSeconds} s (${speed} × real time)`,
     `${pluralise(total.leaderChanges, 'leader change')}, ${pluralise(total.crashes, 'crash', 'crashes')}, ${pluralise(total.wipes, 'lost disk')}`,
     `${pluralise(total.partitions, 'partition')}, ${pluralise(total.cuts, 'link cut')}`,
     `${pluralise(total.stalls, 'stall')}, ${pluralise(total.suspensions, 'host suspension')}`,
@@ -44,7 +43,7 @@ export const formatCityTotals = ({
   problems,
 }: CityTotals): string =>
   [
-    `${pluralise(districts, 'district')}, ${(virtualSeconds / 3600).toFixed(2)} h of virtual time`,
+    `${pluralise(districts, 'district')}, ${formatTimeSpan(virtualSeconds * 1000)} of virtual time`,
     `${pluralise(outages, 'server and link outage')}, ${pluralise(gatewayStarts, 'gateway start')}`,
     `${pluralise(events, 'event')} delivered to the control centre exactly once; ${pluralise(gaps, 'gap')} reported`,
     ...problems.map((problem) => pc.red(problem)),

@@ -57,6 +57,7 @@ const formatTraffic = ({ by, came, left, perHour, meanDelayS }: TrafficSummary):
 export const formatSummary = (summary: RunSummary, history: HistorySummary): string => {
   const { seconds, nodes, leader, term, commit, leaderChanges, largestView, lampLines } = summary;
   const isChecked = summary.unsafe.length > 0 || lampLines > 0;
+  const leaderText = leader ? `last leader ${leader} in term ${term}` : 'no leader';
   const safetyText = !isChecked
     ? pc.yellow(
         `No lamp was lit within ${seconds} s, so safety could not be ` +
@@ -73,8 +74,8 @@ export const formatSummary = (summary: RunSummary, history: HistorySummary): str
           ].join('\n'),
         );
   return [
-    `${pluralise(nodes, 'node')} ran for ${seconds} s: at most ${pluralise(largestView, 'member')}, last leader ` +
-      `${leader ?? 'none'} in term ${term}, ${pluralise(leaderChanges, 'leader change')}, ` +
+    `${pluralise(nodes, 'node')} ran for ${seconds} s: at most ${pluralise(largestView, 'member')}, ` +
+      `${leaderText}, ${pluralise(leaderChanges, 'leader change')}, ` +
       `${pluralise(commit, 'command')} committed, ${pluralise(lampLines, 'lamp change')}, ` +
       `${pluralise(summary.refused, 'message')} rejected.`,
     ...(summary.traffic ? [formatTraffic(summary.traffic)] : []),

@@ -268,7 +268,8 @@ export class Supervisor {
       return void this.#reportProcessStatus(name, { standing: 'ended', how: description });
     // End the run: a district cannot operate without its lamp driver, and only an operator can fix
     // the failure.
-    this.#endRun(message);
+    const failure = `the district has stopped, because its lamp driver ${how}`;
+    this.#endRun([failure, ...stderrLines].join('\n  '));
   }
 
   #reportError(name: string, message: string): JournalLine {

@@ -119,7 +119,10 @@ const decodeFileText = (file: string, bytes: Uint8Array): string => {
   try {
     return decodeText(bytes);
   } catch (error) {
-    throw error instanceof EncodingError ? new OperatorError(`${file}: ${error.message}`) : error;
+    if (!(error instanceof EncodingError)) throw error;
+    const isGzip = bytes[0] === 0x1f && bytes[1] === 0x8b;
+    const cause = isGzip ? 'the file is compressed with gzip; decompress it first' : error.message;
+    throw new OperatorError(`${file}: ${cause}`);
   }
 };
 

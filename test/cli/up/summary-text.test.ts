@@ -133,6 +133,11 @@ test.each<[string, (run: Run) => void]>([
   expect(run.readHistory()).toEqual([sentence]);
 });
 
+test('the summary of a run that ended before an election names no leader and no term', () => {
+  const { state, history } = new Run();
+  expect(formatSummary(state.summary(), history.summary())).toContain(' members, no leader, ');
+});
+
 test('the summary names the first errors, and counts the others', () => {
   const run = new Run();
   for (const node of ['n1', 'n1', 'n2', 'n3', 'n4', 'n5', 'n6', 'n6'])

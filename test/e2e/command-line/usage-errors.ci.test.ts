@@ -6,11 +6,12 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join, sep } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { createKeys } from '../../../runtime/compatibility/shared-key-creation.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
-import { discoveryPort, Sandbox } from '../processes.ts';
+import { discoveryPort, processesWith, Sandbox } from '../processes.ts';
 
 const sandbox = new Sandbox();
 afterAll(() => sandbox.clear());
@@ -18,6 +19,7 @@ afterAll(() => sandbox.clear());
 const writeFile = (name: string, text: string): void =>
   writeFileSync(join(sandbox.folder, name), text);
 writeFile('town.json', JSON.stringify(crossroads(2, discoveryPort(3), 'mistaken')));
+writeFileSync(join(sandbox.folder, 'town.json.gz'), gzipSync('{}'));
 writeFile('town.net.xml', '<net/>');
 writeFile('UTDF.CSV', '[Network]\nNetwork Settings\nRECORDNAME,DATA\n');
 writeFile('notes.csv', 'a,b\n');
@@ -56,6 +58,12 @@ test.each([
   ['preempt x1 NS --route x1:NS town.json', 'remove "x1 NS"'],
   ['key rotate town.key', 'greenwave key rotate town.key town.operator.key'],
   ['key rotate', "missing required argument 'files'"],
+  ['retime UTDF.CSV out', 'run `greenwave retime --help`'],
+  ['drive --report town.html', 'run `greenwave drive --help`'],
+  ['key add', 'run `greenwave key add --help`'],
+  ['split town.net.xml', 'town.net.xml is a SUMO network'],
+  ['export town.json --geojson -o town.json', '--output would replace the input town.json'],
+  ['up town.json.gz', 'town.json.gz: the file is compressed with gzip; decompress it first'],
   ['up --port 3', 'unknown option --port; did you mean --page-port?'],
   ['drive town.net.xml', 'expected: SUMO configuration file (SCENARIO.sumocfg)'],
   ['import town.json', 'town.json is a district file'],
@@ -98,6 +106,18 @@ test('a run that is too short to light a lamp fails with an explanation', async 
   expect(await process.ended()).toBe(1);
   expect(process.stdout).toMatch(
     /No lamp was lit within .* Run for longer, for example with --for 60\./,
+  );
+});
+
+test('a run whose lamp driver is killed says why it has stopped', async () => {
+  const file = sandbox.file('unlit.json', crossroads(1, discoveryPort(3), 'unlit'));
+  const up = sandbox.start('up', file, '--json', '--no-ui', '--no-traffic');
+  await up.until('the first lamps', () => up.lines.some(({ kind }) => kind === 'lamps'));
+  const [driver] = processesWith(`\0lamps\0${file}`);
+  process.kill(Number(driver), 'SIGKILL');
+  expect(await up.ended()).toBe(2);
+  expect(up.stderr).toContain(
+    'the district has stopped, because its lamp driver was terminated by SIGKILL',
   );
 });
 

@@ -1,0 +1,39 @@
+/** Keeps a command from writing its result over one of its inputs, as in `import UTDF.csv -o UTDF.csv`. */
+import { existsSync, statSync } from 'node:fs';
+import type { Command } from 'commander';
+import { identifyFile } from '../../runtime/files/file-identity.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { listArgumentSlots, listOptionSlots } from './slots.ts';
+
+const OUTPUT_FLAGS = ['--output', '--report'];
+
+/** A device, such as a terminal, may be both an input and an output. */
+const listRegularFiles = (values: readonly unknown[]): string[] =>
+  values
+    .flat()
+    .filter((value) => typeof value === 'string')
+    .filter((path) => existsSync(path) && statSync(path).isFile());
+
+const readOption = (command: Command, flag: string): unknown => {
+  const option = command.options.find(({ long }) => long === flag);
+  return option && command.getOptionValue(option.attributeName());
+};
+
+const listInputs = (command: Command): string[] =>
+  listRegularFiles([
+    ...listArgumentSlots(command, 0).map(
+      ({ takes }, k): unknown => takes.length > 0 && command.processedArgs[k],
+    ),
+    ...listOptionSlots(command).map(({ label }) => readOption(command, label)),
+  ]);
+
+/** Throws an `OperatorError` if an output option names a file that the command reads. */
+export const rejectReplacedInput = (command: Command): void => {
+  for (const flag of OUTPUT_FLAGS) {
+    const [output] = listRegularFiles([readOption(command, flag)]);
+    if (output === undefined) continue;
+    const input = listInputs(command).find((one) => identifyFile(one) === identifyFile(output));
+    if (input !== undefined)
+      throw new OperatorError(`${flag} would replace the input ${input}; choose another path`);
+  }
+};
