@@ -9,18 +9,15 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { warnOfTimeZone } from './district-warnings.ts';
 import { resolvePackagePath } from './installation.ts';
 import { JSON_BYTES_MAX, type ParsedFile, parseBytes } from './json-text.ts';
-import { MissingFileError, OperatorError } from './operator-error.ts';
+import { OperatorError } from './operator-error.ts';
 import { formatReadError } from './system-errors.ts';
 
 /** The path of the example district that ships with the package. */
 export const shippedDistrict = resolvePackagePath('districts/arterial.json');
 
 /** Converts a file system error from reading `file` into an `OperatorError`. */
-export const unreadableFileError = (file: string, error: unknown): OperatorError => {
-  const message = formatReadError(file, error);
-  const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-  return isMissing ? new MissingFileError(file, message) : new OperatorError(message);
-};
+export const unreadableFileError = (file: string, error: unknown): OperatorError =>
+  new OperatorError(formatReadError(file, error));
 
 /**
  * Maximum size of a city file. It is twice the size of a file with 20,000 intersections, and

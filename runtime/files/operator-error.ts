@@ -33,16 +33,6 @@ export class RefusalError extends OperatorError {
   }
 }
 
-/** Thrown when a file specified by the operator does not exist. */
-export class MissingFileError extends OperatorError {
-  readonly file: string;
-
-  constructor(file: string, message: string) {
-    super(message);
-    this.file = file;
-  }
-}
-
 /**
  * Thrown when something that a process needs at its start is late or unreadable, which may pass
  * without an edit. The node and the lamp driver try again (`start-up-retry.ts`).
