@@ -5,11 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { VERSION } from '../../runtime/version.ts';
-import {
-  WITH_ADVANCE,
-  WITH_EXISTING,
-  WITH_IDEAL_LOOPS,
-} from '../../tools/bench/control/corridor-results.ts';
+import { WITH_ADVANCE, WITH_EXISTING } from '../../tools/bench/control/corridor-results.ts';
 import { digestModule, digestScenario } from '../../tools/bench/control/digests.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from '../../tools/bench/control/networks.ts';
 import { compareWithRelease } from '../../tools/bench/control/release-comparison.ts';
@@ -168,19 +164,11 @@ test.each<[string, Row[], RegExp]>([
     /elliot-213, Adaptive \(existing\): delayS rises/,
   ],
   [
-    'the corridors gain nothing',
-    createCorridorRows(
-      ({ control }) => control === WITH_ADVANCE && { figures: { delayS: [100, 100] } },
-    ),
-    /existing\+advance\): (the mean gain is below|there is no target yet; set it to 0 %)/,
-  ],
-  [
     'the corridors gain too little',
     createCorridorRows(
-      ({ control }) =>
-        control === WITH_ADVANCE && { control: WITH_IDEAL_LOOPS, figures: { delayS: [85, 85] } },
+      ({ control }) => control === WITH_ADVANCE && { figures: { delayS: [85, 85] } },
     ),
-    /mean gain is below 16 %/,
+    /existing\+advance\): the mean gain is below/,
   ],
   [
     'too few streets serve their counts',
@@ -195,18 +183,14 @@ test('the published results meet every target', () => {
   expect(listMissedTargets(readResults().rows)).toEqual([]);
 });
 
+test('every published table has been measured for this release', () => {
+  const { conditions, earlier = {} } = readResults();
+  expect(conditions.version).toBe(VERSION);
+  expect(earlier).toEqual({});
+});
+
 test('the published results have every network, control and seed', () => {
-  // Only 0.9.0 may still show its own corridors, so the next release must measure today's.
-  const corridors = {
-    networks: CORRIDORS.slice(0, 11),
-    controls: { Existing: {}, Retimed: {}, [WITH_IDEAL_LOOPS]: {} },
-    seedCount: 5,
-  };
-  const isEarlier =
-    `${VERSION}` === '0.9.0' &&
-    !readResults().rows.some(({ control }) => control === WITH_EXISTING);
-  const tables = { ...STUDY_TABLES, ...(isEarlier && { corridors }) };
-  const expected = Object.entries(tables).flatMap(([table, one]) =>
+  const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
     one.networks.flatMap(({ name }) =>
       Object.keys(one.controls).map((control) => `${table} ${name} ${control} ${one.seedCount}`),
     ),

@@ -1,12 +1,9 @@
 /** The README's chart and sentences follow the results, whichever way they turn out. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { WITH_EXISTING, WITH_IDEAL_LOOPS } from '../../tools/bench/control/corridor-results.ts';
+import { WITH_EXISTING } from '../../tools/bench/control/corridor-results.ts';
 import { CORRIDORS } from '../../tools/bench/control/networks.ts';
-import { type Row, readResults } from '../../tools/bench/control/results.ts';
+import type { Row } from '../../tools/bench/control/results.ts';
 import { drawDelayChart, formatHeadline } from '../../tools/docs/traffic-headline.ts';
-import { ROOT } from '../source-text.ts';
 import { createCorridorRows, editElliot, SHORTFALL } from './corridor-rows.ts';
 
 const createRows = (figures: Row['figures'] = {}): Row[] =>
@@ -36,13 +33,16 @@ test.each([
   expect(formatHeadline(createRows(elliot)).split('\n')[3]).toMatch(sentence);
 });
 
-test('an overloaded street is marked, and counts towards no mean', () => {
+test('an overloaded street counts towards no mean, and the sentences say so', () => {
   const rows = createCorridorRows(
     editElliot('Existing', { ...SHORTFALL, figures: { delayS: [900, 900] } }),
   );
   expect(formatHeadline(rows)).toContain('lowers the existing delay by 40 %');
-  expect(formatHeadline(rows)).toContain(`${CORRIDORS.length} streets. They omit Elliot Road,`);
-  expect(drawDelayChart(rows).match(/\(overloaded\)/g)).toHaveLength(1);
+  expect(formatHeadline(rows)).toContain(
+    `for ${CORRIDORS.length - 1} of the ${CORRIDORS.length} streets`,
+  );
+  expect(drawDelayChart(createRows())).toContain('Elliot Road');
+  expect(drawDelayChart(rows)).not.toContain('Elliot Road');
 });
 
 test('the chart has four bars for each street, to one scale, and gives their values as text', () => {
@@ -63,14 +63,4 @@ test('the chart has four bars for each street, to one scale, and gives their val
 test('results that lack a control are refused', () => {
   const rows = createRows().filter(({ control }) => control !== 'Retimed');
   expect(() => drawDelayChart(rows)).toThrow('lack the control Retimed');
-});
-
-test.each([
-  ['README.md', 'The figures below overstate'],
-  ['docs/design/benchmarks.md', 'has more detectors here than the streets have'],
-])('%s has its caveat exactly while the corridors are those with ideal loops', (page, caveat) => {
-  const hasIdealLoops = readResults().rows.some(
-    ({ table, control }) => table === 'corridors' && control === WITH_IDEAL_LOOPS,
-  );
-  expect(readFileSync(join(ROOT, page), 'utf8').includes(caveat)).toBe(hasIdealLoops);
 });

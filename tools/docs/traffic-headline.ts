@@ -2,11 +2,11 @@
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { type Comparison, estimateChange, rises, valuesOf } from '../bench/control/comparison.ts';
 import {
+  ADAPTIVE_CONTROLS,
   type AdaptiveControl,
   compareCounted,
   findRow,
-  isOverloaded,
-  listAdaptiveControls,
+  listCountedCorridors,
   listMeasuredCorridors,
 } from '../bench/control/corridor-results.ts';
 import type { Corridor } from '../bench/control/networks.ts';
@@ -15,41 +15,33 @@ import { drawBarChart } from './bar-chart.ts';
 
 export const DELAY_CHART_FILE = 'docs/pictures/delay.svg';
 
-/** Returns the controls of the results that the chart shows, with their names in its legend. */
-const listSeries = (rows: readonly Row[]) => [
+/** The controls that the chart shows, with their names in its legend. */
+const SERIES = [
   { control: 'Existing', name: 'Existing timing' },
   { control: 'Retimed', name: 'Retimed' },
-  ...listAdaptiveControls(rows).map(({ control, legend }) => ({
-    control,
-    name: `Adaptive, ${legend}`,
-  })),
+  ...ADAPTIVE_CONTROLS.map(({ control, legend }) => ({ control, name: `Adaptive, ${legend}` })),
 ];
 
 const computeDelayS = (rows: readonly Row[], corridor: Corridor, control: string): number =>
   computeMean(valuesOf(findRow(rows, corridor, control), 'delayS'));
 
-const formatNote = (rows: readonly Row[], corridor: Corridor): string | undefined => {
-  if (isOverloaded(rows, corridor)) return '(overloaded)';
-  return corridor.isHeldOut && '(held out)';
-};
-
-/** Draws the corridors in the order of their existing delay. */
+/** Draws the corridors that count towards the means, in the order of their existing delay. */
 export const drawDelayChart = (rows: readonly Row[]): string =>
   drawBarChart({
     title: 'Mean delay per trip, in seconds (shorter is better)',
-    series: listSeries(rows).map(({ name }) => name),
-    groups: listMeasuredCorridors(rows)
+    series: SERIES.map(({ name }) => name),
+    groups: listCountedCorridors(rows)
       .toSorted((a, b) => computeDelayS(rows, a, 'Existing') - computeDelayS(rows, b, 'Existing'))
       .map((corridor) => ({
         name: corridor.title ?? corridor.name,
-        note: formatNote(rows, corridor),
-        values: listSeries(rows).map(({ control }) => computeDelayS(rows, corridor, control)),
+        note: corridor.isHeldOut && '(held out)',
+        values: SERIES.map(({ control }) => computeDelayS(rows, corridor, control)),
       })),
   });
 
 const formatAlternative = (rows: readonly Row[]): string => {
-  const ranges = listSeries(rows).map(({ control, name }) => {
-    const delaysS = listMeasuredCorridors(rows).map((one) => computeDelayS(rows, one, control));
+  const ranges = SERIES.map(({ control, name }) => {
+    const delaysS = listCountedCorridors(rows).map((one) => computeDelayS(rows, one, control));
     const range = [Math.min(...delaysS), Math.max(...delaysS)].map(Math.round).join(' to ');
     return `${name.toLowerCase()} ${range} s`;
   });
@@ -95,12 +87,11 @@ const describeAdaptive = (
 };
 
 const describeOverloads = (rows: readonly Row[]): string[] => {
-  const all = listMeasuredCorridors(rows);
-  const overloaded = all.filter((one) => isOverloaded(rows, one)).map(({ title = '' }) => title);
-  if (overloaded.length === 0) return [];
+  const [counted, all] = [listCountedCorridors(rows).length, listMeasuredCorridors(rows).length];
+  if (counted === all) return [];
   return [
     '',
-    `These figures are for ${all.length - overloaded.length} of the ${all.length} streets. They omit ${formatStreets(overloaded)}, where the existing timing does not serve the counted traffic in SUMO.`,
+    `These figures are for ${counted} of the ${all} streets. On the others, the existing timing does not serve the counted traffic in SUMO.`,
   ];
 };
 
@@ -111,7 +102,7 @@ export const formatHeadline = (rows: readonly Row[]): string => {
       `On average, retiming ${describeMeanChange(retimed, 'the existing delay')}.`,
       ...describeLosses('It adds delay', retimed),
     ].join(' '),
-    ...listAdaptiveControls(rows).map((one) => describeAdaptive(rows, one)),
+    ...ADAPTIVE_CONTROLS.map((one) => describeAdaptive(rows, one)),
   ];
   return [
     `![${formatAlternative(rows)}](${DELAY_CHART_FILE})`,

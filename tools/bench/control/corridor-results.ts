@@ -14,7 +14,7 @@ export const COUNTED_CORRIDORS_MIN = 8;
 
 export interface AdaptiveControl {
   /** The name of its rows in the results. */
-  readonly control: string;
+  readonly control: typeof WITH_EXISTING | typeof WITH_ADVANCE;
   /** Its detection, as in a sentence. `legend` is the short form. */
   readonly detection: string;
   readonly legend: string;
@@ -22,18 +22,11 @@ export interface AdaptiveControl {
 
 export const WITH_EXISTING = 'Adaptive (existing)';
 export const WITH_ADVANCE = 'Adaptive (existing+advance)';
-/** Releases up to 0.9.0 measured adaptive control with `loops`, on the district of the SUMO network. */
-export const WITH_IDEAL_LOOPS = 'Adaptive';
 
-const ADAPTIVE_CONTROLS: readonly AdaptiveControl[] = [
-  { control: WITH_IDEAL_LOOPS, detection: 'ideal loops', legend: 'ideal loops' },
+export const ADAPTIVE_CONTROLS: readonly AdaptiveControl[] = [
   { control: WITH_EXISTING, detection: 'the existing detectors', legend: 'existing detectors' },
   { control: WITH_ADVANCE, detection: 'added advance loops', legend: 'advance loops' },
 ];
-
-/** Returns those that the results were measured with. */
-export const listAdaptiveControls = (rows: readonly Row[]): AdaptiveControl[] =>
-  ADAPTIVE_CONTROLS.filter(({ control }) => rows.some((row) => row.control === control));
 
 export const listMeasuredCorridors = (rows: readonly Row[]): Corridor[] =>
   CORRIDORS.filter(({ name }) => rows.some(({ network }) => network === name));
@@ -45,8 +38,11 @@ export const findRow = (rows: readonly Row[], { name }: Corridor, control: strin
   return row;
 };
 
-export const isOverloaded = (rows: readonly Row[], corridor: Corridor): boolean =>
+const isOverloaded = (rows: readonly Row[], corridor: Corridor): boolean =>
   findRow(rows, corridor, 'Existing').unservedCounts !== undefined;
+
+export const listCountedCorridors = (rows: readonly Row[]): Corridor[] =>
+  listMeasuredCorridors(rows).filter((corridor) => !isOverloaded(rows, corridor));
 
 export const compareControls = (
   rows: readonly Row[],

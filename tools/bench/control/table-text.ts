@@ -14,10 +14,10 @@ import {
   valuesOf,
 } from './comparison.ts';
 import {
+  ADAPTIVE_CONTROLS,
   type AdaptiveControl,
   compareControls,
   compareCounted,
-  listAdaptiveControls,
   listMeasuredCorridors,
 } from './corridor-results.ts';
 import {
@@ -199,7 +199,7 @@ const tabulateCorridorDelays = (rows: readonly Row[]): string => {
         .filter((one) => one.network === network)
         .map(cell)
         .join();
-  const adaptive = listAdaptiveControls(rows).flatMap(({ control, legend }): [string, Cell][] => [
+  const adaptive = ADAPTIVE_CONTROLS.flatMap(({ control, legend }): [string, Cell][] => [
     [`Adaptive, ${legend} (s)`, between('Existing', control, interval('after', 'delayS', 1))],
     ['Against existing', between('Existing', control, change('delayS'))],
     ['Against retimed', between('Retimed', control, change('delayS'))],
@@ -219,8 +219,7 @@ const tabulateCorridorDelays = (rows: readonly Row[]): string => {
 };
 
 const tabulateCorridorEvents = (rows: readonly Row[]): string => {
-  const controls = listAdaptiveControls(rows);
-  const changes = controls.flatMap(({ control }) =>
+  const changes = ADAPTIVE_CONTROLS.flatMap(({ control }) =>
     compareControls(rows, { before: 'Existing', after: control }),
   );
   return tabulate(
@@ -229,9 +228,9 @@ const tabulateCorridorEvents = (rows: readonly Row[]): string => {
     ),
     {
       Corridor: ({ network, after }) =>
-        after.control === controls[0]?.control ? formatName(network) : '',
+        after.control === ADAPTIVE_CONTROLS[0]?.control ? formatName(network) : '',
       Detection: ({ after }) =>
-        controls.find(({ control }) => control === after.control)?.legend ?? '',
+        ADAPTIVE_CONTROLS.find(({ control }) => control === after.control)?.legend ?? '',
       'Stops from end to end': bothMeans('endToEndStops', 2),
       'Stranded turns': bothMeans('strandedTurns', 1),
       'Collisions at signals': bothMeans('signalCollisions', 1),
@@ -243,7 +242,7 @@ const tabulateCorridorEvents = (rows: readonly Row[]): string => {
 const formatCorridors: Format = (rows) =>
   [
     tabulateCorridorDelays(rows),
-    ...listAdaptiveControls(rows).flatMap((one) => summariseAdaptive(rows, one)),
+    ...ADAPTIVE_CONTROLS.flatMap((one) => summariseAdaptive(rows, one)),
     ...describeOverloads(rows),
     describeJams(rows),
     tabulateCorridorEvents(rows),

@@ -4,12 +4,13 @@ import { computeMean } from '../../../studies/comparison/statistics.ts';
 import { RISE_PERCENT_MAX } from '../../synchro/judgement.ts';
 import { type Comparison, estimateChange, isAbove, listChanges, valuesOf } from './comparison.ts';
 import {
+  ADAPTIVE_CONTROLS,
   type AdaptiveControl,
   COUNTED_CORRIDORS_MIN,
   compareCounted,
-  listAdaptiveControls,
   listMeasuredCorridors,
-  WITH_IDEAL_LOOPS,
+  WITH_ADVANCE,
+  WITH_EXISTING,
 } from './corridor-results.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from './networks.ts';
 import type { Figure, Row } from './results.ts';
@@ -19,7 +20,10 @@ import { STUDY_TABLES, SYNCHRO_TABLE, type TableName } from './table-list.ts';
  * The mean gain in per cent that each kind of detection must keep on the corridors. It is the measured
  * gain, rounded down, and guards it against later changes.
  */
-const CORRIDOR_GAINS_PERCENT_MIN: Readonly<Record<string, number>> = { [WITH_IDEAL_LOOPS]: 16 };
+const CORRIDOR_GAINS_PERCENT_MIN = {
+  [WITH_EXISTING]: 26,
+  [WITH_ADVANCE]: 26,
+};
 
 /** The rise in per cent that no network of a table may exceed significantly. */
 const RISE_LIMITS: readonly (readonly [TableName, Figure, number])[] = [
@@ -50,8 +54,7 @@ const listCorridorMisses = (rows: readonly Row[], { control }: AdaptiveControl):
   const misses = [
     changes.length < COUNTED_CORRIDORS_MIN &&
       `only ${changes.length} streets are not overloaded; list further ones`,
-    target === undefined && `there is no target yet; set it to ${Math.floor(gain)} % in targets.ts`,
-    target !== undefined && gain < target && `the mean gain is below ${target} %`,
+    gain < target && `the mean gain is below ${target} %`,
   ];
   return [...losses, ...misses.flatMap((text) => (text ? `corridors, ${control}: ${text}` : []))];
 };
@@ -74,6 +77,6 @@ export const listMissedTargets = (rows: readonly Row[]): string[] => {
     ...changesOf('maps')
       .filter(hasNewTeleports)
       .map(({ after }) => describe(after, 'SUMO teleports vehicles only under this control')),
-    ...listAdaptiveControls(corridors).flatMap((one) => listCorridorMisses(corridors, one)),
+    ...ADAPTIVE_CONTROLS.flatMap((one) => listCorridorMisses(corridors, one)),
   ];
 };
