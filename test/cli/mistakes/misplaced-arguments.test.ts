@@ -42,7 +42,8 @@ const explain = async (line: string): Promise<string | undefined> => {
     .map(([flag, value]) => [flag, value === undefined || [locate(value)]]);
   command.args = words.filter((word) => !word.startsWith('--')).map(locate);
   let text = await explainMisplacedArguments(command, Object.fromEntries(options));
-  for (const name of files.keys())
+  // One name begins another, so the longer ones go first.
+  for (const name of [...files.keys()].sort((a, b) => b.length - a.length))
     text = text?.replaceAll(quoteLocalArgument(locate(name)), name).replaceAll(locate(name), name);
   return text;
 };
