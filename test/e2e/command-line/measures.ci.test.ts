@@ -114,7 +114,7 @@ test.each([
   ['main-street.csv --measure splat', 'Valid measures are has_data, actuations, '],
   ['main-street.csv --bin 7', 'It must be one of 5, 10, 15, 20, 30, 60.'],
   ['main-street.csv --detectors main-street.csv', 'main-street.csv:1 has no column'],
-  ['detectors.csv', 'detectors.csv:1 has no column TimeStamp, EventId'],
+  ['detectors.csv', 'Did you mean `greenwave measures LOGS --detectors detectors.csv`?'],
   [
     'main-street.csv --output main-street.csv/x',
     'cannot be written: a component of the path is not',
