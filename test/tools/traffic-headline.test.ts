@@ -11,7 +11,7 @@ const createRows = (figures: Row['figures'] = {}): Row[] =>
 
 test('the sentences give both kinds of detection, against both timings', () => {
   expect(formatHeadline(createRows()).split('\n').slice(2)).toEqual([
-    '- On average, retiming lowers the existing delay by 20 %.',
+    `- On average, retiming lowers the existing delay by 20 %. The gain is significant on ${CORRIDORS.length} of the streets.`,
     '- With the existing detectors, adaptive control lowers the existing delay by 40 %, and lowers that of the retimed signals by 25 %.',
     '- With added advance loops, adaptive control lowers the existing delay by 50 %, and lowers that of the retimed signals by 38 %.',
   ]);
@@ -27,7 +27,7 @@ test.each([
   [
     'every loss',
     { delayS: [820, 820], endToEndStops: [2, 2] },
-    /raises the existing delay.* It adds delay on Elliot Road \(\+720 %\)\..*\(\+925 %\)\. On 1 of the streets, it stops/,
+    /raises the existing delay.* It adds delay on Elliot Road \(\+720 %\)\..*\(\+925 %\)\. Through traffic stops .* on 1 of the streets, and .* on 1\.$/,
   ],
 ])('the sentences name %s', (_, elliot, sentence) => {
   expect(formatHeadline(createRows(elliot)).split('\n')[3]).toMatch(sentence);

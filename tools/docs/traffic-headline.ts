@@ -1,6 +1,12 @@
 /** Generates the README's chart of the corridors, and the sentences below it, from their results. */
 import { computeMean } from '../../studies/comparison/statistics.ts';
-import { type Comparison, estimateChange, rises, valuesOf } from '../bench/control/comparison.ts';
+import {
+  type Comparison,
+  estimateChange,
+  falls,
+  rises,
+  valuesOf,
+} from '../bench/control/comparison.ts';
 import {
   ADAPTIVE_CONTROLS,
   type AdaptiveControl,
@@ -64,11 +70,16 @@ const describeLosses = (claim: string, changes: readonly Comparison[]): string[]
   return streets.length > 0 ? [`${claim} on ${formatStreets(streets)}.`] : [];
 };
 
-const describeStops = (changes: readonly Comparison[]): string[] => {
-  const count = changes.filter((one) => rises(one, 'endToEndStops')).length;
-  if (count === 0) return [];
+const describeStops = (
+  overExisting: readonly Comparison[],
+  overRetimed: readonly Comparison[],
+): string[] => {
+  const [existing, retimed] = [overExisting, overRetimed].map(
+    (changes) => changes.filter((one) => rises(one, 'endToEndStops')).length,
+  );
+  if (!existing && !retimed) return [];
   return [
-    `On ${count} of the streets, it stops through traffic more often than the existing timing does.`,
+    `Through traffic stops more often than under the existing timing on ${existing || 'none'} of the streets, and than under the retimed one on ${retimed || 'none'}.`,
   ];
 };
 
@@ -82,7 +93,7 @@ const describeAdaptive = (
     `With ${detection}, adaptive control ${describeMeanChange(overExisting, 'the existing delay')}, and ${describeMeanChange(overRetimed, 'that of the retimed signals')}.`,
     ...describeLosses('It adds delay', overExisting),
     ...describeLosses('It has more delay than the retimed signals', overRetimed),
-    ...describeStops(overExisting),
+    ...describeStops(overExisting, overRetimed),
   ].join(' ');
 };
 
@@ -97,9 +108,10 @@ const describeOverloads = (rows: readonly Row[]): string[] => {
 
 export const formatHeadline = (rows: readonly Row[]): string => {
   const retimed = compareCounted(rows, { before: 'Existing', after: 'Retimed' });
+  const gainCount = retimed.filter((one) => falls(one, 'delayS')).length;
   const items = [
     [
-      `On average, retiming ${describeMeanChange(retimed, 'the existing delay')}.`,
+      `On average, retiming ${describeMeanChange(retimed, 'the existing delay')}. The gain is significant on ${gainCount || 'none'} of the streets.`,
       ...describeLosses('It adds delay', retimed),
     ].join(' '),
     ...ADAPTIVE_CONTROLS.map((one) => describeAdaptive(rows, one)),

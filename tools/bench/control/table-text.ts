@@ -44,10 +44,11 @@ const tabulate = (comparisons: readonly Comparison[], columns: Record<string, Ce
 const formatName = ({ name, title = name, isHeldOut }: Network): string =>
   isHeldOut ? `${title}, held out` : title;
 
-const nameWithSignals: Cell = ({ network, before }) =>
-  formatName(network) +
-  (before.unservedCounts ? ', **overloaded**' : '') +
-  ('signals' in network ? ` (${network.signals.join(', ')})` : '');
+const markedName: Cell = ({ network, before }) =>
+  formatName(network) + (before.unservedCounts ? ', **overloaded**' : '');
+
+const nameWithSignals: Cell = (one) =>
+  markedName(one) + ('signals' in one.network ? ` (${one.network.signals.join(', ')})` : '');
 
 const markRise = (one: Comparison, figure: Figure, text: string): string =>
   rises(one, figure) ? `**${text}**` : text;
@@ -161,17 +162,26 @@ const summariseDelays = (changes: readonly Comparison[]): string =>
   `Delay falls significantly on ${count(changes, falls, 'delayS')} of the ${changes.length} ` +
   `streets, and rises significantly on ${count(changes, rises, 'delayS')}.`;
 
+const summariseStops = (changes: readonly Comparison[]): string =>
+  `Stops from end to end fall on ${count(changes, falls, 'endToEndStops')}, and rise on ${count(changes, rises, 'endToEndStops')}.`;
+
 const summariseAdaptive = (
   rows: readonly Row[],
   { control, detection }: AdaptiveControl,
 ): string[] => {
   const changes = compareCounted(rows, { before: 'Existing', after: control });
   if (changes.length === 0) return [];
+  const overRetimed = compareCounted(rows, { before: 'Retimed', after: control });
+  const [allExisting, allRetimed] = ['Existing', 'Retimed'].map((before) =>
+    formatMeanChange(compareControls(rows, { before, after: control }), 'delayS'),
+  );
   return [
     [
       `With ${detection}, ${summariseDelays(changes)}`,
-      `Stops from end to end fall on ${count(changes, falls, 'endToEndStops')}, and rise on ${count(changes, rises, 'endToEndStops')}.`,
-      `Against the timing that \`greenwave retime\` finds, ${summariseDelays(compareCounted(rows, { before: 'Retimed', after: control }))}`,
+      summariseStops(changes),
+      `Against the timing that \`greenwave retime\` finds, ${summariseDelays(overRetimed)}`,
+      summariseStops(overRetimed),
+      `With the overloaded streets, the two means would be ${allExisting} and ${allRetimed}.`,
     ].join('\n'),
   ];
 };
@@ -227,8 +237,8 @@ const tabulateCorridorEvents = (rows: readonly Row[]): string => {
       changes.filter(({ network }) => network === corridor),
     ),
     {
-      Corridor: ({ network, after }) =>
-        after.control === ADAPTIVE_CONTROLS[0]?.control ? formatName(network) : '',
+      Corridor: (one) =>
+        one.after.control === ADAPTIVE_CONTROLS[0]?.control ? markedName(one) : '',
       Detection: ({ after }) =>
         ADAPTIVE_CONTROLS.find(({ control }) => control === after.control)?.legend ?? '',
       'Stops from end to end': bothMeans('endToEndStops', 2),
