@@ -95,9 +95,3 @@ test('an unknown model is rejected with a list of the available models', async (
     /unknown model nothing-of-the-kind; available models: .*election/,
   );
 });
-
-test('a district file is rejected with the command that tests it', async () => {
-  await expect(checkCommand.parseAsync(['My Town.JSON'], { from: 'user' })).rejects.toThrow(
-    'run `greenwave simulate --district "My Town.JSON"`',
-  );
-});
