@@ -8,11 +8,11 @@
  *
  * | Measurement                                        | n  | Median | Range      |
  * |----------------------------------------------------|----|--------|------------|
- * | From the actor's start to its chart, nested states | 5  | 373 ms | 357–418 ms |
- * | The same with flat states                          | 5  | 431 ms | 364–471 ms |
- * | From an event to the page                          | 61 | 119 ms | 62–265 ms  |
- * | Processor time of the page's main thread           | 61 | 58 %   | 46–79 %    |
- * | The page's heap, every 20 s                        | 4  | 8.4 MB | 8.4–8.7 MB |
+ * | From the actor's start to its chart, nested states | 5  | 264 ms | 260–276 ms |
+ * | The same with flat states                          | 5  | 259 ms | 245–293 ms |
+ * | From an event to the page                          | 61 | 100 ms | 33–146 ms  |
+ * | Processor time of the page's main thread           | 61 | 25 %   | 22–30 %    |
+ * | The page's heap, every 20 s                        | 4  | 8.8 MB | 8.7–9.1 MB |
  *
  * `docs/start/own-machines.md` quotes these figures.
  */
