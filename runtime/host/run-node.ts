@@ -153,7 +153,7 @@ export interface RunningNode {
  *   data: 'data/n1',
  *   ended: ({ reason }) => console.error(reason),
  * });
- * process.once('SIGTERM', () => void running.stop());
+ * process.on('SIGTERM', () => void running.stop());
  * ```
  */
 export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => {
