@@ -28,7 +28,7 @@ type Rules = Relations & Required<Pick<Intersection, 'intergreensS' | 'opposing'
 
 /**
  * Returns the rules of an intersection with its near-side pairs. A new conflict has the default
- * intergreen, or only the amber where a timetable leaves less. If a timetable does not even leave
+ * intergreen, or only the amber where the green intervals leave less. If they do not even leave
  * that, the pair is left for the controller to derive.
  */
 export const addNearSidePairs = (

@@ -42,7 +42,8 @@ export const findEnd = (situation: Situation, group: Group, shown: ShownState): 
   let end = state && shift(state, originMs);
   if (shown.sinceMs !== undefined && durationMs !== undefined) {
     const endMs = shown.sinceMs + durationMs;
-    // Only a timetable or a permissive green can have a longer amber, and a forecast would list it.
+    // Only green intervals or a permissive green can have a longer amber, and a forecast would list
+    // it.
     const mayBeLonger =
       !line &&
       (group.permissiveAmberS !== undefined ||

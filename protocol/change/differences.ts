@@ -263,7 +263,7 @@ const compareYellowTraps = (before: Intersection, after: Intersection): Differen
     .map(([a, b]) => ({ effect: 'relaxing', text: `a yellow trap of ${a} by ${b} is allowed` }));
 };
 
-/** Returns the ambers that the timetables state for a signal group, longest first. */
+/** Returns the ambers that the green intervals state for a signal group, longest first. */
 const listCycleAmbersS = ({ programs = [] }: Intersection, group: string): number[] =>
   programs
     .flatMap(({ timetable }) => Object.entries(timetable?.greens ?? {}))

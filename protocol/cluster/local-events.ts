@@ -659,7 +659,9 @@ export const facts = {
     hasProgram: Type.Boolean(),
     hasPlan: Type.Boolean(),
     isSynced: Type.Boolean(),
-    /** True if no plan changes the timetable of a fixed-time program, or an actuated program. */
+    /**
+     * True if no plan changes the green intervals of a fixed-time program, or an actuated program.
+     */
     keepsTimetable: Type.Boolean(),
     keepsActuation: Type.Boolean(),
     /** True if the plan lets the intersection run free. */

@@ -1,13 +1,13 @@
 /**
- * The *cycle greens* of a fixed-time program: the green times of each signal group within a cycle.
- * The district file calls them `timetable`, which elsewhere means the plans of a week.
- * Traffic engineers design signals in this form, and it can express timings that stages cannot: an
- * approach whose green ends early, an all-red interval, or a vehicle green that outlasts the
- * parallel pedestrian green.
+ * The *green intervals* of a fixed-time program: the start and end of each signal group's greens
+ * within the cycle. The district file calls them `timetable`, which elsewhere means the plans of a
+ * week. Traffic engineers design signals in this form, and it can express timings that stages
+ * cannot: an approach whose green ends early, an all-red interval, or a vehicle green that outlasts
+ * the parallel pedestrian green.
  *
- * Cycle greens that would shorten a minimum time or an intergreen, show conflicting greens, or break
- * a stated yellow trap rule or leading interval are rejected when the file is read. Otherwise the
- * error would surface only at run time, when the lamp driver rejects the sequence.
+ * Green intervals that would shorten a minimum time or an intergreen, show conflicting greens, or
+ * break a stated yellow trap rule or leading interval are rejected when the file is read. Otherwise
+ * the error would surface only at run time, when the lamp driver rejects the sequence.
  */
 
 import { mod } from '../arithmetic.ts';
@@ -91,8 +91,8 @@ type ConflictDescription = Pick<
 >;
 
 /**
- * Validates a fixed-time timetable against the minimum signal times and the conflict table. Returns
- * all violations, or an empty list if the timetable is valid.
+ * Validates green intervals against the minimum signal times and the conflict table. Returns all
+ * violations, or an empty list if they are valid.
  */
 export const checkCycleGreens = (
   intersection: ConflictDescription,

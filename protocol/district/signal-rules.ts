@@ -128,10 +128,10 @@ export const findStageTraps = (pairs: readonly GroupPair[], stages: readonly Sta
     }),
   );
 
-/** Tolerance for comparing the times of a timetable, which are rounded to the millisecond. */
+/** Tolerance for comparing the times of green intervals, which are rounded to the millisecond. */
 const ROUNDING_S = 0.002;
 
-/** Returns the pairs for which a timetable contains a yellow trap. */
+/** Returns the pairs for which the green intervals contain a yellow trap. */
 export const findCycleGreenTraps = (
   pairs: readonly GroupPair[],
   { cycleS, greens }: CycleGreens,
@@ -150,7 +150,7 @@ export const findCycleGreenTraps = (
 
 /**
  * Returns the yellow traps that the configured sequence may keep. A file without `opposing` keeps
- * the traps that its stage order and its timetable already contain.
+ * the traps that its stage order and its green intervals already contain.
  */
 export const acceptedTrapsOf = (intersection: Intersection): readonly GroupPair[] => {
   if (intersection.opposing) return intersection.yellowTraps ?? [];

@@ -53,7 +53,9 @@ const crossing: Site = {
   heldStage: 'walk',
 };
 
-/** One lane for both directions, with an intergreen matrix, a flashing green and a timetable. */
+/**
+ * One lane for both directions, with an intergreen matrix, a flashing green and green intervals.
+ */
 const shuttle: Site = {
   name: 'shuttle',
   intersection: {

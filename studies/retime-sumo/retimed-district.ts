@@ -91,7 +91,7 @@ export const buildRetimedDistrict = (
 const PLAN_CYCLE_S = { min: 5, max: 600 };
 
 /**
- * A plan has stages instead of a timetable, and serves each stage once. An intersection whose
+ * A plan has stages instead of green intervals, and serves each stage once. An intersection whose
  * program it cannot express is omitted.
  */
 const buildPlan = (intersections: readonly Intersection[]): Plan | undefined => {

@@ -1,4 +1,6 @@
-/** Checks a timetable twice: as a district file is validated, and with the lamp safety checker. */
+/**
+ * Checks green intervals twice: as a district file is validated, and with the lamp safety checker.
+ */
 import { computeLampSpans } from '../../formats/sumo/export/lamp-spans.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import { checkCycleGreens } from '../../protocol/district/cycle-greens.ts';

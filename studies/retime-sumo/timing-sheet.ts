@@ -298,7 +298,7 @@ const listLongerAmbers = ({ imported }: FiledLight, { id, amberS }: Group) =>
         ] as const,
     );
 
-/** A timetable counts from the first stage, which need not be the first interval. */
+/** Green intervals count from the first stage, which need not be the first interval. */
 const listGreens = (group: Group, { programs }: Intersection, { offsetS }: LightTiming) => {
   const [{ timetable = undefined, offsetS: stageOffsetS = 0 } = {}] = programs ?? [];
   if (!timetable) return [];

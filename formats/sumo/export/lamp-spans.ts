@@ -1,4 +1,4 @@
-/** Splits the cycle of a timetable into intervals with constant lamp states. */
+/** Splits a cycle of green intervals into spans with constant lamp states. */
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { Lamp, Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { computeGreenRuns } from '../../../protocol/district/cycle-greens.ts';

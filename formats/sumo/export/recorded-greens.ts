@@ -1,7 +1,7 @@
 /**
- * Builds a timetable (the green intervals of each signal group within the cycle) for a program that
- * has none. It records one cycle of the controller's own decisions under fixed-time control, so the
- * export has the same intergreens, pedestrian clearances and short splits as the street.
+ * Builds the green intervals of each signal group for a program that has none. It records one cycle
+ * of the controller's own decisions under fixed-time control, so the export has the same
+ * intergreens, pedestrian clearances and short splits as the street.
  */
 import type { GreenTime } from '../../../machines/signals/intersection-model/green-times.ts';
 import {

@@ -51,7 +51,7 @@ export interface ConvertedLight extends GroupedLight {
   readonly isMeter: boolean;
   /** Present if the program runs actuated coordination. */
   readonly coordination: Coordination | undefined;
-  /** Why the program has no timetable, if it breaks a rule. */
+  /** Why the program has no green intervals, if they break a rule. */
   readonly cycleGreensProblem: string | undefined;
   /** The faults of the program, and what the import changed. */
   readonly warnings: readonly Warning[];
@@ -173,8 +173,9 @@ export const convertLight = (
     ...(adaptive.length > 0 && { adaptiveStages: adaptive }),
     programs: program ? [program] : [],
   };
-  // Small differences from the SUMO program matter only if its timing is to be kept. A lost
-  // timetable is expected if the operator sets times, but none of those concerns pedestrians.
+  // Small differences from the SUMO program matter only if its timing is to be kept. The loss of
+  // the green intervals is expected if the operator sets times, but none of those concerns
+  // pedestrians.
   const hasTimes = (options.amberS ?? options.redClearanceS ?? options.minGreenS) !== undefined;
   const isUnexpected = !isValid && (!hasTimes || schedule.lacksPedestrianClearance);
   const messages = [

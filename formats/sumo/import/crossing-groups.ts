@@ -111,7 +111,7 @@ interface Timing extends Pick<Intersection, 'groups' | 'intergreensS'> {
   readonly timetable: CycleGreens;
 }
 
-/** Adds the crossings. The timetable starts `leadS` after the SUMO program. */
+/** Adds the crossings. The green intervals start `leadS` after the SUMO program. */
 export const withCrossingTimes = (
   timing: Timing,
   windows: readonly CrossingWindow[],

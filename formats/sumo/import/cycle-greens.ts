@@ -1,9 +1,9 @@
 /**
- * Derives the timetable of a program: the green intervals of each signal group within the cycle.
- * Network files often omit intervals that real signals need: a yellow, a red between two greens, or
- * pedestrian clearance. The import makes room for a missing interval by shortening the preceding
- * green, so the cycle length and all other greens are unchanged. A green is not shortened if the
- * red after it is long enough to hold the interval.
+ * Derives the green intervals of each signal group from a program. Network files often omit
+ * intervals that real signals need: a yellow, a red between two greens, or pedestrian clearance.
+ * The import makes room for a missing interval by shortening the preceding green, so the cycle
+ * length and all other greens are unchanged. A green is not shortened if the red after it is long
+ * enough to hold the interval.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Problem } from '../../../protocol/assert.ts';
@@ -42,19 +42,22 @@ interface SourceProgram {
 export interface Schedule {
   readonly groups: Group[];
   readonly timetable: CycleGreens;
-  /** False if the greens of the timetable are too short for the times of the signal groups. */
+  /** False if the green intervals are too short for the times of the signal groups. */
   readonly isValid: boolean;
-  /** True if the timetable is invalid because the program's pedestrian clearance is too short. */
+  /**
+   * True if the green intervals are invalid because the program's pedestrian clearance is too
+   * short.
+   */
   readonly lacksPedestrianClearance?: boolean;
-  /** The first rule that an invalid timetable breaks. */
+  /** The first rule that invalid green intervals break. */
   readonly problem?: Problem;
   /** The differences from the SUMO program. */
   readonly messages: readonly string[];
 }
 
 /**
- * Builds the timetable of a traffic light's program. If it is valid, any minimum green that is
- * longer than the signal group's green intervals is reduced.
+ * Builds the green intervals of a traffic light's program. If they are valid, any minimum green
+ * that is longer than the signal group's green intervals is reduced.
  */
 export const buildSchedule = (
   { course, programs, program }: SourceProgram,

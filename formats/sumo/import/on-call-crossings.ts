@@ -137,7 +137,9 @@ const createGroup = (id: string, crossing: StatedCrossing, parallel: readonly Gr
   };
 };
 
-/** A timetable ignores calls, so it shows the walk in every cycle if a parallel green has room. */
+/**
+ * Green intervals ignore calls, so they show the walk in every cycle if a parallel green has room.
+ */
 const addToCycleGreens = (
   program: Program,
   rules: Description,

@@ -52,7 +52,9 @@ export const findFiledTraps = (
   return opposing.filter((pair) => traps.includes(pair));
 };
 
-/** Adds the minimum red and the leading interval that the timetable keeps to each signal group. */
+/**
+ * Adds the minimum red and the leading interval that the green intervals keep to each signal group.
+ */
 export const withStatedRules = (
   { groups, yields }: Pick<Intersection, 'groups' | 'yields'>,
   timetable: CycleGreens,

@@ -130,7 +130,8 @@ const computeIntergreenS = (
   if (conflicting.length === 0) return undefined;
   const longestS = Math.max(...conflicting.map(({ changeS }) => changeS));
   const seconds = roundToMs(Math.min(longestS, ...conflicting.map(({ gapS }) => gapS)));
-  // Without an entry, the group's red clearance would follow the longer amber of a timetable.
+  // Without an entry, the group's red clearance would follow the longer amber of the green
+  // intervals.
   const isDefault =
     seconds <= roundToMs(changeOf(group)) &&
     conflicting.every(({ amberS, gapS }) => amberS + group.redClearanceS <= gapS);

@@ -1,4 +1,4 @@
-/** Converts a controller's timeline into the timetable of a fixed-time program. */
+/** Converts a controller's timeline into the green intervals of a fixed-time program. */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { CycleGreens, Group } from '../../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../../protocol/district/signal-rules.ts';
@@ -9,7 +9,7 @@ import { findRuns, type Run, type Timeline } from './timeline.ts';
 
 type Green = CycleGreens['greens'][string][number];
 
-/** Builds the timetable. Omits any green that is shorter than its signal group's minimum. */
+/** Builds the green intervals. Omits any green that is shorter than its signal group's minimum. */
 export const buildCycleGreens = (
   timeline: Timeline,
   lamps: readonly PhasedGroup[],

@@ -44,7 +44,7 @@ export interface ConvertedController {
   readonly remarks: readonly string[];
 }
 
-/** One timing plan of a controller, as stages and as a timetable. */
+/** One timing plan of a controller, as stages and as green intervals. */
 interface Timing {
   readonly controller: Controller;
   readonly steps: readonly Step[];
@@ -211,7 +211,7 @@ const estimateLongestWaitS = ({ controller, steps }: Timing, lamps: readonly Pha
 const computeStageOffsetS = ({ controller, steps }: Timing): number =>
   wrapToCycle(controller.offsetS + (steps[0]?.startS ?? 0), sumSplits(steps));
 
-/** A timetable counts from the start of the local cycle, and steps from their first stage. */
+/** Green intervals count from the start of the local cycle, and steps from their first stage. */
 const buildProgram = (timing: Timing, { hasCycleGreens }: { hasCycleGreens: boolean }): Program => {
   const steps = timing.steps.map(({ stage, phases, splitS }) => ({
     stage: stage.id,

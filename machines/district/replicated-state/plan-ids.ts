@@ -60,8 +60,9 @@ export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(p
 /** The name of a plan that a leader computed from measured flows. */
 export const MEASURED_NAME = 'measured';
 /**
- * The name of such a plan if intersections stretch their timetables to its splits. It is a name and
- * not a field, because the nodes and clients of earlier releases reject a plan with a new field.
+ * The name of such a plan if intersections stretch their green intervals to its splits. It is a
+ * name and not a field, because the nodes and clients of earlier releases reject a plan with a new
+ * field.
  */
 export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;
 

@@ -1,6 +1,6 @@
 /**
  * Decides whether the leader may retime an intersection. It leaves alone what the delay estimate
- * cannot judge, and what would lose green by running stages in place of its timetable.
+ * cannot judge, and what would lose green by running stages in place of its green intervals.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {
@@ -12,7 +12,7 @@ import type { ExclusionReason } from '../../../protocol/retiming-exclusion.ts';
 import { findCycleGreens, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
 import { computeGreenWindows, computeStageWindows } from './green-windows.ts';
 
-/** The green per cycle that vehicles may lose when stages replace a timetable. */
+/** The green per cycle that vehicles may lose when stages replace green intervals. */
 const GREEN_LOSS_S_MAX = 2;
 
 /** Returns why the leader must keep an intersection's timing, or undefined if it may change it. */
@@ -22,7 +22,7 @@ export const findObstacle = (
 ): ExclusionReason | undefined => {
   if (!followsPlan(intersection)) return 'controlMode';
   if (hasInnerStopLines(intersection)) return 'innerStopLines';
-  // Releases that stretch no timetable also take any two-way arm for an inner street.
+  // Releases that stretch no green intervals also take any two-way arm for an inner street.
   if (!timing.stretchesCycleGreens && continuesOnSameStreet(intersection)) return 'earlierRelease';
   if (isStretchable(intersection, timing) || doStagesMatchCycleGreens(intersection, timing)) {
     return undefined;
@@ -33,7 +33,7 @@ export const findObstacle = (
 /** Returns the timing with an offset that no existing program has, as after any retiming. */
 export const asRetimed = (timing: SignalTiming): SignalTiming => ({ ...timing, offsetS: -1 });
 
-/** True if the intersection still runs its timetable once it has been retimed. */
+/** True if the intersection still runs its green intervals once it has been retimed. */
 export const isStretchable = (intersection: Intersection, timing: SignalTiming): boolean =>
   findCycleGreens(intersection, asRetimed(timing)) !== undefined;
 

@@ -75,7 +75,7 @@ interface RefinementOptions {
 
 /** Returns a plan that is clearly better than `plan`, or null if none was found. */
 export const refinePlan = (state: State, plan: Plan, options: RefinementOptions): Plan | null => {
-  // The id of the new plan decides whether its intersections stretch their timetables.
+  // The id of the new plan decides whether its intersections stretch their green intervals.
   const before = indexTimings({ ...plan, id: options.id });
   const [filed, measured] = [new Map(before), new Map<string, Flows>()];
   const configured = options.configured && indexTimings({ ...options.configured, id: options.id });

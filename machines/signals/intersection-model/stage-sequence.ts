@@ -225,7 +225,7 @@ export const buildSequence = (
   return { timelines, notAfterMs: current ? current.untilMs : next.fromMs };
 };
 
-/** Returns the clearance time of an intersection, or a longer amber of its timetable. */
+/** Returns the clearance time of an intersection, or a longer amber of its green intervals. */
 const longestAmberMs = (intersection: Intersection, times: GreenTimes): number =>
   Math.max(
     clearanceMs(intersection),

@@ -12,7 +12,9 @@ import { type GroupTiming, timingAfter, timingTableOf } from './timing-table.ts'
 type Timelines = ShowLampsRequest['timelines'];
 type Step = Timelines[string][number];
 
-/** Tolerance for the red before a red-amber, because timetables are rounded to the millisecond. */
+/**
+ * Tolerance for the red before a red-amber, because green intervals are rounded to the millisecond.
+ */
 const ROUNDING_MS = 2;
 
 /**
@@ -41,7 +43,7 @@ const buildSteps = (timing: GroupTiming, greens: readonly GreenTime[]): Step[] =
     ({ lamp, fromMs, untilMs, amberMs = timingAfter(timing, { lamp }).amberMs }, k) => {
       if (untilMs === null) return;
       if (greens[k - 1]?.untilMs !== fromMs) {
-        // A timetable may leave too little red for a red-amber.
+        // Green intervals may leave too little red for a red-amber.
         const redAmberFromMs = fromMs - timing.redAmberMs;
         const hasRoom = redAmberFromMs - endMs() >= RED_S_MIN * 1000 - ROUNDING_MS;
         add('red', hasRoom ? redAmberFromMs : fromMs);

@@ -15,7 +15,7 @@ import type { Timing } from '../analysis/capacity-profiles.ts';
 
 /** Both methods return the first violation, if there is one. */
 export interface TimingRules {
-  /** Validates the timetable, which is quick enough for the search. */
+  /** Validates the green intervals, which is quick enough for the search. */
   check(timing: Timing): string | undefined;
   /** Also shows the lamps of several cycles to the independent safety checker. */
   checkLamps(timing: Timing): string | undefined;
@@ -32,7 +32,7 @@ export const deriveTimingRules = (existing: Controller): TimingRules => {
   const before = toCycleGreens(existing).greens;
   const check = (timing: Timing) => {
     const timetable = toCycleGreens(timing);
-    // A timetable omits a green that is shorter than its minimum.
+    // Green intervals omit a green that is shorter than its minimum.
     const lost = rules.groups.find(
       ({ id, kind }) => (kind === 'vehicle' || before[id]) && !timetable.greens[id],
     );

@@ -1,10 +1,11 @@
 /**
  * Expresses an intersection's existing program (its first entry in `programs`) as an entry of a plan.
  *
- * A plan has only stages and splits, whereas a program's timetable times each signal group. A node
- * whose entry equals the existing timing therefore runs the timetable itself, so that a plan can leave
- * an intersection exactly as it was. Under the plans of automatic retiming, it also runs the timetable
- * with other splits and offsets (`stretched-program.ts`). Any other entry runs stage by stage.
+ * A plan has only stages and splits, whereas a program's green intervals time each signal group. A
+ * node whose entry equals the existing timing therefore runs the green intervals themselves, so
+ * that a plan can leave an intersection exactly as it was. Under the plans of automatic retiming,
+ * it also runs them with other splits and offsets (`stretched-program.ts`). Any other entry runs
+ * stage by stage.
  */
 
 import { mod, roundToMs } from '../../../../protocol/arithmetic.ts';
@@ -84,8 +85,8 @@ const convertProgram = (intersection: Intersection): SignalTiming | null => {
 
 /**
  * Adds the time that a green lacks, and takes it from the longest other split if the cycle is to
- * stay. Stages only approximate a timetable, so a valid program can have splits that are too short
- * for a plan.
+ * stay. Stages only approximate green intervals, so a valid program can have splits that are too
+ * short for a plan.
  */
 const lengthenShortWindow = (
   intersection: Intersection,
@@ -122,8 +123,8 @@ const stretchedCache = new WeakMap<
 >();
 
 /**
- * Returns the program whose timetable an intersection runs under a timing, if any. A timetable
- * ignores calls, so an intersection with a signal group on call runs its stages instead.
+ * Returns the program whose green intervals an intersection runs under a timing, if any. They
+ * ignore calls, so an intersection with a signal group on call runs its stages instead.
  */
 const findProgram = (intersection: Intersection, timing: SignalTiming): Program | undefined => {
   const filed = filedTimingOf(intersection);
@@ -143,7 +144,10 @@ const findProgram = (intersection: Intersection, timing: SignalTiming): Program 
   return stretched && { ...stretched, offsetS };
 };
 
-/** Returns the timetable that an intersection runs under a timing, or undefined if it runs stages. */
+/**
+ * Returns the green intervals that an intersection runs under a timing, or undefined if it runs
+ * stages.
+ */
 export const findCycleGreens = (
   intersection: Intersection,
   timing: SignalTiming,
@@ -160,7 +164,10 @@ const plannedCache = new WeakMap<
   { readonly plan: Plan | null; readonly program: OwnProgram | null }
 >();
 
-/** Returns the steps of the timetable that a plan makes the intersection run, or null for stages. */
+/**
+ * Returns the steps of the green intervals that a plan makes the intersection run, or null for
+ * stages.
+ */
 export const plannedProgramOf = (
   intersection: Intersection,
   plan: Plan | null,

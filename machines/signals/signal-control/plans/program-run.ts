@@ -52,9 +52,9 @@ const applyEdges = (before: GreenTimes, edges: readonly Edge[], fromMs: number):
 };
 
 /**
- * Returns the time by which the changes of a program must be postponed. The timetable keeps all
- * rules, but an interval that was shortened may have been part of a minimum green, a long intergreen
- * or a minimum red.
+ * Returns the time by which the changes of a program must be postponed. The green intervals keep
+ * all rules, but an interval that was shortened may have been part of a minimum green, a long
+ * intergreen or a minimum red.
  */
 const computeDelayMs = (
   intersection: Intersection,

@@ -1,11 +1,12 @@
 /**
  * Fits an intersection's existing program to other splits, without losing the leads and lags that
- * its timetable gives single signal groups. Pure helper functions for `filed-timing.ts`.
+ * its green intervals give single signal groups. Pure helper functions for `filed-timing.ts`.
  *
  * Each stage has one *stretch interval*: the longest part of it in which no signal changes and no
  * clearance runs. That interval alone takes up the change of the stage's split. All other intervals
- * keep their lengths, and all signal changes keep their order, so no amber or clearance is shortened
- * and no yellow trap can arise. The result is checked like a timetable of the district file.
+ * keep their lengths, and all signal changes keep their order, so no amber or clearance is
+ * shortened and no yellow trap can arise. The result is checked like the green intervals of a
+ * district file.
  */
 import { mod, roundToMs, sumOf } from '../../../../protocol/arithmetic.ts';
 import { checkCycleGreens, computeGreenRuns } from '../../../../protocol/district/cycle-greens.ts';
@@ -111,8 +112,8 @@ export const computeSplitCutsS = (
 };
 
 /**
- * Returns the existing program with `splits` in place of its own splits `filed`, or undefined if the
- * stages differ or the timetable would break a timing rule.
+ * Returns the existing program with `splits` in place of its own splits `filed`, or undefined if
+ * the stages differ or the green intervals would break a timing rule.
  */
 export const stretchProgram = (
   intersection: Intersection,
