@@ -1,5 +1,5 @@
 /**
- * Nodes of this release and the previous one reach the same state from renewed calls and conditional
+ * Nodes of this release and an earlier one reach the same state from renewed calls and conditional
  * orders, also through a restart and a snapshot. They share one process, and run in virtual time.
  */
 import { join } from 'node:path';
@@ -20,10 +20,18 @@ const IDS = ['n1', 'n2', 'n3'];
 /** Enough entries for the log to be compacted beyond a node that misses them. */
 const FILLER_ENTRIES = 450;
 
-test.runIf(hasRelease(PREVIOUS_RELEASE)).each(['this release', 'the previous release'])(
-  'the states agree under a leader of %s',
-  async (leading) => {
-    const entry = join(buildRevision(RELEASES[PREVIOUS_RELEASE]), 'dist/index.js');
+/** The call that a restarted node serves. A leader of 0.8.0 cannot say when a renewed call began. */
+const MIXES = [
+  { release: PREVIOUS_RELEASE, leading: 'this release', served: 'a' },
+  { release: PREVIOUS_RELEASE, leading: 'the earlier release', served: 'a' },
+  { release: '0.8.0', leading: 'this release', served: 'a' },
+  { release: '0.8.0', leading: 'the earlier release', served: 'b' },
+] as const;
+
+test.runIf(MIXES.every(({ release }) => hasRelease(release))).each(MIXES)(
+  'the states agree with nodes of $release under a leader of $leading',
+  async ({ release, leading, served }) => {
+    const entry = join(buildRevision(RELEASES[release]), 'dist/index.js');
     const earlier: { createNode: typeof createNode } = await import(pathToFileURL(entry).href);
     const town = new TestDistrict(IDS.length);
     const random = createRandom(1, 'disks');
@@ -83,8 +91,7 @@ test.runIf(hasRelease(PREVIOUS_RELEASE)).each(['this release', 'the previous rel
 
     for (const [id, create] of releases) await start(id, create);
     expectAgreement();
-    // A leader of the previous release cannot say when a renewed call began.
-    expect(readServed()).toBe(isCurrent ? 'a' : 'b');
+    expect(readServed()).toBe(served);
 
     for (const [id, create] of releases) {
       nodeOf(id).kill();
@@ -95,6 +102,6 @@ test.runIf(hasRelease(PREVIOUS_RELEASE)).each(['this release', 'the previous rel
       await start(id, create);
       expectAgreement();
     }
-    expect(readServed()).toBe(isCurrent ? 'a' : 'b');
+    expect(readServed()).toBe(served);
   },
 );
