@@ -4,7 +4,7 @@
  */
 import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
 import type { FakePeer } from './fake-peer.ts';
-import { isOfType, type ReceivedMessage } from './recorder.ts';
+import { isOfType, REORDER_WINDOW_MS, type ReceivedMessage } from './recorder.ts';
 import type { NodeStatus } from './reference-node.ts';
 import type { RequirementId } from './requirements.ts';
 import {
@@ -12,6 +12,7 @@ import {
   type Exchange,
   formatMessage,
   hasAllResponses,
+  hasRequiredResponses,
   isResponse,
   stripHeader,
 } from './responses.ts';
@@ -82,6 +83,9 @@ export function* exchange(
 ): Script<Exchange> {
   const { cluster, received } = session;
   cluster.setHeartbeatsPaused(true);
+  // The request must not overtake a heartbeat, because the reference node gets them in order.
+  const transitMs = REORDER_WINDOW_MS - cluster.heartbeatAgeMs;
+  if (transitMs > 0) yield* session.pause(transitMs);
   const startIndex = received.length;
   const lastNackMs =
     received.findLast((item) => isOfType(item, 'replica.nack'))?.message.at ?? -Infinity;
@@ -105,10 +109,7 @@ export function* exchange(
     session.send(peer, request, via);
     yield* waitForBarrier(session, peer);
   }
-  yield* session.until(
-    RESPONSE_TIMEOUT_MS,
-    () => hasJustRequestedEntries || hasAllResponses(currentExchange()),
-  );
+  yield* session.until(RESPONSE_TIMEOUT_MS, () => hasRequiredResponses(currentExchange()));
   if (expected.length === 0 || hasJustRequestedEntries) yield* session.pause(QUIET_PERIOD_MS);
   cluster.setHeartbeatsPaused(false);
   return currentExchange();

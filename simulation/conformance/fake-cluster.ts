@@ -107,6 +107,11 @@ export class FakeCluster {
     return this.#pausedAtMs !== undefined;
   }
 
+  /** The time since the fake peers last sent their heartbeats. */
+  get heartbeatAgeMs(): number {
+    return this.#options.clock.now() - (this.#lastHeartbeatMs ?? Number.NEGATIVE_INFINITY);
+  }
+
   /** While true, the leader sends no heartbeats, which simulates a leader failure. */
   set isLeaderSilent(isSilent: boolean) {
     this.#isLeaderSilent = isSilent;
@@ -154,7 +159,7 @@ export class FakeCluster {
     }
     const isPaused =
       this.#pausedAtMs !== undefined && now - this.#pausedAtMs < HEARTBEAT_PAUSE_MAX_MS;
-    const elapsedMs = now - (this.#lastHeartbeatMs ?? Number.NEGATIVE_INFINITY);
+    const elapsedMs = this.heartbeatAgeMs;
     if (isPaused || elapsedMs < this.timing.beatMs) return;
     if (this.#lastHeartbeatMs !== undefined)
       this.longestHeartbeatGapMs = Math.max(this.longestHeartbeatGapMs, elapsedMs);

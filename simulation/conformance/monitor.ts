@@ -3,7 +3,12 @@
  * which test is running.
  */
 import type { Message, Only } from '../../protocol/cluster/event.ts';
-import { isOfType, type NodeUnderTest, type ReceivedMessage } from './recorder.ts';
+import {
+  isOfType,
+  type NodeUnderTest,
+  REORDER_WINDOW_MS,
+  type ReceivedMessage,
+} from './recorder.ts';
 import type { ReferenceNode } from './reference-node.ts';
 import type { RequirementResults } from './requirement-results.ts';
 import type { RequirementId } from './requirements.ts';
@@ -31,16 +36,17 @@ export interface MonitorOptions {
 interface NumberedMessage {
   readonly counter: number;
   readonly label: string;
+  readonly receivedAtMs: number;
 }
 
 export class Monitor {
   readonly #options: MonitorOptions;
   readonly #counters = new Map<number, string>();
   /**
-   * The last message counter received for each destination: the multicast group or a particular
+   * The message with the highest counter for each destination: the multicast group or a particular
    * peer.
    */
-  readonly #lastByRoute = new Map<string, NumberedMessage>();
+  readonly #highestByRoute = new Map<string, NumberedMessage>();
   /** The candidate that the node voted for, by term. */
   readonly #votes = new Map<number, string>();
   readonly #terms: { counter: number; term: number; label: string }[] = [];
@@ -116,15 +122,19 @@ export class Monitor {
     const route = via === 'all' ? 'to all' : `to ${peer.id}`;
     const label = `${message.type} ${route}`;
     const duplicate = this.#counters.get(counter);
-    const previous = this.#lastByRoute.get(route);
+    const previous = this.#highestByRoute.get(route);
     const hasDecreased = previous !== undefined && counter <= previous.counter;
-    this.#options.results.check('counter', duplicate === undefined && !hasDecreased, () =>
+    const mayBeReordered =
+      via === 'all' && hasDecreased && message.at - previous.receivedAtMs < REORDER_WINDOW_MS;
+    const isValid = duplicate === undefined && (!hasDecreased || mayBeReordered);
+    this.#options.results.check('counter', isValid, () =>
       duplicate === undefined
         ? `${label} has counter ${counter}, but the earlier ${previous?.label} had counter ${previous?.counter}`
         : `counter ${counter} was used twice: for ${duplicate} and for ${label}`,
     );
     this.#counters.set(counter, label);
-    this.#lastByRoute.set(route, { counter, label });
+    if (!hasDecreased)
+      this.#highestByRoute.set(route, { counter, label, receivedAtMs: message.at });
   }
 
   #checkLog(received: ReceivedMessage, { status }: ReferenceNode): void {

@@ -60,11 +60,7 @@ const generateMessage = (session: Session, rng: Random, history: readonly Envelo
   const { leader } = cluster;
   const roll = rng.next();
   if (leader && roll < 0.35) return { peer: leader, message: randomEntries(session, rng) };
-  if (roll < 0.45)
-    return {
-      peer,
-      message: preVote(randomNearbyTerm(session, rng), randomNearbyLogEnd(session, rng)),
-    };
+  if (roll < 0.45) return { peer, message: randomPreVote(session, rng) };
   if (roll < 0.6) return { peer, message: randomVoteRequest(session, rng) };
   if (leader && roll < 0.7) return { peer: leader, message: randomHeartbeat(session, rng) };
   if (leader && roll < 0.75) {
@@ -85,20 +81,28 @@ const generateMessage = (session: Session, rng: Random, history: readonly Envelo
 const randomNearbyTerm = ({ cluster }: Session, rng: Random): number =>
   Math.max(0, cluster.term + rng.below(3) - 1);
 
-/** Returns a random last log term and index close to those of the node's log. */
-const randomNearbyLogEnd = (session: Session, rng: Random): LogEnd => {
+/**
+ * Returns a random last log term and index close to those of the node's log. A candidate in `term`
+ * has no entry of a later term, and a node may discard a request that claims one.
+ */
+const randomNearbyLogEnd = (session: Session, rng: Random, term: number): LogEnd => {
   const { lastTerm, lastIndex } = logEndOf(session);
   return {
-    lastTerm: Math.max(0, lastTerm + rng.below(3) - 1),
+    lastTerm: Math.min(term, Math.max(0, lastTerm + rng.below(3) - 1)),
     lastIndex: Math.max(0, lastIndex + rng.below(5) - 2),
   };
+};
+
+const randomPreVote = (session: Session, rng: Random): Message => {
+  const term = randomNearbyTerm(session, rng);
+  return preVote(term, randomNearbyLogEnd(session, rng, term));
 };
 
 const randomVoteRequest = (session: Session, rng: Random): Message => {
   const term = randomNearbyTerm(session, rng);
   // A leadership transfer is valid only for the next term.
   const isTransfer = term > session.cluster.term && rng.chance(0.5);
-  return requestVote(term, randomNearbyLogEnd(session, rng), isTransfer);
+  return requestVote(term, randomNearbyLogEnd(session, rng, term), isTransfer);
 };
 
 /**

@@ -16,6 +16,9 @@ import {
 } from '../../transport/transport.ts';
 import type { FakePeer } from './fake-peer.ts';
 
+/** A datagram may overtake one that was sent up to this long before it. */
+export const REORDER_WINDOW_MS = 60;
+
 /** A message received from the node under test. */
 export interface ReceivedMessage<M extends InboundMessage = InboundMessage> {
   readonly message: M;

@@ -42,21 +42,12 @@ export interface Exchange {
  * Describes how the received responses differ from the expected ones. Returns undefined if they
  * match.
  */
-export const describeMismatch = ({
-  request,
-  expected,
-  received,
-  hasJustRequestedEntries,
-}: Exchange): string | undefined => {
-  const missing = expected.filter(
-    (send) =>
-      !received.some((actual) => matches(send, actual, request)) &&
-      !(send.message.type === 'replica.nack' && hasJustRequestedEntries),
-  );
+export const describeMismatch = (exchange: Exchange): string | undefined => {
+  const { request, expected, received } = exchange;
   const unexpected = received.filter(
     (actual) => !expected.some((send) => matches(send, actual, request)),
   );
-  if (missing.length === 0 && unexpected.length === 0) return undefined;
+  if (hasRequiredResponses(exchange) && unexpected.length === 0) return undefined;
   const expectedTexts = expected.map(
     ({ to, message }) => `${formatMessage(message)} to ${formatRecipient(to)}`,
   );
@@ -73,6 +64,13 @@ export const hasAllResponses = (exchange: Exchange): boolean =>
   exchange.expected.every((send) =>
     exchange.received.some((actual) => matches(send, actual, exchange.request)),
   );
+
+/** Like `hasAllResponses`, but does not require a request that the rate limit may suppress. */
+export const hasRequiredResponses = (exchange: Exchange): boolean => {
+  const isRequired = ({ message }: Send) =>
+    message.type !== 'replica.nack' || !exchange.hasJustRequestedEntries;
+  return hasAllResponses({ ...exchange, expected: exchange.expected.filter(isRequired) });
+};
 
 const matches = ({ to, message }: Send, actual: ReceivedMessage, request: Message): boolean => {
   if (to !== actual.peer.id || message.type !== actual.message.type) return false;

@@ -4,6 +4,7 @@
  * violates.
  */
 import { describe, expect, test } from 'vitest';
+import { type Store, volatileStore } from '../../../actors/io/storage.ts';
 import {
   type ConformanceReport,
   runConformanceTest,
@@ -56,15 +57,25 @@ const NODE_START_DELAY_MS = 1_000;
 interface TrialSetup {
   readonly change?: Change;
   readonly steps?: number;
+  readonly seed?: number;
+  /** The time that each write to the node's store takes. */
+  readonly writeMs?: number;
   /** If true, no node is started. */
   readonly isAbsent?: boolean;
 }
 
-const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: TrialSetup) => {
+const trial = async (setup: TrialSetup) => {
+  const { change = (one) => [one], steps = 0, seed = 1, writeMs = 0, isAbsent } = setup;
   const town = new TestDistrict(3);
   const { clock, district, network } = town;
   const transport = alteringTransport(network.transport('n1'), change);
   const { timing, discovery, name } = district;
+  const memory = volatileStore({ id: 's-n1-1', incarnation: 1 });
+  const slowStore: Store = {
+    ...memory,
+    write: (batch, done) => void clock.setTimeout(() => memory.write(batch, done), writeMs),
+  };
+  const store = writeMs > 0 ? slowStore : memory;
   let simulatedNode: TestNode | undefined;
   let isOver = false;
   const found = runConformanceTest({
@@ -73,7 +84,7 @@ const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: TrialSetu
     wall: () => 1_700_000_000_000 + clock.now(),
     district: { name, contract: { timing, discovery } },
     target: { host: '10.0.0.0', port: discovery.tcpPort },
-    randomMessages: { seed: 1, steps },
+    randomMessages: { seed, steps },
     waitMs: 10_000,
     leaveMs: 5_000,
     onProgress: (what) => {
@@ -86,7 +97,7 @@ const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: TrialSetu
     town.run(STEP_MS);
     await settle();
     if (clock.now() >= NODE_START_DELAY_MS && !simulatedNode && !isAbsent)
-      simulatedNode = await town.open('n1', { transport });
+      simulatedNode = await town.open('n1', { transport, store });
   }
   expect(simulatedNode?.failures ?? []).toEqual([]);
   return await found;
@@ -95,10 +106,17 @@ const trial = async ({ change = (one) => [one], steps = 0, isAbsent }: TrialSetu
 const failed = ({ verdicts }: ConformanceReport) =>
   verdicts.flatMap(({ id, verdict }) => (verdict === 'failed' ? [id] : []));
 
-test('a Greenwave node meets every requirement', async () => {
-  const { verdicts, ...rest } = await trial({ steps: 300 });
+const SEEDS = Array.from({ length: 30 }, (_, k) => k + 1);
+
+test.each(SEEDS)('a Greenwave node meets every requirement, with seed %d', async (seed) => {
+  const { verdicts, ...rest } = await trial({ steps: 300, seed });
   expect(verdicts.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
   expect(rest).toEqual({ node: 'n1', others: [] });
+});
+
+test.each(SEEDS)('a node on a slow disk meets every requirement, with seed %d', async (seed) => {
+  const { verdicts } = await trial({ steps: 300, seed, writeMs: 100 });
+  expect(verdicts.filter(({ verdict }) => verdict !== 'passed')).toEqual([]);
 });
 
 test('without a node, no requirement is reached and the reason is reported', async () => {
@@ -148,6 +166,11 @@ describe('a node that', () => {
       'repeats a message counter in its heartbeats',
       'counter',
       of('detector.beat', (message) => [{ ...message, counter: message.counter - 1 }]),
+    ],
+    [
+      'numbers its heartbeats downwards',
+      'counter',
+      of('detector.beat', (message) => [{ ...message, counter: 1_000_000 - message.counter }]),
     ],
     [
       'sends its timestamp in milliseconds',
