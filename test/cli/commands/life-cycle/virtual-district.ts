@@ -40,6 +40,11 @@ vi.mock('../../../../runtime/io/process-io.ts', async (original) => ({
   onStopSignal: (stop: () => void) => host.stopListeners.push(stop),
   createPrinter: () => (line: string) => process.stdout.write(`${line}\n`),
 }));
+// Fake timers do not reach this module, so a wait in it could outlast any limit in virtual time.
+vi.mock('node:timers/promises', async (original) => ({
+  ...(await original<object>()),
+  setTimeout: (ms: number) => new Promise((resolve) => setTimeout(resolve, ms)),
+}));
 
 const STEP_MS = 50;
 const HOSTS = [1, 2, 3];
