@@ -50,7 +50,15 @@ test('the diagram of an election shows vote requests, lost messages and the effe
   await details(page).getByText('sends election.vote (RequestVote response) to').first().click();
   await details(page).getByRole('heading', { name: 'election.vote' }).waitFor();
   await details(page).getByText(`election.claim (RequestVote) from ${leader}`).waitFor();
-  expect(await page.locator('.message.of-chain').count()).toBeGreaterThan(3);
+  // A pre-vote that was granted late has no message as its cause, so the chain may begin there.
+  const chain = await page.locator('.message-label.of-chain').allTextContents();
+  expect(
+    chain
+      .join()
+      .match(/election\.(lean|claim|vote)/g)
+      ?.sort(),
+  ).toEqual(['election.claim', 'election.lean', 'election.vote']);
+  expect(await page.locator('.message.of-chain').count()).toBe(chain.length);
 
   // Rewind to the time of the vote request, before any vote was sent.
   await details(page).getByText(`election.claim (RequestVote) from ${leader}`).click();
