@@ -8,6 +8,7 @@ const listSourceFolders = () => {
   return [...JSON.parse(buildConfig).include, 'visualizer', 'districts'];
 };
 const TOP_LEVEL_SOURCE = /^((package|tsconfig).*\.json|.*\.ts)$/;
+const NOT_BUILT = /\.(tsbuildinfo|md)$/;
 
 const list = (folder) => readdirSync(folder, { withFileTypes: true });
 
@@ -29,6 +30,6 @@ export const findChangedSource = (root) => {
       entry.isDirectory() ? sourceFolders.includes(entry.name) : TOP_LEVEL_SOURCE.test(entry.name),
     )
     .flatMap((entry) => listFiles('.', entry))
-    .filter((file) => !file.endsWith('.tsbuildinfo'))
+    .filter((file) => !NOT_BUILT.test(file))
     .find((file) => readModifiedMs(join(root, file)) > startedMs);
 };

@@ -39,8 +39,13 @@ test('a command warns of a stale build in a clone, and not in an installed packa
   const source = join('machines', 'election.ts');
   const laterS = Date.now() / 1000 + 10;
   mkdirSync(join(root, 'machines'));
-  writeFileSync(join(root, source), '');
-  utimesSync(join(root, source), laterS, laterS);
+  const writeLater = (file: string) => {
+    writeFileSync(join(root, file), '');
+    utimesSync(join(root, file), laterS, laterS);
+  };
+  writeLater(join('machines', 'README.md'));
+  expect(readWarnings()).toBe('');
+  writeLater(source);
   expect(readWarnings()).toBe(`warning: the build is older than ${source}; run "npm run build"\n`);
 
   rmSync(join(root, 'tools'), { recursive: true });
