@@ -4,15 +4,16 @@
  * when its chart appears, and whether the page lags or grows at 200 events a second.
  *
  * The page has 1366 × 768 pixels and no GPU. The events last 80 s, each changes the state, and the
- * last 60 s are measured. On two otherwise idle cores, `npm run bench -- --only actors` gives:
+ * last 60 s are measured. In Chromium 156 on two otherwise idle cores,
+ * `npm run bench -- --only actors` gives:
  *
  * | Measurement                                        | n  | Median | Range      |
  * |----------------------------------------------------|----|--------|------------|
- * | From the actor's start to its chart, nested states | 5  | 264 ms | 260–276 ms |
- * | The same with flat states                          | 5  | 259 ms | 245–293 ms |
- * | From an event to the page                          | 61 | 100 ms | 33–146 ms  |
- * | Processor time of the page's main thread           | 61 | 25 %   | 22–30 %    |
- * | The page's heap, every 20 s                        | 4  | 8.8 MB | 8.7–9.1 MB |
+ * | From the actor's start to its chart, nested states | 5  | 229 ms | 222–249 ms |
+ * | The same with flat states                          | 5  | 228 ms | 225–243 ms |
+ * | From an event to the page                          | 61 | 94 ms  | 34–142 ms  |
+ * | Processor time of the page's main thread           | 61 | 15 %   | 11–23 %    |
+ * | The page's heap, every 20 s                        | 4  | 9.1 MB | 8.8–9.3 MB |
  *
  * `docs/start/own-machines.md` quotes these figures.
  */

@@ -6,21 +6,24 @@
  * so that their time is counted. So is XState's own work. Stately's client has its default depth, and
  * the element has a graph of 80 linked objects.
  *
- * For Greenwave 0.10.0 on two cores at a load average of 7, `npm run bench -- --only client` gives
- * these medians and ranges (n = 20 for each):
+ * For Greenwave 0.10.0 in Chromium 156 on two otherwise idle cores, `npm run bench -- --only client`
+ * gives these medians and ranges (n = 20 for each):
  *
  * | Case                    | `greenwave/inspect` | `@statelyai/inspect` |
  * |-------------------------|---------------------|----------------------|
- * | A small context         | 0.5 ms (0.2–4.4)    | 0.4 ms (0.1–2.3)     |
- * | A context of 5 MB       | 2.4 ms (0.8–8.5)    | 572 ms (421–688)     |
- * | An element in the event | 0.6 ms (0.4–6.4)    | 31 ms (22–58)        |
+ * | A small context         | 0.5 ms (0.2–1.1)    | 0.2 ms (0.0–1.5)     |
+ * | A context of 5 MB       | 0.8 ms (0.6–2.5)    | 104 ms (96–164)      |
+ * | An element in the event | 0.3 ms (0.2–1.3)    | 4.8 ms (4.6–17)      |
  *
  * `docs/start/own-machines.md` quotes these figures.
  */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { rolldown } from 'rolldown';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { startLocalInspector } from '../../../visualizer/server/local-inspector.ts';
-import { launchBrowser, serveStatic } from '../browser.ts';
+import { launchBrowser, type StaticSite } from '../browser.ts';
 import { type BenchRun, log } from './run.ts';
 
 const CLIENTS = ['greenwave/inspect', '@statelyai/inspect'];
@@ -87,10 +90,20 @@ const bundleProgram = async (): Promise<string> => {
   return (await bundle.generate({ format: 'iife' })).output[0].code;
 };
 
+/** Chromium lets a page connect to the loopback address only if the page came from a local server. */
+const serveEmptyPage = async (): Promise<StaticSite> => {
+  const server = createServer((_, response) => {
+    response.writeHead(200, { 'content-type': 'text/html' }).end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const { port } = server.address() as AddressInfo;
+  return { url: `http://127.0.0.1:${port}/`, close: () => void server.close() };
+};
+
 export const benchInspectorClients = async ({ table }: BenchRun): Promise<void> => {
   log('inspector clients …');
   const program = await bundleProgram();
-  const [browser, site] = await Promise.all([launchBrowser(), serveStatic()]);
+  const [browser, site] = await Promise.all([launchBrowser(), serveEmptyPage()]);
   const server = await startLocalInspector(0, {
     listPaths: () => [],
     selection: {},
@@ -102,15 +115,14 @@ export const benchInspectorClients = async ({ table }: BenchRun): Promise<void> 
     for (const load of LOADS) {
       for (const client of CLIENTS) {
         const page = await browser.newPage();
-        // Any local document will do, because the inspector accepts only local origins.
-        await page.route(site.url, (route) =>
-          route.fulfill({ contentType: 'text/html', body: '' }),
-        );
         await page.goto(site.url);
         await page.evaluate(program);
         const samples: number[] = await page.evaluate(
           `measure(...${JSON.stringify([client, load, server.stream])})`,
         );
+        // A client that cannot connect does less work, and its failure shows only in the console.
+        const error = (await page.consoleMessages()).find((message) => message.type() === 'error');
+        if (error) throw new Error(`${client} failed in the page: ${error.text()}`);
         const limit = client === CLIENTS[0] ? `${BLOCKING_MS_MAX}` : '';
         table.add({ label: `${load}: one event (${client})`, unit: 'ms', limit }, samples);
         await page.close();
