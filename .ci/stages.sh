@@ -33,10 +33,10 @@ install_programs() {
   if ! { command -v ip && command -v nft && command -v python3 && command -v sumo &&
     command -v nats-server && command -v systemd-analyze && command -v mosquitto &&
     command -v snmpget && command -v tshark && command -v strace && command -v tmux &&
-    /usr/bin/python3 -c 'import pymodbus.server'; } >/dev/null; then
+    command -v chromium-headless-shell && /usr/bin/python3 -c 'import pymodbus.server'; } >/dev/null; then
     apt-get update
     DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-      iproute2 nftables python3 sumo nats-server systemd libseccomp2 \
+      iproute2 nftables python3 sumo nats-server systemd libseccomp2 chromium-headless-shell \
       mosquitto python3-pymodbus python3-serial-asyncio snmp tshark strace tmux
   fi
   if ! { command -v promtool && command -v prometheus; } >/dev/null; then

@@ -10,7 +10,7 @@ export const platformTags = [
   needs(
     'linux',
     process.platform === 'linux',
-    'need Linux (pins, /proc, several loopback addresses or the bundled Chromium)',
+    'need Linux (pins, /proc or several loopback addresses)',
   ),
   needs(
     'posix',

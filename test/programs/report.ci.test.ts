@@ -5,7 +5,7 @@ import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { launchBrowser } from '../../tools/bench/browser.ts';
+import { CHROMIUM_MISSING, findChromium, launchBrowser } from '../../tools/bench/browser.ts';
 import { warnIfSumoMissing } from '../simulation/traffic/small-town.ts';
 import { ROOT } from '../source-text.ts';
 import { canRun, FROM_WEST, makeCrossroads } from '../studies/drive/summary/crossroads.ts';
@@ -25,7 +25,10 @@ const prepare = (additional = '') => {
 };
 
 describe.skipIf(!canRun)('--report', () => {
-  test('of drive shows the measured delay and both diagrams, without loading anything', async () => {
+  test('of drive shows the measured delay and both diagrams, without loading anything', async ({
+    skip,
+  }) => {
+    skip(findChromium() === undefined, CHROMIUM_MISSING);
     const { run, report } = prepare();
     const line =
       'drive town.sumocfg --control fixed --seeds 101..102 --jobs 1 --json --report r.html';

@@ -1,23 +1,30 @@
-/**
- * Launches Chromium and serves the built web UI for benchmarks, screenshots and tests. The browser
- * binary is bundled in an npm package, so nothing is downloaded at run time.
- */
+/** Launches the installed Chromium and serves the built web UI for benchmarks, screenshots and tests. */
 import { once } from 'node:events';
 import { createReadStream, existsSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
-import chromium from '@sparticuz/chromium';
-import { type Browser, chromium as playwright } from 'playwright-core';
+import { type Browser, chromium } from 'playwright-core';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
+import { findExecutable } from './executables.ts';
 
-export const launchBrowser = async (): Promise<Browser> =>
-  playwright.launch({
-    executablePath: await chromium.executablePath(),
-    // Chromium's sandbox and the GPU are unavailable in containers.
-    args: ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage'],
-    headless: true,
-  });
+/** The names of Chromium's executable, in order of preference. */
+const PROGRAMS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
+
+export const CHROMIUM_MISSING =
+  'Chromium was not found on PATH; install it with "apt-get install chromium-headless-shell", or set CHROMIUM to its executable';
+
+/** Returns the executable that `CHROMIUM` names, or else the preferred one on `PATH`. */
+export const findChromium = ({ CHROMIUM, PATH } = process.env): string | undefined =>
+  CHROMIUM || PROGRAMS.map((program) => findExecutable(program, PATH)).find(Boolean);
+
+export const launchBrowser = async (): Promise<Browser> => {
+  const executablePath = findChromium();
+  if (executablePath === undefined) throw new Error(CHROMIUM_MISSING);
+  // A container has no GPU, and little shared memory. Playwright disables the sandbox itself.
+  const args = ['--disable-gpu', '--disable-dev-shm-usage'];
+  return chromium.launch({ executablePath, args, headless: true });
+};
 
 const CONTENT_TYPES: Record<string, string> = {
   '.html': 'text/html',

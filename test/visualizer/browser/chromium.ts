@@ -1,7 +1,13 @@
 /** Helpers for testing the web UI in a real Chromium browser. */
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, beforeEach } from 'vitest';
-import { launchBrowser, type StaticSite, serveStatic } from '../../../tools/bench/browser.ts';
+import {
+  CHROMIUM_MISSING,
+  findChromium,
+  launchBrowser,
+  type StaticSite,
+  serveStatic,
+} from '../../../tools/bench/browser.ts';
 import { formatTimestamp } from '../../../visualizer/view-model/format.ts';
 
 /**
@@ -10,12 +16,20 @@ import { formatTimestamp } from '../../../visualizer/view-model/format.ts';
  */
 export const WAIT_MS = 40_000;
 
-/** Provides one browser for all tests in a file, and serves the web UI as a static site. */
+/**
+ * Provides one browser for all tests in a file, and serves the web UI as a static site. Without
+ * Chromium, it skips the tests.
+ */
 export class BrowserFixture {
   #browser: Browser | undefined;
   #site: StaticSite | undefined;
 
   constructor() {
+    if (findChromium() === undefined) {
+      console.log(`skipping the browser tests: ${CHROMIUM_MISSING}`);
+      beforeEach(({ skip }) => skip());
+      return;
+    }
     beforeAll(async () => {
       [this.#browser, this.#site] = await Promise.all([launchBrowser(), serveStatic()]);
     });

@@ -1,8 +1,6 @@
 /**
  * Tests the web UI as a static site, where the simulation runs in the browser without a Greenwave
  * server.
- *
- * @module-tag linux
  */
 import { gzipSync } from 'node:zlib';
 import type { Response } from 'playwright-core';

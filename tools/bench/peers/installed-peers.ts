@@ -2,8 +2,9 @@
  * Detects which of the systems used for comparison are installed, and provides installation
  * instructions for the others.
  */
-import { accessSync, constants } from 'node:fs';
-import { delimiter, join } from 'node:path';
+import { constants } from 'node:fs';
+import { join } from 'node:path';
+import { canAccess, findExecutable } from '../executables.ts';
 import { GO_SOURCES } from './go-program.ts';
 
 /**
@@ -26,24 +27,13 @@ const PEERS = {
 
 export type PeerName = keyof typeof PEERS;
 
-const canAccess = (path: string, mode: number): boolean => {
-  try {
-    accessSync(path, mode);
-    return true;
-  } catch {
-    return false;
-  }
-};
-
 /**
  * True if all programs and libraries of a system are installed. `path` has the format of the `PATH`
  * environment variable.
  */
 export const isInstalled = (name: PeerName, path = process.env['PATH'] ?? ''): boolean => {
   const { programs, libraries } = PEERS[name];
-  const folders = path.split(delimiter).filter(Boolean);
-  const hasProgram = (program: string) =>
-    folders.some((folder) => canAccess(join(folder, program), constants.X_OK));
+  const hasProgram = (program: string) => findExecutable(program, path) !== undefined;
   const hasLibrary = (library: string) =>
     canAccess(join(GO_SOURCES, 'src', library), constants.R_OK);
   return programs.every(hasProgram) && libraries.every(hasLibrary);
