@@ -12,7 +12,7 @@ import { findExecutable } from './executables.ts';
 const PROGRAMS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 
 export const CHROMIUM_MISSING =
-  'Chromium was not found on PATH; install it with "apt-get install chromium-headless-shell", or set CHROMIUM to its executable';
+  'Chromium was not found on PATH; install it with "apt-get install chromium-headless-shell", or set CHROMIUM to its path';
 
 /** Returns the executable that `CHROMIUM` names, or else the preferred one on `PATH`. */
 export const findChromium = ({ CHROMIUM, PATH } = process.env): string | undefined =>
