@@ -455,7 +455,8 @@ export const messageTable: { readonly [K in MessageType]: MessageRow<K> } = {
     when: 'Sent every `beatMs` once the node has joined a cluster.',
     fields: {
       term,
-      leader: 'Id of the sender’s current leader, which may be the sender itself.',
+      leader:
+        'Id of the sender’s current leader, which may be the sender itself. After a vote in a leadership transfer, the sender may name the previous leader until it knows the next.',
       store,
       index: 'Last index at which the sender’s log matches the leader’s.',
       commit: 'Commit index of the sender.',

@@ -5,7 +5,7 @@
 import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
 import type { FakePeer } from './fake-peer.ts';
 import { isOfType, REORDER_WINDOW_MS, type ReceivedMessage } from './recorder.ts';
-import type { NodeStatus } from './reference-node.ts';
+import type { ReferenceNode } from './reference-node.ts';
 import type { RequirementId } from './requirements.ts';
 import {
   describeMismatch,
@@ -159,10 +159,7 @@ const HEARTBEAT_ATTEMPTS_MAX = 3;
 export function* checkHeartbeat(session: Session, ids: readonly RequirementId[]): Script {
   let mismatch: string | undefined;
   for (let attempt = 0; attempt < HEARTBEAT_ATTEMPTS_MAX; attempt += 1) {
-    mismatch = describeHeartbeatMismatch(
-      yield* waitForHeartbeat(session),
-      session.reference?.status,
-    );
+    mismatch = describeHeartbeatMismatch(yield* waitForHeartbeat(session), session.reference);
     if (mismatch === undefined || !session.isHostBusy) break;
   }
   for (const id of ids) session.results.check(id, mismatch === undefined, () => mismatch ?? '');
@@ -170,13 +167,14 @@ export function* checkHeartbeat(session: Session, ids: readonly RequirementId[])
 
 const describeHeartbeatMismatch = (
   heartbeat: InboundMessageOf<'detector.beat'> | undefined,
-  expected: NodeStatus | undefined,
+  reference: ReferenceNode | undefined,
 ): string | undefined => {
+  const expected = reference?.status;
   const isMatch =
     heartbeat !== undefined &&
     expected !== undefined &&
     heartbeat.term === expected.term &&
-    (heartbeat.leader ?? null) === expected.leader &&
+    reference?.mayReportLeader(heartbeat.leader ?? null) &&
     heartbeat.commit === expected.commit &&
     heartbeat.index <= expected.index &&
     heartbeat.index >= expected.commit;

@@ -5,7 +5,7 @@ import { messageAs } from '../../actors/wire/replay-check.ts';
 import { decode, encode, type Sender } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import type { Address, Origin, Port, Transport } from '../../transport/transport.ts';
+import type { Address, Loss, Origin, Port, Transport } from '../../transport/transport.ts';
 
 export interface FakePeerOptions {
   readonly id: string;
@@ -63,7 +63,7 @@ export class FakePeer {
   async open(
     transport: Transport,
     onMessage: (bytes: Uint8Array, origin: Origin) => void,
-    onConnectionLost: (to: Address, reason: string) => void,
+    onConnectionLost: (to: Address, reason: Loss) => void,
   ): Promise<void> {
     this.#port = await transport.open({
       heard: (bytes, origin) => {

@@ -10,8 +10,8 @@ import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
 
 /**
- * Thrown if no node announces itself with the address under test, or if that node already belongs
- * to another cluster.
+ * Thrown if no node announces itself with the address under test, or if that node does not join the
+ * fake cluster.
  */
 export class NodeNotFoundError extends Error {}
 
@@ -65,6 +65,12 @@ export function* waitForNode(session: Session, waitMs: number): Script {
   const hasStartedLater = first !== undefined && first.message.at - openedMs > joinAnnounceMs * 2;
   if (hasStartedLater || joining.length > 1) checkJoining(session);
   else results.skip('joins', 'the node was already running; start it after this command');
+  if (announcements(session).some(isFromFakeCluster)) return;
+  const remedy =
+    item === digest
+      ? 'check that it receives multicast messages, and adopts the `group` of an announcement'
+      : 'its cluster configuration differs, so use one district file that states every setting of `timing` and `discovery`';
+  throw new NodeNotFoundError(`the node did not join the simulated cluster: ${remedy}`);
 }
 
 const checkJoining = (session: Session): void => {

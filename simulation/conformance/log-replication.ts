@@ -24,11 +24,11 @@ export function* testReplication(session: Session): Script {
   const { lastIndex: end } = log.end;
   const prepare = (after: number, count: number) => log.prepare(term, end + after, count);
   appendEntries(session, 7);
-  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(0, 1));
   yield* checkResponse(session, ['acknowledges'], a, prepare(0, 1));
-  yield* checkResponse(session, ['gap', 'honest'], a, prepare(3, 1));
-  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(1, 3), 'one');
-  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(0, 2));
+  yield* checkResponse(session, ['acknowledges'], a, prepare(0, 1));
+  yield* checkResponse(session, ['gap'], a, prepare(3, 1));
+  yield* checkResponse(session, ['acknowledges'], a, prepare(1, 3), 'one');
+  yield* checkResponse(session, ['acknowledges'], a, prepare(0, 2));
   yield* checkHeartbeat(session, ['gap']);
   yield* waitForRepair(session);
   log.commit = end + 7;
@@ -40,8 +40,8 @@ export function* testReplication(session: Session): Script {
   // Entries that arrive out of order must not be applied before the entries that precede them.
   yield* waitForRepair(session);
   appendEntries(session, 2);
-  yield* checkResponse(session, ['gap', 'honest'], a, prepare(8, 1));
-  yield* checkResponse(session, ['acknowledges', 'honest'], a, prepare(7, 1));
+  yield* checkResponse(session, ['gap'], a, prepare(8, 1));
+  yield* checkResponse(session, ['acknowledges'], a, prepare(7, 1));
   yield* checkResponse(session, ['acknowledges'], a, prepare(8, 1));
   yield* checkHeartbeat(session, ['commits']);
 }
@@ -56,7 +56,7 @@ export function* testDivergentLog(session: Session, leader: FakePeer): Script {
   const { commit } = log;
   yield* checkHeartbeat(session, ['anew', 'follows']);
   // The node has two uncommitted entries, and the new leader has only the first of them.
-  yield* checkResponse(session, ['honest', 'acknowledges'], leader, log.prepare(term, commit, 1));
+  yield* checkResponse(session, ['acknowledges'], leader, log.prepare(term, commit, 1));
   log.truncate(commit + 1);
   appendEntries(session, 3);
   yield* waitForRepair(session);

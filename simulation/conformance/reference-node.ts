@@ -26,7 +26,7 @@ export interface Sender {
   readonly incarnation: number;
 }
 
-/** The state that the reference node would report in its next heartbeat. */
+/** The state of the reference node that a heartbeat reports. */
 export interface NodeStatus {
   readonly term: number;
   readonly leader: string | null;
@@ -102,8 +102,18 @@ export class ReferenceNode {
   }
 
   get status(): NodeStatus {
-    const { term, leader, index, commit } = this.#contextOf('detector') as NodeStatus;
+    const { term, index, commit } = this.#contextOf('detector') as NodeStatus;
+    const { leader } = this.#contextOf('election') as NodeStatus;
     return { term, leader, index, commit };
+  }
+
+  /**
+   * True if a heartbeat may name this leader. After a vote in a leadership transfer, a node has no
+   * leader, but may name the previous one until it knows the next.
+   */
+  mayReportLeader(leader: string | null): boolean {
+    const reported = (this.#contextOf('detector') as NodeStatus).leader;
+    return leader === this.status.leader || leader === reported;
   }
 
   get logEnd(): LogEnd {

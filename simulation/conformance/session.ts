@@ -5,7 +5,7 @@
  */
 import type { Message } from '../../protocol/cluster/event.ts';
 import type { Send } from '../../protocol/cluster/requests.ts';
-import type { Address, Transport } from '../../transport/transport.ts';
+import type { Address, Loss, Transport } from '../../transport/transport.ts';
 import { FakeCluster, type FakeClusterOptions } from './fake-cluster.ts';
 import type { FakePeer, MessageOverride } from './fake-peer.ts';
 import { Monitor } from './monitor.ts';
@@ -27,7 +27,7 @@ export class Session {
   readonly received: ReceivedMessage[] = [];
   reference: ReferenceNode | undefined;
   /** The reason for each lost connection to the node under test. */
-  readonly connectionLosses: string[] = [];
+  readonly connectionLosses: Loss[] = [];
   /** Number of consecutive probes that the node under test did not answer. */
   unansweredBarriers = 0;
   /**

@@ -160,6 +160,38 @@ const once = (type: string) => (): Change => {
 
 const announced = (what: Fields) => fields('membership.announce', () => what);
 
+/** Unlike Greenwave, this node names no leader after a vote, until it knows the next leader. */
+const forgetsLeaderOnVote = (): Change => {
+  let votedTerm = -1;
+  let formerLeader: unknown;
+  let leader: unknown;
+  return (message) => {
+    const { type, payload } = message;
+    if (type === 'election.vote' && payload['granted'])
+      [votedTerm, formerLeader] = [number(payload['term']), leader];
+    // Only a node without a leader rejects a vote request.
+    if (type === 'election.vote' && !payload['granted']) leader = undefined;
+    if (type !== 'detector.beat') return [message];
+    const { leader: named, ...withoutLeader } = payload;
+    leader = named;
+    const isOutdated = payload['term'] === votedTerm && named === formerLeader;
+    return [isOutdated ? { ...message, payload: withoutLeader } : message];
+  };
+};
+
+test('a node may name no leader after its vote in a leadership transfer', async () => {
+  const found = await trial({ change: forgetsLeaderOnVote(), steps: 300, seed: 55 });
+  expect(failed(found)).toEqual([]);
+});
+
+test('the run ends with the cause if a node with another configuration does not join', async () => {
+  const change: Change = (message) => [
+    { ...message, group: '', payload: { ...message.payload, contract: '0123456789abcdef' } },
+  ];
+  const { ended } = await trial({ change });
+  expect(ended).toMatch(/did not join the simulated cluster: its cluster configuration differs/);
+});
+
 describe('a node that', () => {
   test.each<[string, RequirementId, () => Change]>([
     [
@@ -245,6 +277,7 @@ describe('a node that', () => {
     ],
     ['grants leases for the wrong round', 'lease', fields('lease.grant', () => ({ round: 5 }))],
     ['sends `membership.goodbye` only once', 'leaves', once('membership.goodbye')],
+    ['names the wrong leader', 'keeps', fields('detector.beat', () => ({ leader: 'n9' }))],
   ])('%s violates the requirement "%s"', async (_, id, change) => {
     const found = await trial({ change: change() });
     expect(failed(found)).toContain(id);
