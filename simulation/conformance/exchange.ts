@@ -3,6 +3,7 @@
  * responses of the reference node.
  */
 import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
+import { describeLoss } from './connection-loss.ts';
 import type { FakePeer } from './fake-peer.ts';
 import { isOfType, REORDER_WINDOW_MS, type ReceivedMessage } from './recorder.ts';
 import type { ReferenceNode } from './reference-node.ts';
@@ -68,9 +69,9 @@ export function* waitForBarrier(session: Session, peer: FakePeer): Script {
   if (response) session.lastBarrier = { counter: response.counter, at: response.message.at };
   session.unansweredBarriers = isAnswered ? 0 : session.unansweredBarriers + 1;
   if (session.unansweredBarriers >= UNANSWERED_BARRIERS_MAX) {
-    throw new UnresponsiveNodeError(
-      `the node stopped responding to probes: ${session.connectionLosses.at(-1) ?? 'timeout'}`,
-    );
+    const loss = session.connectionLosses.at(-1);
+    const cause = loss ? `: ${describeLoss(loss, 'it')}` : '';
+    throw new UnresponsiveNodeError(`the node stopped responding to probes${cause}`);
   }
 }
 
@@ -165,20 +166,25 @@ export function* checkHeartbeat(session: Session, ids: readonly RequirementId[])
   for (const id of ids) session.results.check(id, mismatch === undefined, () => mismatch ?? '');
 }
 
+const matchesReference = (
+  heartbeat: InboundMessageOf<'detector.beat'>,
+  reference: ReferenceNode,
+): boolean => {
+  const expected = reference.status;
+  return (
+    heartbeat.term === expected.term &&
+    reference.mayReportLeader(heartbeat.leader ?? null) &&
+    heartbeat.commit === expected.commit &&
+    heartbeat.index <= expected.index &&
+    heartbeat.index >= expected.commit
+  );
+};
+
 const describeHeartbeatMismatch = (
   heartbeat: InboundMessageOf<'detector.beat'> | undefined,
   reference: ReferenceNode | undefined,
 ): string | undefined => {
-  const expected = reference?.status;
-  const isMatch =
-    heartbeat !== undefined &&
-    expected !== undefined &&
-    heartbeat.term === expected.term &&
-    reference?.mayReportLeader(heartbeat.leader ?? null) &&
-    heartbeat.commit === expected.commit &&
-    heartbeat.index <= expected.index &&
-    heartbeat.index >= expected.commit;
-  if (isMatch) return undefined;
+  if (heartbeat && reference && matchesReference(heartbeat, reference)) return undefined;
   const actual = heartbeat ? formatMessage(stripHeader(heartbeat)) : 'missing';
-  return `the node's heartbeat is ${actual}; expected the state ${JSON.stringify(expected)}`;
+  return `the node's heartbeat is ${actual}; expected the state ${JSON.stringify(reference?.status)}`;
 };

@@ -2,21 +2,13 @@
  * Tests how a node handles unusual input: duplicate and late messages, unknown fields and types,
  * messages from other clusters, and malformed bytes.
  */
-import type { Loss } from '../../transport/transport.ts';
+import { describeLoss } from './connection-loss.ts';
 import { waitForBarrier } from './exchange.ts';
 import type { FakePeer, MessageOverride } from './fake-peer.ts';
 import { isOfType } from './recorder.ts';
 import type { RequirementId } from './requirements.ts';
 import type { Script } from './script-runner.ts';
 import type { Session } from './session.ts';
-
-const LOSS_DESCRIPTIONS: Readonly<Record<Loss, string>> = {
-  reset: 'the node closed a connection',
-  refused: 'the node refused a connection',
-  unreachable:
-    'the node did not accept a connection, or acknowledge a frame with a line feed, in time',
-  overflow: 'the node read its frames too slowly',
-};
 
 /**
  * Size of the replay window: a receiver accepts an unseen counter value only if it is within this
@@ -142,6 +134,6 @@ export function* testUnusualMessages(session: Session): Script {
     (reason) => reason !== 'unreachable' || !session.isHostBusy,
   );
   session.results.check('frames', losses.length === 0, () =>
-    [...new Set(losses)].map((loss) => LOSS_DESCRIPTIONS[loss]).join('; '),
+    [...new Set(losses)].map((loss) => describeLoss(loss)).join('; '),
   );
 }

@@ -62,10 +62,12 @@ interface TrialSetup {
   readonly writeMs?: number;
   /** If true, no node is started. */
   readonly isAbsent?: boolean;
+  /** The time at which the node crashes. */
+  readonly crashMs?: number;
 }
 
 const trial = async (setup: TrialSetup) => {
-  const { change = (one) => [one], steps = 0, seed = 1, writeMs = 0, isAbsent } = setup;
+  const { change = (one) => [one], steps = 0, seed = 1, writeMs = 0, isAbsent, crashMs } = setup;
   const town = new TestDistrict(3);
   const { clock, district, network } = town;
   const transport = alteringTransport(network.transport('n1'), change);
@@ -78,6 +80,7 @@ const trial = async (setup: TrialSetup) => {
   const store = writeMs > 0 ? slowStore : memory;
   let simulatedNode: TestNode | undefined;
   let isOver = false;
+  if (crashMs) clock.setTimeout(() => network.crash('n1'), crashMs);
   const found = runConformanceTest({
     transports: [network.transport('a'), network.transport('b')],
     clock,
@@ -190,6 +193,11 @@ test('the run ends with the cause if a node with another configuration does not 
   ];
   const { ended } = await trial({ change });
   expect(ended).toMatch(/did not join the simulated cluster: its cluster configuration differs/);
+});
+
+test('the run ends with the cause if the node crashes', async () => {
+  const { ended } = await trial({ steps: 300, crashMs: 8_000 });
+  expect(ended).toBe('the node stopped responding to probes: it refused a connection');
 });
 
 describe('a node that', () => {
