@@ -1,7 +1,7 @@
 /** Launches the installed Chromium and serves the built web UI for benchmarks, screenshots and tests. */
 import { once } from 'node:events';
 import { createReadStream, existsSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { extname, join } from 'node:path';
 import { type Browser, chromium } from 'playwright-core';
@@ -38,13 +38,21 @@ export interface StaticSite {
   readonly close: () => void;
 }
 
-/** Serves the built web UI as static files on a free port of 127.0.0.1. */
+/** Serves a site on a free port of 127.0.0.1. */
+export const serveOnLoopback = async (listener: RequestListener): Promise<StaticSite> => {
+  const server = createServer(listener).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  return { url: `http://127.0.0.1:${port}/`, close: () => void server.close() };
+};
+
+/** Serves the built web UI as static files. */
 export const serveStatic = async (): Promise<StaticSite> => {
   const folder = resolvePackagePath('dist/page');
   if (!existsSync(join(folder, 'index.html'))) {
     throw new Error('the web UI is not built; run "npm run build:page"');
   }
-  const server = createServer(({ url = '/' }, response) => {
+  return serveOnLoopback(({ url = '/' }, response) => {
     const { pathname } = new URL(url, 'http://here');
     const file = join(folder, pathname === '/' ? 'index.html' : pathname);
     if (!file.startsWith(folder) || !existsSync(file)) {
@@ -56,8 +64,4 @@ export const serveStatic = async (): Promise<StaticSite> => {
     });
     createReadStream(file).pipe(response);
   });
-  server.listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  return { url: `http://127.0.0.1:${port}/`, close: () => void server.close() };
 };

@@ -17,13 +17,10 @@
  *
  * `docs/start/own-machines.md` quotes these figures.
  */
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { rolldown } from 'rolldown';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { startLocalInspector } from '../../../visualizer/server/local-inspector.ts';
-import { launchBrowser, type StaticSite } from '../browser.ts';
+import { launchBrowser, type StaticSite, serveOnLoopback } from '../browser.ts';
 import { type BenchRun, log } from './run.ts';
 
 const CLIENTS = ['greenwave/inspect', '@statelyai/inspect'];
@@ -91,14 +88,10 @@ const bundleProgram = async (): Promise<string> => {
 };
 
 /** Chromium lets a page connect to the loopback address only if the page came from a local server. */
-const serveEmptyPage = async (): Promise<StaticSite> => {
-  const server = createServer((_, response) => {
+const serveEmptyPage = (): Promise<StaticSite> =>
+  serveOnLoopback((_, response) => {
     response.writeHead(200, { 'content-type': 'text/html' }).end();
   });
-  await once(server.listen(0, '127.0.0.1'), 'listening');
-  const { port } = server.address() as AddressInfo;
-  return { url: `http://127.0.0.1:${port}/`, close: () => void server.close() };
-};
 
 export const benchInspectorClients = async ({ table }: BenchRun): Promise<void> => {
   log('inspector clients …');
