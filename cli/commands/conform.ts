@@ -23,7 +23,6 @@ import {
   insecureOption,
   integerInRange,
   interfaceOption,
-  keyFileOption,
   parseIpv4Address,
   parseSeconds,
 } from '../options/options.ts';
@@ -35,6 +34,8 @@ import { formatFindings, formatMissingNode } from '../output/conformance-text.ts
  */
 const PORT_OFFSET = 100;
 const STEPS_MAX = 1_000;
+const SHARED_KEY_ADVICE =
+  'pass one shared key to this command and the node with --key-file (`greenwave key FILE` creates it)';
 
 interface Options extends KeyOptions {
   readonly interface: string;
@@ -64,7 +65,7 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
   )
   .addArgument(districtArgument('district file that the node uses'))
   .addOption(interfaceOption())
-  .addOption(keyFileOption())
+  .option('--key-file <file>', 'shared key that the node uses, from greenwave key FILE')
   .addOption(insecureOption())
   .option(
     '--port <number>',
@@ -100,7 +101,18 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
   .action(async (target: Address, file: string | undefined, options: Options) => {
     const { name, timing, discovery } = readDistrict(file ?? shippedDistrict);
     const { interface: localAddress, seed, steps, wait, leave } = options;
-    const keys = loadKeyring(name, localAddress, options);
+    const keys = loadKeyring(
+      name,
+      localAddress,
+      options,
+      `${SHARED_KEY_ADVICE}, or use --insecure`,
+    );
+    if (keys?.holder) {
+      throw new OperatorError(
+        `${options.keyFile} is the key of ${keys.holder.name}, which cannot speak for the ` +
+          `emulated members: ${SHARED_KEY_ADVICE}`,
+      );
+    }
     warnIfInsecure(localAddress, options);
     const tcpPort = options.port ?? Math.min(discovery.tcpPort + PORT_OFFSET, 65_000);
     const createTransport = () => udpTcp({ discovery, interface: localAddress, keys, tcpPort });
@@ -116,7 +128,7 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
       ...(leave && { leaveMs: wait * 1000 }),
       onProgress: (message) => printError(pc.dim(message)),
     });
-    if (findings.node === null) throw new OperatorError(formatMissingNode(findings, target));
+    if (findings.node === null) throw new OperatorError(formatMissingNode(findings, target, name));
     process.stdout.write(
       options.json ? `${JSON.stringify(findings)}\n` : layOutText(formatFindings(findings)),
     );

@@ -10,6 +10,7 @@ import type { Address } from '../../transport/transport.ts';
 export const formatMissingNode = (
   { ended, others }: ConformanceReport,
   { host, port }: Address,
+  district: string,
 ): string => {
   const othersText =
     others.length > 0
@@ -17,7 +18,7 @@ export const formatMissingNode = (
       : '; no other node was detected';
   return (
     `${host}:${port}: ${ended}${othersText}. Check that the node is ` +
-    'running with this district file and on this interface.'
+    `running in district ${JSON.stringify(district)} and on this interface.`
   );
 };
 
@@ -32,7 +33,7 @@ const colours = {
 } as const;
 
 export const formatFindings = ({ node, verdicts, ended, pauseMs }: ConformanceReport): string => {
-  const head = ['', 'protocol.md', 'requirement', 'count'];
+  const head = ['', 'protocol.md', 'requirement', 'checks'];
   const rows: TableRow[] = [];
   for (const { verdict, place: section, sentence, times, detail } of verdicts) {
     const detailText =
@@ -46,10 +47,11 @@ export const formatFindings = ({ node, verdicts, ended, pauseMs }: ConformanceRe
     .join(', ');
   const end = ended === undefined ? '' : `. The test ended early: ${ended}`;
   const busyHostNote =
-    pauseMs === undefined
+    pauseMs === undefined || count('failed') === 0
       ? ''
-      : `\nHeartbeats were up to ${pauseMs} ms apart, which ` +
-        'suggests a busy host and may explain the failures.';
+      : `\nHeartbeats were up to ${pauseMs} ms apart, which suggests a busy host and may ` +
+        'explain the failures. Raise `acceptablePauseMs` and `leaderSilenceMs` in the district ' +
+        "file's `timing`, and run the test again.";
   const widthMax = Math.min(columnsOf('stdout'), TABLE_WIDTH_MAX);
   return `${formatTable(head, rows, { widthMax })}\n${node}: ${totals}${end}${busyHostNote}\n`;
 };

@@ -11,7 +11,7 @@ import {
   testLeaderTimeout,
   testLogComparison,
 } from './elections.ts';
-import { checkResponse, UnresponsiveNodeError } from './exchange.ts';
+import { checkResponse, UnresponsiveNodeError, waitForBarrier } from './exchange.ts';
 import {
   checkAdmitted,
   NodeNotFoundError,
@@ -108,6 +108,8 @@ function* runAllTests(session: Session, options: ConformanceOptions): Script {
   yield* testUnusualMessages(session);
   onProgress(`sending random messages (count ${randomOptions.steps}, seed ${randomOptions.seed})`);
   yield* testRandomMessages(session, randomOptions);
+  // The last checks count only if the node is still running.
+  yield* waitForBarrier(session, b);
   checkAdmitted(session, committedMs);
   checkHeartbeatInterval(session);
   if (leaveMs === undefined) {

@@ -29,8 +29,6 @@ const RESPONSE_TIMEOUT_MS = 2_000;
 export const GRACE_PERIOD_MS = 8_000;
 /** Time to wait before concluding that the node sends no response. */
 const QUIET_PERIOD_MS = 60;
-/** Number of consecutive unanswered probes after which the conformance run is aborted. */
-const UNANSWERED_BARRIERS_MAX = 2;
 /**
  * Maximum number of attempts to send the probe that confirms that the node has received all earlier
  * messages.
@@ -47,7 +45,8 @@ const isBarrierResponse = (item: ReceivedMessage): boolean =>
 /**
  * Synchronisation barrier: sends a probe and waits for the response, which proves that the node has
  * received all earlier messages. Every message that the node sends after that response reflects
- * those earlier messages.
+ * those earlier messages. Without a response, the run ends, and the checks after the node's last
+ * message are discarded: a stopped node neither meets nor violates a requirement.
  */
 export function* waitForBarrier(session: Session, peer: FakePeer): Script {
   const token = `${BARRIER_TOKEN_PREFIX}${peer.counter}`;
@@ -64,15 +63,17 @@ export function* waitForBarrier(session: Session, peer: FakePeer): Script {
       () => responses().length > 0,
     );
   }
-  session.results.check('probed', isAnswered, () => `no response within ${GRACE_PERIOD_MS} ms`);
   const [response] = responses();
-  if (response) session.lastBarrier = { counter: response.counter, at: response.message.at };
-  session.unansweredBarriers = isAnswered ? 0 : session.unansweredBarriers + 1;
-  if (session.unansweredBarriers >= UNANSWERED_BARRIERS_MAX) {
+  if (!response) session.results.rollBack();
+  session.results.check('probed', isAnswered, () => `no response within ${GRACE_PERIOD_MS} ms`);
+  if (!response) {
     const loss = session.connectionLosses.at(-1);
     const cause = loss ? `: ${describeLoss(loss, 'it')}` : '';
-    throw new UnresponsiveNodeError(`the node stopped responding to probes${cause}`);
+    throw new UnresponsiveNodeError(
+      `the node stopped responding to probes${cause}. Its log may show whether it has exited or hangs`,
+    );
   }
+  session.lastBarrier = { counter: response.counter, at: response.message.at };
 }
 
 /** Sends a message to the node and collects its responses. */

@@ -68,7 +68,7 @@ export function* waitForNode(session: Session, waitMs: number): Script {
   if (announcements(session).some(isFromFakeCluster)) return;
   const remedy =
     item === digest
-      ? 'check that it receives multicast messages, and adopts the `group` of an announcement'
+      ? 'check that it uses the same key as this command, receives multicast messages, and adopts the `group` of an announcement'
       : 'its cluster configuration differs, so use one district file that states every setting of `timing` and `discovery`';
   throw new NodeNotFoundError(`the node did not join the simulated cluster: ${remedy}`);
 }

@@ -40,7 +40,8 @@ interface Tally {
 const DETAIL_CHARS_MAX = 600;
 
 export class RequirementResults {
-  readonly #tallies = new Map<RequirementId, Tally>();
+  #tallies = new Map<RequirementId, Tally>();
+  #checkpoint = new Map<RequirementId, Tally>();
 
   /** Records the outcome of one check of a requirement. */
   check(id: RequirementId, isSatisfied: boolean, detail: () => string): void {
@@ -52,6 +53,16 @@ export class RequirementResults {
   /** Records that a requirement was skipped, and why. */
   skip(id: RequirementId, reason: string): void {
     this.#tallyOf(id).skipped = reason;
+  }
+
+  /** Marks the results so far as those to which `rollBack` returns. */
+  checkpoint(): void {
+    this.#checkpoint = structuredClone(this.#tallies);
+  }
+
+  /** Discards the outcomes that were recorded after the last checkpoint. */
+  rollBack(): void {
+    this.#tallies = structuredClone(this.#checkpoint);
   }
 
   hasFailed(id: RequirementId): boolean {

@@ -28,8 +28,6 @@ export class Session {
   reference: ReferenceNode | undefined;
   /** The reason for each lost connection to the node under test. */
   readonly connectionLosses: Loss[] = [];
-  /** Number of consecutive probes that the node under test did not answer. */
-  unansweredBarriers = 0;
   /**
    * The message counter and arrival time of the node's response to the most recent synchronisation
    * probe. That response proves that the node had received all earlier messages.
@@ -57,8 +55,15 @@ export class Session {
       group: this.cluster.name,
       isFakePeer: (id) => this.cluster.peers.some((peer) => peer.id === id),
       now: clock.now,
-      onMessage: (message) => this.#receive(message),
-      onMalformed: (reason) => this.results.check('form', false, () => reason),
+      // Each message shows that the node was still running during the checks before it.
+      onMessage: (message) => {
+        this.#receive(message);
+        this.results.checkpoint();
+      },
+      onMalformed: (reason) => {
+        this.results.check('form', false, () => reason);
+        this.results.checkpoint();
+      },
     });
   }
 

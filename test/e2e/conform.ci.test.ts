@@ -119,6 +119,18 @@ describe('greenwave conform', () => {
     expect(await wrong.ended()).toBe(2);
     expect(wrong.stderr).toMatch(/It must be an IPv4 address and a TCP port/);
   });
+
+  test('refuses the key of a holder, which cannot speak for the emulated members', async () => {
+    const { file, target } = await createTestDistrict('holder');
+    const directory = sandbox.path('holder-keys');
+    expect(await sandbox.start('key', 'init', file, '--out', directory).ended()).toBe(0);
+    const address = `${HOST}:${target.port}`;
+    const command = sandbox.start('conform', address, file, '--key-file', `${directory}/admin.key`);
+    expect(await command.ended()).toBe(2);
+    expect(command.stderr).toMatch(
+      /is the key of admin, which cannot speak for the emulated members/,
+    );
+  });
 });
 
 interface InjectedBug {

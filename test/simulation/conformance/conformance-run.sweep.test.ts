@@ -197,8 +197,17 @@ test('the run ends with the cause if a node with another configuration does not 
 
 test('the run ends with the cause if the node crashes', async () => {
   const { ended } = await trial({ steps: 300, crashMs: 8_000 });
-  expect(ended).toBe('the node stopped responding to probes: it refused a connection');
+  expect(ended).toMatch(/^the node stopped responding to probes: it refused a connection\. /);
 });
+
+const CRASH_TIMES_MS = Array.from({ length: 40 }, (_, k) => 3_000 + k * 370);
+
+test.each(CRASH_TIMES_MS)(
+  'a node that crashes after %d ms fails only the probe',
+  async (crashMs) => {
+    expect(failed(await trial({ steps: 300, crashMs }))).toEqual(['probed']);
+  },
+);
 
 describe('a node that', () => {
   test.each<[string, RequirementId, () => Change]>([
