@@ -50,22 +50,20 @@ const isBarrierResponse = (item: ReceivedMessage): boolean =>
  */
 export function* waitForBarrier(session: Session, peer: FakePeer): Script {
   const token = `${BARRIER_TOKEN_PREFIX}${peer.counter}`;
-  const responses = () =>
-    session.received.filter(
-      (item) => isOfType(item, 'detector.alive') && item.message.for === token,
-    );
-  let isAnswered = false;
+  const findResponse = () =>
+    session.received.find((item) => isOfType(item, 'detector.alive') && item.message.for === token);
   // Retry the probe, because the transport drops queued messages if it cannot connect in time.
-  for (let attempt = 0; attempt < PROBE_ATTEMPTS_MAX && !isAnswered; attempt += 1) {
+  for (let attempt = 0; attempt < PROBE_ATTEMPTS_MAX && !findResponse(); attempt += 1) {
     session.send(peer, { type: 'detector.probe', for: token });
-    isAnswered = yield* session.until(
-      GRACE_PERIOD_MS / PROBE_ATTEMPTS_MAX,
-      () => responses().length > 0,
-    );
+    yield* session.until(GRACE_PERIOD_MS / PROBE_ATTEMPTS_MAX, () => findResponse() !== undefined);
   }
-  const [response] = responses();
+  const response = findResponse();
   if (!response) session.results.rollBack();
-  session.results.check('probed', isAnswered, () => `no response within ${GRACE_PERIOD_MS} ms`);
+  session.results.check(
+    'probed',
+    response !== undefined,
+    () => `no response within ${GRACE_PERIOD_MS} ms`,
+  );
   if (!response) {
     const loss = session.connectionLosses.at(-1);
     const cause = loss ? `: ${describeLoss(loss, 'it')}` : '';

@@ -65,10 +65,6 @@ export class RequirementResults {
     this.#tallies = structuredClone(this.#checkpoint);
   }
 
-  hasFailed(id: RequirementId): boolean {
-    return this.#tallies.get(id)?.failed !== undefined;
-  }
-
   list(): RequirementResult[] {
     return (Object.keys(requirements) as RequirementId[]).map((id) => {
       const requirement: Requirement = requirements[id];
