@@ -6,7 +6,7 @@
  * An alarm is identified by the node that raised it, its kind and its subject. If a node fails,
  * several peers each raise an alarm, because none of them can know whether the others have done so.
  */
-import { differOnlyInFigures } from './compatibility/alarm-reasons.ts';
+import { differOnlyInFigures } from './alarm-reasons.ts';
 import { digestOf } from './digest.ts';
 import { type Static, Type } from './schema.ts';
 

@@ -17,7 +17,7 @@ import { phiAfter } from '../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../machines/cluster/membership/suspicion.ts';
 import type { Context as Arrivals } from '../machines/signals/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
-import type { Order } from '../protocol/cluster/orders.ts';
+import type { Order } from '../protocol/cluster/operator-orders.ts';
 import { type NodeStatus, RECENT_ALARM_MS } from '../protocol/host-status.ts';
 
 export class NodeStatusCollector {

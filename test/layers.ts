@@ -93,6 +93,6 @@ export const CLUSTER_IMPORTS =
 export const DISTRICT_PORTS = [
   'machines/district/orders/call-entries.ts',
   'machines/district/replicated-state/apply-command.ts',
-  'machines/district/replication/leader-rules.ts',
-  'machines/district/replication/takeover-rules.ts',
+  'machines/district/proposals/leader-rules.ts',
+  'machines/district/merge/transfer/transfer-commands.ts',
 ];

@@ -237,22 +237,8 @@ describe('the layers', () => {
   });
 
   test('have no import cycles between directories, even through type imports', () => {
-    // A file in `compatibility/` counts as a part of each file that imports it.
-    const isCompatibility = (path: string) => path.includes('/compatibility/');
-    const inlined = imports
-      .filter(({ from }) => !isCompatibility(from))
-      .flatMap((one) => {
-        if (!isCompatibility(one.to)) return one;
-        const reached = new Set([one.to]);
-        for (const file of reached) {
-          if (!isCompatibility(file)) continue;
-          for (const { from, to, isLocal } of imports)
-            if (from === file && isLocal) reached.add(to);
-        }
-        return [...reached].filter((to) => !isCompatibility(to)).map((to) => ({ ...one, to }));
-      });
     const links = new Map<string, Set<string>>();
-    for (const { from, to, isLocal } of inlined) {
+    for (const { from, to, isLocal } of imports) {
       const [here, there] = [dirname(from), dirname(to)];
       if (isLocal && here !== there) links.set(here, (links.get(here) ?? new Set()).add(there));
     }

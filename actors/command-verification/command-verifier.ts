@@ -22,17 +22,17 @@
 
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
 import type { Findings } from '../../machines/district/alarms/watcher.ts';
+import { isLampOrder, withOrders } from '../../machines/district/commands/overrides.ts';
 import type { AgreedDescription } from '../../machines/district/description/description-choice.ts';
 import { findOrdersAhead } from '../../machines/district/merge/carried.ts';
 import { type Backlog, isStillInForce } from '../../machines/district/orders/missed-orders.ts';
 import type { StoredOrders } from '../../machines/district/orders/stored-orders.ts';
 import { isSuperseded } from '../../machines/district/replicated-state/log-replay.ts';
-import { isLampOrder, withOrders } from '../../machines/district/replicated-state/orders.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import type { BusEvent, Emitted, FactOf } from '../../protocol/cluster/event.ts';
 import { type Command, commandSchema, type State } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 import type { Snapshot } from '../../protocol/cluster/stored-log.ts';

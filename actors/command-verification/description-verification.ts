@@ -2,17 +2,18 @@
  * Decides which description a cabinet follows, and whether it is retired. Pure helper functions for
  * `command-verifier.ts`.
  */
+
+import {
+  endDispute,
+  isUndecided,
+  keptDescriptionOf,
+} from '../../machines/district/commands/merge-records.ts';
 import {
   type AgreedDescription,
   bindingOf,
   findAssignment,
   isConfirmedIn,
 } from '../../machines/district/description/description-choice.ts';
-import {
-  endDispute,
-  isUndecided,
-  keptDescriptionOf,
-} from '../../machines/district/replicated-state/merges.ts';
 import type { Followed, FollowedDescription } from '../../machines/followed-commands.ts';
 import { hasSameNodes } from '../../protocol/change/wiring.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';

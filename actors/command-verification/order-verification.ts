@@ -1,20 +1,20 @@
 /** Decides which orders a cabinet follows. Pure helper functions for `command-verifier.ts`. */
 
 import {
+  isLampOrder,
+  replaces,
+  withSuspended,
+} from '../../machines/district/commands/overrides.ts';
+import {
   identifyOrder,
   selectOrder,
   stopsSignals,
   toOrder,
-} from '../../machines/district/replicated-state/order-values.ts';
-import {
-  isLampOrder,
-  replaces,
-  withSuspended,
-} from '../../machines/district/replicated-state/orders.ts';
-import { hasEnded, toValues } from '../../machines/district/replicated-state/register-values.ts';
+} from '../../machines/district/registers/order-values.ts';
+import { hasEnded, toValues } from '../../machines/district/registers/register-values.ts';
 import type { Followed, FollowedOrder } from '../../machines/followed-commands.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { type Order, targetsOf } from '../../protocol/cluster/orders.ts';
+import { type Order, targetsOf } from '../../protocol/cluster/operator-orders.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { type Evidence, selectCommand, withEnded } from './evidence.ts';
 

@@ -7,10 +7,10 @@
  * it lost its store, and whose key has been revoked since.
  */
 
+import { isLampOrder } from '../../machines/district/commands/overrides.ts';
 import { digestOrder } from '../../machines/district/orders/missed-orders.ts';
-import { isLampOrder } from '../../machines/district/replicated-state/orders.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
-import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';
+import { type Order, orderedLamps } from '../../protocol/cluster/operator-orders.ts';
 
 /** Maximum number of unverified orders that a cabinet remembers. */
 const UNVERIFIED_MAX = 16;

@@ -6,7 +6,7 @@
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Fact, Only } from '../../protocol/cluster/event.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 
 type Input = Omit<Only<Fact, 'lamps.input'>, 'type'>;
 

@@ -6,7 +6,7 @@ import type {
   DescriptionChoice,
 } from '../../machines/district/description/description-choice.ts';
 import type { concerns } from '../../machines/node.ts';
-import type { Forecast } from '../../machines/signals/vehicle-detection/platoon-forecast.ts';
+import type { Forecast } from '../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
 import type { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { NodeFeature } from '../../protocol/cluster/features.ts';
 import type { DescriptionStatus } from '../../protocol/cluster/intersection-change.ts';

@@ -6,7 +6,7 @@
 import { isCallActive } from '../../machines/district/orders/active-calls.ts';
 import type { Context as Phases } from '../../machines/signals/signal-control/phases.ts';
 import { listHolds } from '../../machines/signals/signal-control/phases-reasons.ts';
-import { crossingSensor } from '../../machines/signals/vehicle-detection/sensor-diagnostics.ts';
+import { crossingSensor } from '../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import { isGreen, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';

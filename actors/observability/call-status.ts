@@ -1,5 +1,6 @@
 /** Reports the calls that a node counts down. */
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+import { rightOf } from '../../machines/district/commands/right-of-way.ts';
 import type { Context as Calls } from '../../machines/district/orders/calls.ts';
 import { computeLeftMs } from '../../machines/district/orders/countdowns.ts';
 import {
@@ -8,7 +9,6 @@ import {
   isPreemption,
   kindOf,
 } from '../../machines/district/orders/counted-calls.ts';
-import { rightOf } from '../../machines/district/replicated-state/right-of-way.ts';
 import type { Context as Phases } from '../../machines/signals/signal-control/phases-context.ts';
 import type { CallStatus } from '../../protocol/cluster/calls.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';

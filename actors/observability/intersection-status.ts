@@ -2,11 +2,11 @@
  * Tracks the overrides, lamp states and control mode of a node's intersection, for status reports.
  */
 
-import type { SensorState } from '../../machines/signals/vehicle-detection/sensor-diagnostics.ts';
+import type { SensorState } from '../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { REPORTED_SENSORS_MAX, SENSOR_CHARS_MAX } from '../../protocol/cluster/messages.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import type { ModeReport } from '../../protocol/control-mode.ts';
 import { INITIAL_REPORT } from '../../protocol/control-mode.ts';
 

@@ -5,8 +5,8 @@
  * The log does not say whether the plan, transit priority or the waiting limit timed a stage, so all
  * three are the rule `schedule`. Every end is a force-off, because there is no vehicle detection.
  */
-import { findFlashOrder } from '../../machines/district/replicated-state/flash-intervals.ts';
-import { isEmptyInterval, rightOf } from '../../machines/district/replicated-state/right-of-way.ts';
+import { findFlashOrder } from '../../machines/district/commands/flash-intervals.ts';
+import { isEmptyInterval, rightOf } from '../../machines/district/commands/right-of-way.ts';
 import { tailMs } from '../../machines/signals/shared-intersection/grant.ts';
 import {
   matchesInterval,

@@ -9,7 +9,6 @@ import type {
   Author,
 } from '../../protocol/cluster/message-authentication.ts';
 import { PERMISSIONS } from '../../protocol/cluster/operator-limits.ts';
-import type { KeySet } from '../../runtime/compatibility/shared-keyring.ts';
 import { listValidHolders } from '../../runtime/keys/administration/holder-names.ts';
 import {
   type GrantRequest,
@@ -19,6 +18,7 @@ import { planRevocation, signRetirement } from '../../runtime/keys/administratio
 import { type HolderKeySet, Keyring } from '../../runtime/keys/authentication/keyring.ts';
 import { importPrivateKey, type KeyPair, toKeyPair } from '../../runtime/keys/holders/key-pair.ts';
 import { signRecord } from '../../runtime/keys/holders/signed-record.ts';
+import type { KeySet } from '../../runtime/keys/shared/shared-keyring.ts';
 import type { DistrictKeys, KeyAuthority } from '../../simulation/scenarios/operator-tools.ts';
 
 const hash = (text: string): Buffer => createHash('sha256').update(text).digest();

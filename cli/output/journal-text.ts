@@ -9,8 +9,8 @@ import type { SensorFault } from '../../protocol/cabinet/sensor-readings.ts';
 import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
 import { formatMode } from '../../protocol/control-mode.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 

@@ -2,12 +2,12 @@
 
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import type { CallStatus } from '../../protocol/cluster/calls.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import {
   formatOrderDuration,
   formatOverride,
   formatTargets,
 } from '../../protocol/cluster/order-text.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
 import { formatDuration } from '../../runtime/durations.ts';

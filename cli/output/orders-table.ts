@@ -1,7 +1,7 @@
 /** Formats the table of active overrides for `greenwave order` and `greenwave status`. */
 
 import { createLocalTimeConverter } from '../../actors/bus/clock.ts';
-import { withSuspended } from '../../machines/district/replicated-state/orders.ts';
+import { withSuspended } from '../../machines/district/commands/overrides.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';

@@ -1,7 +1,7 @@
 /** Formats the timetable that `greenwave timetable` shows. */
 
+import { operatorPlanOf } from '../../machines/district/commands/plan-ids.ts';
 import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
-import { operatorPlanOf } from '../../machines/district/replicated-state/plan-ids.ts';
 import { findTimingProblem } from '../../machines/signals/coordination/configured-plans.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { followsPlan } from '../../protocol/district/queries.ts';

@@ -3,7 +3,7 @@
  * including streets that lead to other districts. The gateway sends those forecasts to the other
  * districts, and relays their forecasts to its own nodes. A node treats a relayed forecast like one
  * from any neighbour: it scales the forecast by the share of vehicles that actually arrives, and
- * keeps its maximum greens and waiting limits (`machines/signals/vehicle-detection/platoon-forecast.ts`).
+ * keeps its maximum greens and waiting limits (`machines/signals/vehicle-detection/links/platoon-forecast.ts`).
  * False forecasts from another district can therefore add delay, but have no other effect. A
  * district can forecast only for streets that lead from it into this district, and messages above
  * its rate limit are dropped without being parsed.
@@ -11,7 +11,7 @@
  * movements into a street with spillback, so a false report could block the traffic of a
  * neighbouring district.
  */
-import type { Forecast } from '../../machines/signals/vehicle-detection/platoon-forecast.ts';
+import type { Forecast } from '../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { type Static, Type } from '../../protocol/schema.ts';

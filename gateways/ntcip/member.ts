@@ -19,7 +19,7 @@ import type { Events, PhasesInput } from '../../machines/signals/signal-control/
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
-import { planOf } from '../../protocol/compatibility/free-plans.ts';
+import { planOf } from '../../protocol/cluster/free-plans.ts';
 import type { ModeReport } from '../../protocol/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Plan } from '../../protocol/district/plan.ts';

@@ -1,8 +1,8 @@
 /** Formats a log command for display in journal output and at a city's control centre. */
 
-import { planOf } from '../compatibility/free-plans.ts';
 import { describeCycle } from '../district/plan.ts';
 import { decodeCommand } from './decoded-command.ts';
+import { planOf } from './free-plans.ts';
 import type { Command } from './log-commands.ts';
 import {
   formatEndedOverride,

@@ -11,15 +11,15 @@
 
 import { usesFlashFeatures } from '../cabinet/driver-features.ts';
 import { hasSameNodes } from '../change/wiring.ts';
-import { planOf } from '../compatibility/free-plans.ts';
 import { stageSecondsMin } from '../district/check-intersection.ts';
 import type { Intersection } from '../district/district.ts';
 import type { Plan } from '../district/plan.ts';
 import { nodesOf } from '../district/queries.ts';
 import { formatList } from '../list-text.ts';
 import { decodeCommand } from './decoded-command.ts';
+import { planOf } from './free-plans.ts';
 import type { Command, Entry, Member, State } from './log-commands.ts';
-import { orderedLamps, targetsOf } from './orders.ts';
+import { orderedLamps, targetsOf } from './operator-orders.ts';
 import { isVacant, listRetiring } from './roster.ts';
 
 /** Each feature, with the description that error messages use. */

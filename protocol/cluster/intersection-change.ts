@@ -1,6 +1,6 @@
 /**
  * Schemas for changing the description of an intersection in a running district.
- * `machines/district/replicated-state/intersection-change.ts` contains the rules and the safety argument.
+ * `machines/district/commands/intersection-change.ts` contains the rules and the safety argument.
  *
  * A change is an optional field of `district.admit`, and its confirmation one of `order.ready`.
  * A new kind of command would block the observers of earlier releases, such as gateways.

@@ -22,7 +22,7 @@ import {
 } from './event-fields.ts';
 import { hashSchema, keyStatusSchema } from './key-records.ts';
 import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
-import { orderSchema } from './orders.ts';
+import { orderSchema } from './operator-orders.ts';
 import { leaderLossCodeSchema, suspicionCodeSchema } from './reason-codes.ts';
 import { localClockSchema, timeSourceSchema } from './time-base.ts';
 

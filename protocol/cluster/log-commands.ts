@@ -3,7 +3,6 @@
  * node id *and* its store id, so a node that has lost its disk is a different voter.
  */
 
-import { freeIntersectionsSchema } from '../compatibility/free-plans.ts';
 import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
 import { planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
@@ -11,13 +10,14 @@ import { timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
 import { decodeCommand } from './decoded-command.ts';
+import { freeIntersectionsSchema } from './free-plans.ts';
 import {
   changeIdSchema,
   changeoverSchema,
   intersectionChangeSchema,
 } from './intersection-change.ts';
 import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
-import { ORDERS_MAX, orderEndFields, orderGiveFields, orderSchema } from './orders.ts';
+import { ORDERS_MAX, orderEndFields, orderGiveFields, orderSchema } from './operator-orders.ts';
 import {
   commandRecordSchema,
   originSchema,

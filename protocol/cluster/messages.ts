@@ -39,7 +39,7 @@ import {
   voterSchema,
 } from './log-commands.ts';
 import { followsSchema, stateTransferVersionSchema } from './merge-record.ts';
-import { ORDERS_MAX, orderSchema } from './orders.ts';
+import { ORDERS_MAX, orderSchema } from './operator-orders.ts';
 import { commandRecordSchema } from './registers.ts';
 import { localClockSchema, timeBaseStatusSchema } from './time-base.ts';
 import { FORMER_CONTRACTS_MAX } from './timing-change.ts';

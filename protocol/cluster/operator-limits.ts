@@ -6,7 +6,7 @@ import { idSchema } from '../district/district.ts';
 import { Type } from '../schema.ts';
 import { type DecodedCommand, decodeCommand } from './decoded-command.ts';
 import type { Command } from './log-commands.ts';
-import { targetsOf } from './orders.ts';
+import { targetsOf } from './operator-orders.ts';
 
 /**
  * Commands that a restricted key can be allowed to issue. Changing the cluster configuration and

@@ -1,6 +1,6 @@
 /** Formats operator overrides for `greenwave order`, `greenwave status` and the web UI. */
 import { formatTimeSpan } from '../time-span.ts';
-import { type Order, targetsOf } from './orders.ts';
+import { type Order, targetsOf } from './operator-orders.ts';
 
 /** Maximum number of intersections that the description of a command names. */
 const NAMED_TARGETS_MAX = 8;

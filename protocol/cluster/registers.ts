@@ -1,7 +1,7 @@
 /**
  * Records where each thing that an operator has set came from, so that two clusters of a district
  * can merge without guessing. Each thing, such as the override of an intersection's lamps, is a
- * multi-value register (Shapiro and others, 2011). `machines/district/replicated-state/register-values.ts` has the rule.
+ * multi-value register (Shapiro and others, 2011). `machines/district/registers/register-values.ts` has the rule.
  */
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';

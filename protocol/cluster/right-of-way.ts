@@ -2,7 +2,7 @@
  * Schemas for right-of-way leases, which are part of the replicated state. The leader grants a
  * lease that allows a signal group of a shared intersection to show green for a limited time. Lease
  * times are measured on the leader's clock, so the state also describes the clock of each term's
- * leader. `machines/district/replicated-state/right-of-way.ts` contains the rules for granting leases.
+ * leader. `machines/district/commands/right-of-way.ts` contains the rules for granting leases.
  */
 import { idSchema, STAGES_MAX } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';

@@ -1,6 +1,6 @@
 /**
  * Queries on the roster: the members in the replicated state and their intersections, whether or
- * not they are running. `machines/district/replicated-state/roster.ts` contains the rules for changing it.
+ * not they are running. `machines/district/commands/roster.ts` contains the rules for changing it.
  */
 import type { Command, Member, Retirement, State, Voter } from './log-commands.ts';
 

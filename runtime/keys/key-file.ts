@@ -1,6 +1,6 @@
 /**
  * Reads and writes key files. A file is either a holder's (`holders/holder-file.ts`) or a shared one
- * (`../compatibility/shared-key-file.ts`).
+ * (`./shared/shared-key-file.ts`).
  *
  * Error messages list every problem but never contain a secret. A file that other users can access
  * is rejected, and new files are accessible to their owner only.
@@ -12,12 +12,6 @@ import { createPrivateFileSync, replacePrivateFilesSync } from '../../cabinet/ho
 import type { Problem } from '../../protocol/assert.ts';
 import { formatSchemaError } from '../../protocol/district/check-district.ts';
 import type { SchemaCheck } from '../../protocol/schema-check.ts';
-import {
-  assertNotRevoked,
-  findKeyFileProblems,
-  type KeyFile,
-  keyFileCheck,
-} from '../compatibility/shared-key-file.ts';
 import { problemsError, unreadableFileError } from '../files/district-file.ts';
 import { parseBytes } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';
@@ -30,6 +24,12 @@ import {
   holderFileCheck,
   isHolderFile,
 } from './holders/holder-file.ts';
+import {
+  assertNotRevoked,
+  findKeyFileProblems,
+  type KeyFile,
+  keyFileCheck,
+} from './shared/shared-key-file.ts';
 
 /** Maximum size of a key file, enough for the records of 2,000 holders. */
 export const KEY_FILE_BYTES_MAX = 1_048_576;

@@ -4,8 +4,6 @@
  */
 
 import { findKeyProblem } from '../../protocol/cluster/key-records.ts';
-import { toKeySet } from '../compatibility/shared-key-file.ts';
-import type { KeySet } from '../compatibility/shared-keyring.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
 import { type HolderKeySet, Keyring } from './authentication/keyring.ts';
@@ -17,6 +15,8 @@ import {
   readAnyKeyFile,
 } from './key-file.ts';
 import { loadStoredRecords } from './registry-file.ts';
+import { toKeySet } from './shared/shared-key-file.ts';
+import type { KeySet } from './shared/shared-keyring.ts';
 
 /** Options for authenticating messages. */
 export interface KeyOptions {

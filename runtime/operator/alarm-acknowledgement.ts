@@ -3,7 +3,7 @@
  * needs no leader. Only the record in the history does.
  */
 import type { Audit } from '../../protocol/cluster/audit.ts';
-import { buildAcknowledgementRecord } from '../../protocol/compatibility/preempt-clear.ts';
+import { buildAcknowledgementRecord } from '../../protocol/cluster/preempt-clear.ts';
 import { UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictClient } from './district-client.ts';

@@ -4,19 +4,20 @@
  * The client must choose, because the choice is part of the signed command. The command therefore names
  * what it displaces, the leader refuses it if that has changed, and the client chooses again.
  */
-import {
-  digestDisplacedOrders,
-  ORDERS_CHANGED,
-} from '../../machines/district/replicated-state/derived-commands.ts';
+
 import {
   type GiveOrderCommand,
   isLampOrder,
   listReplacedOrders,
   withSuspended,
-} from '../../machines/district/replicated-state/orders.ts';
+} from '../../machines/district/commands/overrides.ts';
+import {
+  digestDisplacedOrders,
+  ORDERS_CHANGED,
+} from '../../machines/district/proposals/derived-commands.ts';
 import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { type Order, orderedLamps } from '../../protocol/cluster/orders.ts';
+import { type Order, orderedLamps } from '../../protocol/cluster/operator-orders.ts';
 import { OperatorError, RefusalError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';

@@ -5,12 +5,12 @@
 
 import { realClock } from '../../actors/bus/clock.ts';
 import { computeIntervalStats, phiAfter } from '../../machines/cluster/membership/phi-accrual.ts';
-import { isLampOrder } from '../../machines/district/replicated-state/orders.ts';
+import { isLampOrder } from '../../machines/district/commands/overrides.ts';
 import { type MergedAlarm, mergeAlarms } from '../../protocol/alarm-rows.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { type CallStatus, listCalls } from '../../protocol/cluster/calls.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

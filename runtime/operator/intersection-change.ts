@@ -4,17 +4,17 @@
  * waits until every cabinet runs it.
  *
  * The checks of the cabinets only avoid needless flashing. Safety does not depend on them (see
- * `machines/district/replicated-state/intersection-change.ts`).
+ * `machines/district/commands/intersection-change.ts`).
  */
 
 import { randomUUID } from 'node:crypto';
-import { validateCommand } from '../../machines/district/replicated-state/apply-command.ts';
 import {
   descriptionOf,
   doesPlanFit,
   findChangeover,
-} from '../../machines/district/replicated-state/intersection-change.ts';
-import { isDisputed, mergesOf } from '../../machines/district/replicated-state/merges.ts';
+} from '../../machines/district/commands/intersection-change.ts';
+import { isDisputed, mergesOf } from '../../machines/district/commands/merge-records.ts';
+import { validateCommand } from '../../machines/district/replicated-state/apply-command.ts';
 import { type Difference, listDifferences } from '../../protocol/change/differences.ts';
 import { hasSameWiring } from '../../protocol/change/wiring.ts';
 import { findUnsupported, listRemovedMembers } from '../../protocol/cluster/features.ts';

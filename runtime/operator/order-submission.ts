@@ -5,12 +5,12 @@
 
 import { randomUUID } from 'node:crypto';
 import { realClock } from '../../actors/bus/clock.ts';
+import { withSuspended } from '../../machines/district/commands/overrides.ts';
 import type { Observation } from '../../machines/district/operator/command.ts';
-import { withSuspended } from '../../machines/district/replicated-state/orders.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
-import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
+import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/operator-orders.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
 import { findWait, type NodeWait } from '../../protocol/startup-status.ts';
 import { OperatorError } from '../files/operator-error.ts';

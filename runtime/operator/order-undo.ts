@@ -5,10 +5,10 @@ import {
   isLampOrder,
   listReplacedOrders,
   withSuspended,
-} from '../../machines/district/replicated-state/orders.ts';
+} from '../../machines/district/commands/overrides.ts';
 import { readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/orders.ts';
+import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/operator-orders.ts';
 import type { SuggestedCommand } from '../../protocol/suggested-command.ts';
 import { mustSuspend } from './conditional-order.ts';
 import { findEndedOrders, isForcing, type OrderCommand } from './order-commands.ts';

@@ -3,20 +3,17 @@
  * automatic plan selection by the leader.
  */
 
+import { isAutomaticPlan, markPlanReleased } from '../../machines/district/commands/plan-ids.ts';
+import { deriveFrom } from '../../machines/district/proposals/derived-commands.ts';
 import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
-import { deriveFrom } from '../../machines/district/replicated-state/derived-commands.ts';
-import {
-  isAutomaticPlan,
-  markPlanReleased,
-} from '../../machines/district/replicated-state/plan-ids.ts';
 import {
   applyPlanChanges,
   isIneffectiveCycleChange,
   type PlanChanges,
 } from '../../machines/signals/coordination/plan-changes.ts';
 import type { Problem } from '../../protocol/assert.ts';
+import { createAdoptCommand, planOf } from '../../protocol/cluster/free-plans.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
-import { createAdoptCommand, planOf } from '../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { pluralise } from '../pluralise.ts';

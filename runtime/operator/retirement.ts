@@ -1,16 +1,17 @@
 /**
  * Removes nodes and intersections from the roster on behalf of an operator, and waits until the
- * nodes have lost their votes. `machines/district/replicated-state/roster.ts` contains the rules.
+ * nodes have lost their votes. `machines/district/commands/roster.ts` contains the rules.
  */
+
+import { listRetirableNodes } from '../../machines/district/commands/roster.ts';
 import {
   apply,
   intersectionsOf,
   validateCommand,
 } from '../../machines/district/replicated-state/apply-command.ts';
-import { listRetirableNodes } from '../../machines/district/replicated-state/roster.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
 import type { Retirement, State } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { buildRetireCommand, isRetired } from '../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';

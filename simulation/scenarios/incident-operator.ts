@@ -4,7 +4,7 @@
  */
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
-import { descriptionOf } from '../../machines/district/replicated-state/intersection-change.ts';
+import { descriptionOf } from '../../machines/district/commands/intersection-change.ts';
 import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';

@@ -1,5 +1,5 @@
 /** What technicians and operators do to a simulated district: replace boards, change and retire. */
-import { descriptionOf } from '../../machines/district/replicated-state/intersection-change.ts';
+import { descriptionOf } from '../../machines/district/commands/intersection-change.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { buildRetireCommand, isRetired } from '../../protocol/cluster/roster.ts';

@@ -3,7 +3,7 @@
  * of the first disturbance from an undisturbed cycle, and those of the second from the lamp changes
  * that follow the first.
  */
-import { fallbackCycleOf } from '../../machines/signals/signal-control/fallback/fallback-cycle.ts';
+import { fallbackCycleOf } from '../../machines/signals/fallback/fallback-cycle.ts';
 import { isGreen } from '../../protocol/cabinet/lamp.ts';
 import {
   type Disturbance,

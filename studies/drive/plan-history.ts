@@ -1,6 +1,6 @@
 /** Records which plans the nodes of a run adopt, so that a study reports what ran. */
 
-import { MEASURED_NAME, planNameOf } from '../../machines/district/replicated-state/plan-ids.ts';
+import { MEASURED_NAME, planNameOf } from '../../machines/district/commands/plan-ids.ts';
 import type { Context as Coordination } from '../../machines/signals/coordination/coordination.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Simulation } from '../../simulation/district/simulation.ts';

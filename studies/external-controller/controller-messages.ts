@@ -1,6 +1,6 @@
 /** Builds the messages to an external controller from a district and its simulated nodes. */
 import type { Context as PhasesContext } from '../../machines/signals/signal-control/phases.ts';
-import type { TrafficEstimate } from '../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import {
   CROSSING_SENSOR_PREFIX,
   type SensorFrame,

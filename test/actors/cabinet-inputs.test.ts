@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { CabinetInputs } from '../../actors/io/cabinet-inputs.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 
 const createInputs = () => {
   const changes: string[] = [];

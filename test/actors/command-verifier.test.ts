@@ -14,7 +14,7 @@ import { findAssignment } from '../../machines/district/description/description-
 import type { Followed } from '../../machines/followed-commands.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 import { crossing } from '../cabinet/crossing.ts';
 import { TestRoot } from '../runtime/keys/test-root.ts';

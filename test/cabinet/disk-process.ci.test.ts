@@ -13,8 +13,8 @@ import {
   parseLineFromDriver,
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { newDistrictKey } from '../../runtime/compatibility/shared-key-file.ts';
 import { createKeyFile, replaceKeyFiles } from '../../runtime/keys/key-file.ts';
+import { newDistrictKey } from '../../runtime/keys/shared/shared-key-file.ts';
 import { temporaryFolder } from './quick-district.ts';
 import { childrenOf, crashAfter, SOON, send, startLamps } from './start-lamps.ts';
 

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { WebSocket } from 'ws';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
-import type { KeyFile } from '../../runtime/compatibility/shared-key-file.ts';
+import type { KeyFile } from '../../runtime/keys/shared/shared-key-file.ts';
 import { nextPort } from '../ports.ts';
 import { relaxedCrossroads } from './crossroads.ts';
 import { type RunningDistrict, startDistrict } from './district.ts';

@@ -10,7 +10,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { createKeys } from '../../runtime/compatibility/shared-key-creation.ts';
+import { createKeys } from '../../runtime/keys/administration/shared-key-creation.ts';
 import { Process } from '../e2e/processes.ts';
 import type { DistrictVariant } from './districts.ts';
 import { HeldPipe } from './held-pipe.ts';

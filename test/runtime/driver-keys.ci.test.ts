@@ -14,8 +14,8 @@ import {
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { digestOf } from '../../protocol/digest.ts';
-import { createKeys } from '../../runtime/compatibility/shared-key-creation.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
+import { createKeys } from '../../runtime/keys/administration/shared-key-creation.ts';
 import { hashText } from '../../runtime/keys/holders/key-pair.ts';
 import { KeyRegistry } from '../../runtime/keys/holders/key-registry.ts';
 import { signRecord } from '../../runtime/keys/holders/signed-record.ts';

@@ -1,7 +1,7 @@
 /** Test keys: fixed district secrets and an operator key pair. */
 import { generateKeyPairSync } from 'node:crypto';
-import { type KeySet, SECRET_BYTES } from '../../runtime/compatibility/shared-keyring.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
+import { type KeySet, SECRET_BYTES } from '../../runtime/keys/shared/shared-keyring.ts';
 
 /** Returns a secret that consists of one repeated byte. */
 export const secret = (byte: number): Uint8Array => new Uint8Array(SECRET_BYTES).fill(byte);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
-import { digestDisplacedOrders } from '../../machines/district/replicated-state/derived-commands.ts';
+import { digestDisplacedOrders } from '../../machines/district/proposals/derived-commands.ts';
 import type { Context as Phases } from '../../machines/signals/signal-control/phases-context.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { createNode } from '../../runtime/create-node.ts';

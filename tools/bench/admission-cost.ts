@@ -12,8 +12,8 @@ import type { NodeInput } from '../../machines/node-input.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { Message } from '../../protocol/cluster/event.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
-import { type KeySet, SECRET_BYTES } from '../../runtime/compatibility/shared-keyring.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
+import { type KeySet, SECRET_BYTES } from '../../runtime/keys/shared/shared-keyring.ts';
 import type { Origin } from '../../transport/transport.ts';
 
 /**

@@ -4,8 +4,8 @@
  * linear regression.
  */
 import Table from 'cli-table3';
-import { SECRET_BYTES } from '../../runtime/compatibility/shared-keyring.ts';
 import { Keyring } from '../../runtime/keys/authentication/keyring.ts';
+import { SECRET_BYTES } from '../../runtime/keys/shared/shared-keyring.ts';
 import { startSoakSimulation } from '../../simulation/scenarios/soak-workload.ts';
 
 const HOUR_MS = 3_600_000;

@@ -4,14 +4,14 @@
  * model for earlier points in time.
  */
 
-import { applyOrder, endOrders } from '../../machines/district/replicated-state/orders.ts';
+import { applyOrder, endOrders } from '../../machines/district/commands/overrides.ts';
 import { applyAlarmChange } from '../../protocol/alarms.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
+import { planOf } from '../../protocol/cluster/free-plans.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
-import { planOf } from '../../protocol/compatibility/free-plans.ts';
 import { markFreeIntersections } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, isSameCluster, logOf } from './clusters.ts';

@@ -13,7 +13,7 @@
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Command, Voter } from '../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../protocol/cluster/orders.ts';
+import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { describeMode, type ModeReport } from '../../protocol/control-mode.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';

@@ -1,12 +1,12 @@
 /** `greenwave key migrate` and `key disable-shared`: move a running district to holders' keys. */
 import { InvalidArgumentError } from 'commander';
 import { type OperatorLimits, PERMISSIONS } from '../../../protocol/cluster/operator-limits.ts';
+import { readDistrict } from '../../../runtime/files/district-file.ts';
 import {
   disableSharedKeys,
   type MigrationOptions,
   migrateKeys,
-} from '../../../runtime/compatibility/key-migration.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
+} from '../../../runtime/keys/administration/key-migration.ts';
 import type { SessionOptions } from '../../../runtime/keys/administration/key-session.ts';
 import { DocumentedCommand } from '../../options/documented-command.ts';
 import { administratorOption, outOption, sessionOptions } from '../../options/key-options.ts';

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { type Actor, createActor } from 'xstate';
 import { createLocalTimeConverter, getDayNames } from '../../../actors/bus/clock.ts';
-import { createAdoptCommand } from '../../../protocol/compatibility/free-plans.ts';
+import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { Observer } from '../../../runtime/operator/observer.ts';

@@ -12,7 +12,7 @@ import { decideStage } from '../../../machines/signals/signal-control/adaptive/g
 import { planNextStage } from '../../../machines/signals/signal-control/planner/adaptive-planner.ts';
 import { listBlockedGroups } from '../../../machines/signals/signal-control/planner/congestion-policy.ts';
 import type { TrafficView } from '../../../machines/signals/signal-control/planner/planner-input.ts';
-import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { areConflicting, type MappedStage } from '../controller/phase-map.ts';
 import type { Numbers } from '../controller/status.ts';

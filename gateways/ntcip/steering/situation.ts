@@ -1,5 +1,5 @@
 /** What a steering decision is based on, and the queries that both control modes share. */
-import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import type { MappedStage, PhaseMap } from '../controller/phase-map.ts';

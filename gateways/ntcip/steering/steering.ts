@@ -14,7 +14,7 @@
  * and cycle time. Each falls back to the other. Without either, the controller's own program runs.
  */
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
-import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../../protocol/district/plan.ts';
 import type { PhaseMap } from '../controller/phase-map.ts';

@@ -3,7 +3,7 @@
  * when that supervisor has been disconnected for too long. The setting outlasts its expiry, so it
  * applies to every later loss of the connection.
  */
-import { isAutomaticPlan } from '../../../machines/district/replicated-state/plan-ids.ts';
+import { isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { PersistedBandTimeout } from '../session/persisted-state.ts';
 import { basePlanId } from './time-plans.ts';

@@ -4,10 +4,10 @@
  * way.
  */
 
-import { findOutdatedBase } from '../../../machines/district/replicated-state/derived-commands.ts';
-import { isEndedBy, isLampOrder } from '../../../machines/district/replicated-state/orders.ts';
+import { isEndedBy, isLampOrder } from '../../../machines/district/commands/overrides.ts';
+import { findOutdatedBase } from '../../../machines/district/proposals/derived-commands.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { type Order, orderedLamps } from '../../../protocol/cluster/orders.ts';
+import { type Order, orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { cycleTimingOf, markFreeIntersections, runsFree } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

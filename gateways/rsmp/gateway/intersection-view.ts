@@ -4,14 +4,14 @@
  */
 
 import { createHash } from 'node:crypto';
-import { isAutomaticPlan } from '../../../machines/district/replicated-state/plan-ids.ts';
+import { isAutomaticPlan } from '../../../machines/district/commands/plan-ids.ts';
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { isGreen, type Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
+import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { Preemption, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
-import { planOf } from '../../../protocol/compatibility/free-plans.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import {

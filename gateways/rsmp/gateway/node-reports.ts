@@ -4,7 +4,7 @@
  */
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { InboundMessage } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import { findWait, type NodeWait } from '../../../protocol/startup-status.ts';
 
 /** A node counts as unreachable after this time without a message: three status requests. */

@@ -4,19 +4,16 @@
  * leader.
  */
 
+import { isAutomaticPlan, markPlanReleased } from '../../../machines/district/commands/plan-ids.ts';
+import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
 import { intersectionsOf } from '../../../machines/district/replicated-state/apply-command.ts';
-import { deriveFrom } from '../../../machines/district/replicated-state/derived-commands.ts';
-import {
-  isAutomaticPlan,
-  markPlanReleased,
-} from '../../../machines/district/replicated-state/plan-ids.ts';
 import {
   applyPlanChanges,
   isIneffectiveCycleChange,
   type PlanChanges,
 } from '../../../machines/signals/coordination/plan-changes.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import { createAdoptCommand, planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

@@ -3,8 +3,8 @@
  * each supervisor, and authorises and executes the supervisors' commands.
  */
 import { realClock } from '../../../actors/bus/clock.ts';
-import { isLampOrder } from '../../../machines/district/replicated-state/orders.ts';
-import { buildAcknowledgementRecord } from '../../../protocol/compatibility/preempt-clear.ts';
+import { isLampOrder } from '../../../machines/district/commands/overrides.ts';
+import { buildAcknowledgementRecord } from '../../../protocol/cluster/preempt-clear.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { commands, type SupportedCommand } from '../exchange-list/commands.ts';
 import type { Controller } from '../exchange-list/controller.ts';

@@ -3,7 +3,7 @@
  * intersection.
  */
 
-import { planNameOf } from '../../../machines/district/replicated-state/plan-ids.ts';
+import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import { type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

@@ -2,7 +2,7 @@
  * Reads and sets the plan timetable on behalf of a supervisor. Until a timetable has been set, it
  * is derived from the plan schedule in the district file.
  */
-import { deriveFrom } from '../../../machines/district/replicated-state/derived-commands.ts';
+import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';

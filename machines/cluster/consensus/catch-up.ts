@@ -10,7 +10,7 @@ import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { needsRegisters } from '../../../protocol/cluster/log-commands.ts';
 import { CHUNK_CHARS_MAX, PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/messages.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
-import { describeBacklog } from '../../district/replication/leader-rules.ts';
+import { describeBacklog } from '../../district/proposals/leader-rules.ts';
 import { entriesAfter, lastIndexOf, termAt } from './log.ts';
 import { buildAppendMessage, followerOf } from './replica-leader.ts';
 import {

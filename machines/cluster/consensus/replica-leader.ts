@@ -26,7 +26,7 @@ import {
   findProposalProblems,
   findRefusalCode,
   findRepeatedAdmission,
-} from '../../district/replication/leader-rules.ts';
+} from '../../district/proposals/leader-rules.ts';
 import { entriesAfter, type Log, lastIndexOf, termAt } from './log.ts';
 import {
   commitThrough,

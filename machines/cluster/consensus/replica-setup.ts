@@ -12,6 +12,7 @@ import type { Timing } from '../../../protocol/district/timing.ts';
 import { recordProposalTime, recordReceiptTimes } from '../../district/orders/call-entries.ts';
 import { initialState } from '../../district/replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
+import { takeOverPart, takeOverState } from './incoming-transfer.ts';
 import { assertReplicaStep } from './invariants.ts';
 import { lastIndexOf, termAt } from './log.ts';
 import {
@@ -48,7 +49,6 @@ import {
   type Step,
   type StoredLog,
 } from './replica-state.ts';
-import { takeOverPart, takeOverState } from './takeover.ts';
 
 /** Maximum number of forwarded requests that can await the leader's response. */
 const FORWARDED_MAX = 64;

@@ -104,7 +104,7 @@ export interface Replica extends TimedLog {
   readonly servedBefore?: readonly SerialisedSnapshot[];
   /**
    * Leader only: the last part of a state transfer that it has taken over
-   * (`consensus/takeover.ts`).
+   * (`incoming-transfer.ts`).
    */
   readonly transfer?: {
     readonly from: string;

@@ -10,10 +10,10 @@ import type { AlarmKind, AlarmOwner, CauseOf, KindOwnedBy } from '../../../proto
 import type { Alarm } from '../../../protocol/alarms.ts';
 import type { BusEvent, Only, Stamped } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { QuorumStatus } from '../../../protocol/quorum-status.ts';
-import type { PlanSources } from '../replicated-state/plan-sources.ts';
+import type { PlanSources } from '../commands/plan-sources.ts';
 import type { ClockFault } from '../time-base/majority-time.ts';
 
 export interface RosterView {

@@ -10,7 +10,7 @@ import { leaderContactWatcher } from './leader-contact.ts';
 import { leadershipWatcher } from './leadership.ts';
 import { linksWatcher } from './links.ts';
 import { mergesWatcher } from './merges.ts';
-import { ordersWatcher } from './orders.ts';
+import { ordersWatcher } from './order-alarms.ts';
 import { outsidersWatcher } from './outsiders.ts';
 import { pausesWatcher } from './pauses.ts';
 import { rosterWatcher } from './roster.ts';

@@ -20,10 +20,10 @@ import { isRetired, isSameVoter } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
+import { descriptionOf, findChangeover } from '../commands/intersection-change.ts';
+import { isDisputed, isUndecided, keptDescriptionOf } from '../commands/merge-records.ts';
 import { apply, initialState } from '../replicated-state/apply-command.ts';
-import { descriptionOf, findChangeover } from '../replicated-state/intersection-change.ts';
 import { findStoredEnd } from '../replicated-state/log-replay.ts';
-import { isDisputed, isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
 
 /** What a district says about a node and its intersection, apart from the agreed description. */
 export interface Conditions {

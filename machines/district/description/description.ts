@@ -9,7 +9,7 @@
  * Safety: the lamps actor passes sequences on only while `description.checked` allows greens. This
  * machine receives each replicated state before the machines that command lamps, and the bus is a
  * FIFO queue, so a block precedes every sequence that is computed from that state.
- * `replicated-state/intersection-change.ts` has the argument for a shared intersection's changeover.
+ * `commands/intersection-change.ts` has the argument for a shared intersection's changeover.
  *
  * Rejected alternative: passing a new description to the running machines. Each would have to
  * convert its greens, calls and estimates, on a path that is rarely exercised.
@@ -21,7 +21,7 @@ import type { Changeover } from '../../../protocol/cluster/intersection-change.t
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { type LossStatus, mayHaveLostOrder } from '../../../protocol/startup-status.ts';
-import { findChangeover } from '../replicated-state/intersection-change.ts';
+import { findChangeover } from '../commands/intersection-change.ts';
 import type { AgreedDescription } from './description-choice.ts';
 import {
   compareWithState,

@@ -24,7 +24,7 @@ import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
-import { descriptionOf } from '../replicated-state/intersection-change.ts';
+import { descriptionOf } from '../commands/intersection-change.ts';
 import { type StatusInput, type StoreStatus, withholdsFile, withStatus } from './startup-status.ts';
 
 export interface EnrolmentInput extends StatusInput {

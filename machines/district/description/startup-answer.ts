@@ -1,13 +1,13 @@
 /** Builds the response to a starting peer that asks about its intersection (`startup.ts`). */
 import type { InboundMessageOf, Message } from '../../../protocol/cluster/event.ts';
-import { type Order, orderedLamps } from '../../../protocol/cluster/orders.ts';
+import { type Order, orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
+import { isUndecided, keptDescriptionOf } from '../commands/merge-records.ts';
+import { withSuspended } from '../commands/overrides.ts';
 import { keyOf, type StoredCountdowns } from '../orders/countdowns.ts';
-import { isUndecided, keptDescriptionOf } from '../replicated-state/merges.ts';
-import { setsAnyOf, stopsSignals } from '../replicated-state/order-values.ts';
-import { withSuspended } from '../replicated-state/orders.ts';
-import { hasEnded, toRecords, toValues, type Value } from '../replicated-state/register-values.ts';
+import { setsAnyOf, stopsSignals } from '../registers/order-values.ts';
+import { hasEnded, toRecords, toValues, type Value } from '../registers/register-values.ts';
 import { findAssignment } from './description-choice.ts';
 import type { StoreStatus } from './startup-status.ts';
 

@@ -3,12 +3,12 @@ import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/messages.ts';
-import { orderedLamps } from '../../../protocol/cluster/orders.ts';
+import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
+import { isTimed } from '../commands/overrides.ts';
 import { keyOf } from '../orders/countdowns.ts';
-import { isTimed } from '../replicated-state/orders.ts';
 import { findAssignment, isConfirmedIn } from './description-choice.ts';
 import {
   type Answer,

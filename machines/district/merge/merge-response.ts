@@ -7,19 +7,19 @@ import type { Merges } from '../../../protocol/cluster/merge-record.ts';
 import type { CommandRecord } from '../../../protocol/cluster/registers.ts';
 import { isRetired } from '../../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { buildMergeRecord, mayYield } from '../../compatibility/merge-without-registers.ts';
-import { inferFollowed } from '../../compatibility/state-offer.ts';
+import { digestDescription } from '../registers/file-values.ts';
+import { stopsSignals } from '../registers/order-values.ts';
+import { toRecords, toValues } from '../registers/register-values.ts';
 import { intersectionsOf } from '../replicated-state/apply-command.ts';
-import { digestDescription } from '../replicated-state/file-values.ts';
-import { stopsSignals } from '../replicated-state/order-values.ts';
-import { toRecords, toValues } from '../replicated-state/register-values.ts';
+import { buildMergeRecord, mayYield } from './transfer/merge-without-registers.ts';
+import { inferFollowed } from './transfer/state-offer.ts';
 import {
   computeWeight,
   countMembers,
   hasReceipt,
   listCommandValues,
   type Source,
-} from '../state-transfer/state-transfer.ts';
+} from './transfer/state-transfer.ts';
 
 type Request = InboundMessageOf<'merge.ask'>;
 

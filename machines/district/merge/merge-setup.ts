@@ -14,7 +14,7 @@ import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
 import { applyLogWrite, replayLog } from '../../cluster/consensus/stored-log.ts';
-import { buildOfferedState, exceedsOffer } from '../../compatibility/state-offer.ts';
+import { mergesOf } from '../commands/merge-records.ts';
 import {
   applyStartupWrite,
   type StartupRecord,
@@ -25,7 +25,9 @@ import {
 } from '../description/startup-status.ts';
 import type { StoredCountdowns } from '../orders/countdowns.ts';
 import { pendingAdded, type StoredOrders } from '../orders/stored-orders.ts';
-import { mergesOf } from '../replicated-state/merges.ts';
+import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
+import { type CommittedMerges, decideMemberResponse, decideResponse } from './merge-response.ts';
+import { buildOfferedState, exceedsOffer } from './transfer/state-offer.ts';
 import {
   buildParts,
   computeWeight,
@@ -34,9 +36,7 @@ import {
   listCommandValues,
   type Source,
   versionOf,
-} from '../state-transfer/state-transfer.ts';
-import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
-import { type CommittedMerges, decideMemberResponse, decideResponse } from './merge-response.ts';
+} from './transfer/state-transfer.ts';
 
 export interface MergeInput extends StatusInput {
   readonly id: string;

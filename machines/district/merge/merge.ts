@@ -1,7 +1,7 @@
 /**
  * Merges clusters of the same district that were bootstrapped or recovered separately. Nodes move
- * one at a time, and each first hands over what its store holds. `replicated-state/register-values.ts` has the rule
- * that decides what the merged cluster believes.
+ * one at a time, and each first hands over what its store holds. `registers/register-values.ts`
+ * has the rule that decides what the merged cluster believes.
  *
  * *Direction.* A node asks to join a cluster whose name ranks higher (`cluster-name.ts`). Within one
  * generation, that cluster then decides in its log, once, which of the two yields: it does so itself
@@ -11,7 +11,7 @@
  * by a smaller cluster, because the id of its own is a part of its fencing tokens.
  *
  * *State transfer.* The node offers the state at the end of its stored log, because it cannot know
- * which entries are committed. The other leader appends what is new (`consensus/takeover.ts`), and
+ * which entries are committed. The other leader appends what is new (`consensus/incoming-transfer.ts`), and
  * confirms the state transfer's version once that is committed. The node moves only if that version
  * covers its log. Taking over a state transfer changes a cluster's own digest, so two clusters
  * cannot both be erased in reliance on each other, and the cluster that commits the last takeover
@@ -41,8 +41,8 @@
  * The delays, guards and actions are in `merge-setup.ts`.
  */
 import { assign } from 'xstate';
+import { mergesOf } from '../commands/merge-records.ts';
 import { withStatus } from '../description/startup-status.ts';
-import { mergesOf } from '../replicated-state/merges.ts';
 import { mergeSetup } from './merge-setup.ts';
 
 export type { Context } from './merge-setup.ts';

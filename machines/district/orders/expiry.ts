@@ -3,8 +3,8 @@
  * node removes from the replicated state. Pure helper functions for `orders.ts`.
  */
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
-import { withSuspended } from '../replicated-state/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import { withSuspended } from '../commands/overrides.ts';
 import {
   type Countdowns,
   computeRemovalAt,

@@ -24,11 +24,11 @@
  */
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { isTimed } from '../commands/overrides.ts';
 import { isSuperseded } from '../replicated-state/log-replay.ts';
-import { isTimed } from '../replicated-state/orders.ts';
 import {
   type Countdowns,
   GRACE_STEP_MS,

@@ -11,6 +11,7 @@ import {
 } from '../../../protocol/cluster/contract-commands.ts';
 import { type DecodedCommand, decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
+import { planOf, withPlan } from '../../../protocol/cluster/free-plans.ts';
 import {
   type Command,
   MEMBERS_MAX,
@@ -21,34 +22,30 @@ import {
   VOTERS_MAX,
   type Voter,
 } from '../../../protocol/cluster/log-commands.ts';
-import { ORDERS_MAX, targetsOf } from '../../../protocol/cluster/orders.ts';
+import { ORDERS_MAX, targetsOf } from '../../../protocol/cluster/operator-orders.ts';
+import { validateReservedId } from '../../../protocol/cluster/preempt-clear.ts';
 import { isRetired, listOutdatedMembers } from '../../../protocol/cluster/roster.ts';
-import { planOf, withPlan } from '../../../protocol/compatibility/free-plans.ts';
-import { validateReservedId } from '../../../protocol/compatibility/preempt-clear.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { contractDifferences } from '../../../protocol/district/timing.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';
-import { applyDismissal, validateDismissal } from '../../compatibility/dismissal.ts';
+import { applyDismissal, validateDismissal } from '../commands/dismissal.ts';
 import {
   applyFlashInterval,
   applyOrderReady,
   validateFlashInterval,
   validateOrderReady,
-} from './flash-intervals.ts';
-import { recordInHistory } from './history.ts';
+} from '../commands/flash-intervals.ts';
 import {
   applyChange,
   applyReady,
   validateChange,
   validateNoChangeover,
-} from './intersection-change.ts';
-import { applyMerge, mergeIntoState } from './merged-state.ts';
-import { acknowledgeConflicts, applyMergeRecord, endDispute } from './merges.ts';
-import { applyOrder, endOrders, validateOrder, validateOrderEnd } from './orders.ts';
-import { recordInRegisters } from './register-writes.ts';
+} from '../commands/intersection-change.ts';
+import { acknowledgeConflicts, applyMergeRecord, endDispute } from '../commands/merge-records.ts';
+import { applyOrder, endOrders, validateOrder, validateOrderEnd } from '../commands/overrides.ts';
 import {
   grantRights,
   openTimescale,
@@ -58,8 +55,11 @@ import {
   validateRegistration,
   validateRelease,
   validateTimescaleOpening,
-} from './right-of-way.ts';
-import { applyRetirement, byNode, validateRetirement } from './roster.ts';
+} from '../commands/right-of-way.ts';
+import { applyRetirement, byNode, validateRetirement } from '../commands/roster.ts';
+import { applyMerge, mergeIntoState } from '../merge/outcome/merged-state.ts';
+import { recordInRegisters } from '../registers/register-writes.ts';
+import { recordInHistory } from './history.ts';
 
 /** Maximum number of cached initial states, which the nodes of one process share. */
 const INITIAL_STATES_MAX = 16;

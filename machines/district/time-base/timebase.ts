@@ -37,9 +37,9 @@ import {
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { lookUp, withKey, withoutKey } from '../../collections/immutable-map.ts';
+import { hasCorridorPlan } from '../commands/plan-ids.ts';
 import { applyEventToState } from '../replicated-state/apply-command.ts';
 import { type LogPosition, skipReplay } from '../replicated-state/log-replay.ts';
-import { hasCorridorPlan } from '../replicated-state/plan-ids.ts';
 import {
   applyZoneChange,
   computeMidnightOffsetMs,

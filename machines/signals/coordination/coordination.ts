@@ -7,7 +7,7 @@
  * Plan changes are kept rare, because each change disrupts coordination for one or two cycles:
  * - The active plan is never proposed again.
  * - An intersection that is absent for a few minutes does not change the plan of the others
- *   (`compatibility/short-absence.ts`).
+ *   (`short-absence.ts`).
  * - A plan computed from measured traffic must clearly reduce the expected delay, and the previous
  *   plan must have been active for five minutes.
  *
@@ -25,14 +25,13 @@
 
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { createAdoptCommand, planOf } from '../../../protocol/compatibility/free-plans.ts';
+import { createAdoptCommand, planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { withPair } from '../../collections/immutable-map.ts';
-import { reviewAbsences, updateAbsences } from '../../compatibility/short-absence.ts';
+import { hasCorridorPlan, isPlanReleased } from '../../district/commands/plan-ids.ts';
 import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
-import { hasCorridorPlan, isPlanReleased } from '../../district/replicated-state/plan-ids.ts';
 import { addReport } from './flow-history.ts';
 import {
   coversDistrict,
@@ -45,6 +44,7 @@ import {
   selectNextPlan,
   servesIntersection,
 } from './plan-selection.ts';
+import { reviewAbsences, updateAbsences } from './short-absence.ts';
 
 export interface CoordinationInput {
   readonly id: string;

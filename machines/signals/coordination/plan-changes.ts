@@ -14,7 +14,7 @@ import { stageSecondsMin } from '../../../protocol/district/check-intersection.t
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
-import { planNameOf } from '../../district/replicated-state/plan-ids.ts';
+import { planNameOf } from '../../district/commands/plan-ids.ts';
 import { fitToCycle } from './minimum-splits.ts';
 import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 

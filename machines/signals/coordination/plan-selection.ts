@@ -16,8 +16,8 @@
 
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import { isCommonFeature } from '../../../protocol/cluster/features.ts';
+import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -25,12 +25,6 @@ import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, nodesOf } from '../../../protocol/district/queries.ts';
 import type { ExclusionReason, RetimingExclusion } from '../../../protocol/retiming-exclusion.ts';
 import type { Pairs } from '../../collections/immutable-map.ts';
-import {
-  type Absence,
-  hasAbsentMember,
-  restoreReturnedIntersections,
-} from '../../compatibility/short-absence.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import {
   allowsStretching,
   appendSuffix,
@@ -41,8 +35,9 @@ import {
   planNameOf,
   STRETCHING_NAME,
   suffixOf,
-} from '../../district/replicated-state/plan-ids.ts';
-import type { PlanSources } from '../../district/replicated-state/plan-sources.ts';
+} from '../../district/commands/plan-ids.ts';
+import type { PlanSources } from '../../district/commands/plan-sources.ts';
+import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import {
   assemblePlan,
   filedTimingOf,
@@ -60,6 +55,7 @@ import {
 } from './flow-history.ts';
 import { buildPlan } from './plan-builder.ts';
 import { refinePlan } from './plan-refinement.ts';
+import { type Absence, hasAbsentMember, restoreReturnedIntersections } from './short-absence.ts';
 
 export interface PlanningState extends PlanSources {
   /** All plans of the file, including those that an operator's timetable has dropped from `filed`. */

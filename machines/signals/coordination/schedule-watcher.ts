@@ -7,16 +7,16 @@
 import type { CauseOf } from '../../../protocol/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
 import { findUnsupported, listLacking } from '../../../protocol/cluster/features.ts';
+import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { createAdoptCommand } from '../../../protocol/compatibility/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
 import { listScheduledPlans } from '../../../protocol/district/schedule.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { endOthers, type NodeView, raise, type Watcher } from '../../district/alarms/watcher.ts';
+import type { PlanSources } from '../../district/commands/plan-sources.ts';
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
-import type { PlanSources } from '../../district/replicated-state/plan-sources.ts';
 import { findTimingProblem, restrictPlan } from './configured-plans.ts';
 
 /** Delay between a change and the review, which batches the admissions of a starting district. */

@@ -8,8 +8,8 @@
  * on the plan, and the committed plan replaces the recovered one as soon as it is known.
  */
 
+import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
-import { planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

@@ -14,8 +14,8 @@
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import { isCommonFeature, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
+import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import { planOf } from '../../../protocol/compatibility/free-plans.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';

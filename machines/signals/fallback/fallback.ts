@@ -17,7 +17,7 @@
  */
 import { and, assertEvent, assign, emit, enqueueActions, not, or, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import { orderedLamps } from '../../../protocol/cluster/orders.ts';
+import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
@@ -28,12 +28,12 @@ import {
   type CycleTimeEvent,
   readCycleTime,
 } from '../../district/time-base/cycle-time.ts';
-import { fallbackCycleOf } from '../signal-control/fallback/fallback-cycle.ts';
 import {
   applyCallEvent,
   type Call,
   type CallEvent,
 } from '../signal-control/stages/preemption-calls.ts';
+import { fallbackCycleOf } from './fallback-cycle.ts';
 
 const TAKEOVER_RETRY_MS = 2_000;
 /** Smaller corrections of cycle time are not passed on to the driver. */

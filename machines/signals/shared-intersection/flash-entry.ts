@@ -5,7 +5,7 @@
  * therefore wait until that minimum has passed, which each computes from the same leases.
  */
 import { opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
-import { rightOf } from '../../district/replicated-state/right-of-way.ts';
+import { rightOf } from '../../district/commands/right-of-way.ts';
 import { flashingMs, MIN_LEAD_TIME_MS, redAmberMs, tailMs } from './grant.ts';
 import { type LeaseholderView, toLocalSpan } from './granted-greens.ts';
 

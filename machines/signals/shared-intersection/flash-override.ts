@@ -8,11 +8,11 @@
  * before the interval ends.
  */
 
-import { orderedLamps } from '../../../protocol/cluster/orders.ts';
+import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import type { Flash } from '../../../protocol/cluster/requests.ts';
 
-import { findFlashOrder } from '../../district/replicated-state/flash-intervals.ts';
-import { rightOf } from '../../district/replicated-state/right-of-way.ts';
+import { findFlashOrder } from '../../district/commands/flash-intervals.ts';
+import { rightOf } from '../../district/commands/right-of-way.ts';
 import { computeFlashTailMs, MIN_LEAD_TIME_MS } from './grant.ts';
 import { type LeaseholderView, toLocalSpan } from './granted-greens.ts';
 

@@ -23,7 +23,7 @@ import {
   computeClearTimeMs,
   isEmptyInterval,
   newestTimescaleOf,
-} from '../../district/replicated-state/right-of-way.ts';
+} from '../../district/commands/right-of-way.ts';
 import { type Green, maxGreenMs, minGreenMs } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { halfSlackMs, TRANSIT_EXTENSION_MS } from '../signal-control/plans/transit-priority.ts';

@@ -16,15 +16,12 @@ import type { Group, Intersection, Stage } from '../../../protocol/district/dist
 import { computeExitAmberMs, exitRedMsOf } from '../../../protocol/district/flash-displays.ts';
 import { greenGroupsOf, nodesOf } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
-import {
-  computeIntergreenGapMs,
-  computeLongestGapMs,
-} from '../../district/replicated-state/lease-gaps.ts';
+import { computeIntergreenGapMs, computeLongestGapMs } from '../../district/commands/lease-gaps.ts';
 import {
   computeClearTimeMs,
   createOverlapCheck,
   isEmptyInterval,
-} from '../../district/replicated-state/right-of-way.ts';
+} from '../../district/commands/right-of-way.ts';
 import { clearanceMs } from '../intersection-model/stage-sequence.ts';
 
 export type GrantCommand = Extract<Command, { kind: 'right.grant' }>;

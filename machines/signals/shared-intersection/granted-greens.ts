@@ -16,8 +16,8 @@ import { hasPair, opposingPairsOf } from '../../../protocol/district/signal-rule
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { maxDriftMs } from '../../../protocol/district/timing.ts';
 import { boundAt, type Estimate } from '../../cluster/consensus/clock-estimate.ts';
+import { createOverlapCheck, rightOf } from '../../district/commands/right-of-way.ts';
 import type { TimedCall } from '../../district/orders/active-calls.ts';
-import { createOverlapCheck, rightOf } from '../../district/replicated-state/right-of-way.ts';
 import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
 import { flashingMs, LATE_MS, MIN_LEAD_TIME_MS, tailMs } from './grant.ts';
 import type { LitSpan } from './lamp-timeline.ts';

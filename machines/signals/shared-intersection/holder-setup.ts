@@ -7,10 +7,10 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { type Estimate, withEstimate } from '../../cluster/consensus/clock-estimate.ts';
+import { isReadyToFlash } from '../../district/commands/flash-intervals.ts';
+import { computeSettlingTimeMs } from '../../district/commands/right-of-way.ts';
 import { type CallTiming, nextBoundaryMs } from '../../district/orders/active-calls.ts';
 import { applyEventToState } from '../../district/replicated-state/apply-command.ts';
-import { isReadyToFlash } from '../../district/replicated-state/flash-intervals.ts';
-import { computeSettlingTimeMs } from '../../district/replicated-state/right-of-way.ts';
 import { findFlashPostponementMs } from './flash-entry.ts';
 import { computeFlashOverride, isSameFlash } from './flash-override.ts';
 import {

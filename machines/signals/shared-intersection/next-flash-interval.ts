@@ -11,8 +11,8 @@ import {
   computeGreensClearTimeMs,
   findOpenFlashInterval,
   isReadyToFlash,
-} from '../../district/replicated-state/flash-intervals.ts';
-import { newestTimescaleOf } from '../../district/replicated-state/right-of-way.ts';
+} from '../../district/commands/flash-intervals.ts';
+import { newestTimescaleOf } from '../../district/commands/right-of-way.ts';
 import {
   COMMIT_ALLOWANCE_MS,
   computeFlashTailMs,

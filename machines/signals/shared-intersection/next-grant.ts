@@ -28,7 +28,7 @@ import {
   isEmptyInterval,
   newestTimescaleOf,
   rightOf,
-} from '../../district/replicated-state/right-of-way.ts';
+} from '../../district/commands/right-of-way.ts';
 import { TAIL_RED_MS } from '../intersection-model/stage-sequence.ts';
 import { computeStartUpRedMs } from '../intersection-model/start-up.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';

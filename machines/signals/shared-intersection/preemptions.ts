@@ -14,6 +14,11 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { hasPair, opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
 import {
+  computeClearTimeMs,
+  createOverlapCheck,
+  rightOf,
+} from '../../district/commands/right-of-way.ts';
+import {
   type CallTiming,
   computeCallPeriod,
   firstActiveCall,
@@ -23,11 +28,6 @@ import {
   preemptionRankOf,
   type TimedCall,
 } from '../../district/orders/active-calls.ts';
-import {
-  computeClearTimeMs,
-  createOverlapCheck,
-  rightOf,
-} from '../../district/replicated-state/right-of-way.ts';
 import { findProtectedStage } from './grant.ts';
 
 /**

@@ -14,6 +14,7 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { lookUp, sortedKeys, withoutKey } from '../../collections/immutable-map.ts';
+import { rightOf } from '../../district/commands/right-of-way.ts';
 import {
   type CallTiming,
   findEffectiveCommand,
@@ -21,7 +22,6 @@ import {
   isSameTarget,
   replaceOrAppend,
 } from '../../district/orders/active-calls.ts';
-import { rightOf } from '../../district/replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import type { TransitCall } from './grant-priority.ts';
 import { canServeGroup, type PreemptionRequest } from './next-grant.ts';

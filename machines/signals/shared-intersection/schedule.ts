@@ -4,7 +4,7 @@
  * proposes right-of-way leases (time intervals in which a signal group may show green), one stage
  * at a time (`next-grant.ts`).
  *
- * Whether a lease may be granted depends only on the log (`replicated-state/right-of-way.ts`). Each
+ * Whether a lease may be granted depends only on the log (`commands/right-of-way.ts`). Each
  * lease is validated when it is proposed and again when it is applied. Four values from this
  * machine cannot be validated against the log: the time at which the leader recorded its clock
  * (`startMs`), the current time (`nowMs`), the bound on the difference from an earlier leader's
@@ -29,15 +29,15 @@ import { isShared } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { maxDriftMs } from '../../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../../collections/immutable-map.ts';
+import { findFlashOrder } from '../../district/commands/flash-intervals.ts';
+import { findChangeover } from '../../district/commands/intersection-change.ts';
+import { newestTimescaleOf } from '../../district/commands/right-of-way.ts';
 import type { CallTiming } from '../../district/orders/active-calls.ts';
 import {
   applyEventToState,
   initialState,
   intersectionsOf,
 } from '../../district/replicated-state/apply-command.ts';
-import { findFlashOrder } from '../../district/replicated-state/flash-intervals.ts';
-import { findChangeover } from '../../district/replicated-state/intersection-change.ts';
-import { newestTimescaleOf } from '../../district/replicated-state/right-of-way.ts';
 import type { ScheduleView } from './grant.ts';
 import { computeNextFlashInterval } from './next-flash-interval.ts';
 import { computeNextGrant } from './next-grant.ts';

@@ -13,7 +13,7 @@ import { stageSecondsMin } from '../../../protocol/district/check-intersection.t
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { lookUp } from '../../collections/immutable-map.ts';
-import { newestTimescaleOf, rightOf } from '../../district/replicated-state/right-of-way.ts';
+import { newestTimescaleOf, rightOf } from '../../district/commands/right-of-way.ts';
 import { limitMsOf } from '../signal-control/stages/waiting-limit.ts';
 import { findLatestLease, LATE_MS, type ScheduleView, tailMs } from './grant.ts';
 import { type Cycle, type CycleStep, computeChangeMs } from './stage-cycle.ts';

@@ -1,7 +1,7 @@
 /** The input, context and events of the `phases` machine, and the controller state that follows. */
 import { isLit, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { followsPlan, greenGroupsOf } from '../../../protocol/district/queries.ts';
@@ -12,7 +12,7 @@ import type { LogPosition } from '../../district/replicated-state/log-replay.ts'
 import type { CycleTime, CycleTimeEvent } from '../../district/time-base/cycle-time.ts';
 import { openGreenOf } from '../intersection-model/green-times.ts';
 import { type Green, withLateStart } from '../intersection-model/stage-sequence.ts';
-import type { TrafficEstimate } from '../vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../vehicle-detection/lanes/traffic-estimate.ts';
 import type { ForecastCheck } from './adaptive/forecast-check.ts';
 import type { ModeDecision } from './mode.ts';
 import type { Conditions } from './mode-conditions.ts';

@@ -1,9 +1,9 @@
 /** Sends the greens of the `phases` machine to the lamp driver, as one sequence within its horizon. */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { ShowLampsRequest } from '../../../protocol/cluster/requests.ts';
+import { planBridge } from '../fallback/fallback-bridge.ts';
 import { fitSequence } from '../intersection-model/sequence-horizon.ts';
 import type { Green } from '../intersection-model/stage-sequence.ts';
-import { planBridge } from './fallback/fallback-bridge.ts';
 import { type Context, controllerStateOf } from './phases-context.ts';
 
 interface ActionArgs {

@@ -1,6 +1,6 @@
 /** Reads from the context of the `phases` machine why its greens go on and why they ended. */
 import { isGreen, type Lamps } from '../../../protocol/cabinet/lamp.ts';
-import { orderedLamps } from '../../../protocol/cluster/orders.ts';
+import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import { greenGroupsOf, isShared } from '../../../protocol/district/queries.ts';
 import type { Hold, Termination } from '../../../protocol/green-reasons.ts';
 import { forceOff } from '../intersection-model/green-reasons.ts';

@@ -1,13 +1,13 @@
 /** Decides how the `phases` machine starts: from the lamp driver's schedule, or from all-red. */
 import type { DriverSchedule } from '../../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { findRunningGreen, parseGreenTimes, RESUMPTION_LEAD_MS } from '../fallback/resumption.ts';
 import {
   computeClearedMs,
   computeFlashExitMs,
   computeStartUpRedMs,
   computeTakeoverRedMs,
 } from '../intersection-model/start-up.ts';
-import { findRunningGreen, parseGreenTimes, RESUMPTION_LEAD_MS } from './fallback/resumption.ts';
 import { type Context, controllerStateOf, type Resumption } from './phases-context.ts';
 import { TIMER_MARGIN_MS } from './stages/splits.ts';
 

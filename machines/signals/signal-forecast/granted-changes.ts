@@ -7,7 +7,7 @@
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { StateForecast } from '../../../protocol/cabinet/state-forecast.ts';
 import type { Group } from '../../../protocol/district/district.ts';
-import { rightOf } from '../../district/replicated-state/right-of-way.ts';
+import { rightOf } from '../../district/commands/right-of-way.ts';
 import { tailMs } from '../shared-intersection/grant.ts';
 import type { Context as Leaseholder } from '../shared-intersection/holder.ts';
 import type { Change, Changes } from './forecast-types.ts';

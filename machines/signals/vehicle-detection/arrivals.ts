@@ -28,37 +28,22 @@ import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
-import { listSilenceEvents } from './blind-approaches.ts';
-import { forecastDepartures, listDepartures } from './departure-forecast.ts';
-import { missesVehicles } from './detection-rate.ts';
 import {
   type DetectorTrust,
   forgetDetections,
   initialDetectorTrust,
   updateDetectorTrust,
-} from './detector-trust.ts';
+} from './calls/detector-trust.ts';
+import { findNewPedestrianCalls } from './calls/pedestrian-demand.ts';
+import { findRecallCalls, lacksVehicleSensors } from './calls/recall.ts';
 import { type CompletionState, completeEstimate } from './estimate-completion.ts';
-import {
-  extractForcedSensors,
-  type ForcedSensor,
-  findForcedCalls,
-  selectForcedSensors,
-  withForcedPedestrians,
-} from './forced-sensors.ts';
 import {
   type GreenUtilisation,
   greenUtilisationOf,
   initialGreenUtilisation,
   updateGreenUtilisation,
-} from './green-utilisation.ts';
-import { removeParkedVehicles, type Standstill } from './parked-vehicles.ts';
-import { findNewPedestrianCalls } from './pedestrian-demand.ts';
-import {
-  advancePlatoons,
-  applyForecast,
-  EMPTY_FORECAST_INTERVAL_MS,
-  type Platoon,
-} from './platoon-forecast.ts';
+} from './lanes/green-utilisation.ts';
+import { removeParkedVehicles, type Standstill } from './lanes/parked-vehicles.ts';
 import {
   addInferredDepartures,
   advanceGreens,
@@ -67,16 +52,43 @@ import {
   listRepeatingLanes,
   type PresenceZone,
   type RunningGreen,
-} from './presence-zones.ts';
-import { findRecallCalls, lacksVehicleSensors } from './recall.ts';
-import { crossingSensor, diagnoseSensors, type SensorState } from './sensor-diagnostics.ts';
-import { findStopLineLanes } from './sensor-range.ts';
-import { applyFullStreets, type FullStreet, findFullStreets } from './spillback.ts';
-import { initialStandingQueues } from './standing-queues.ts';
-import { type EstimatorState, estimateTraffic, initialEstimatorState } from './traffic-estimate.ts';
-import { initialUnseenDemand } from './unseen-demand.ts';
-import { listUndercountEvents, type QueueStart, trackQueueStarts } from './unstated-zones.ts';
-import { findUnfedGroups, type LinkUse, updateLinkUse } from './unused-links.ts';
+} from './lanes/presence-zones.ts';
+import { initialStandingQueues } from './lanes/standing-queues.ts';
+import {
+  type EstimatorState,
+  estimateTraffic,
+  initialEstimatorState,
+} from './lanes/traffic-estimate.ts';
+import { forecastDepartures, listDepartures } from './links/departure-forecast.ts';
+import {
+  advancePlatoons,
+  applyForecast,
+  EMPTY_FORECAST_INTERVAL_MS,
+  type Platoon,
+} from './links/platoon-forecast.ts';
+import { applyFullStreets, type FullStreet, findFullStreets } from './links/spillback.ts';
+import { findUnfedGroups, type LinkUse, updateLinkUse } from './links/unused-links.ts';
+import {
+  extractForcedSensors,
+  type ForcedSensor,
+  findForcedCalls,
+  selectForcedSensors,
+  withForcedPedestrians,
+} from './readings/forced-sensors.ts';
+import {
+  crossingSensor,
+  diagnoseSensors,
+  type SensorState,
+} from './readings/sensor-diagnostics.ts';
+import { findStopLineLanes } from './readings/sensor-range.ts';
+import {
+  listUndercountEvents,
+  type QueueStart,
+  trackQueueStarts,
+} from './readings/unstated-zones.ts';
+import { listSilenceEvents } from './unseen/blind-approaches.ts';
+import { missesVehicles } from './unseen/detection-rate.ts';
+import { initialUnseenDemand } from './unseen/unseen-demand.ts';
 
 /** Time without sensor readings after which the last readings are stale, in milliseconds. */
 const SENSOR_TIMEOUT_MS = 3_500;

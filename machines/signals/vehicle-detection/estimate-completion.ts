@@ -5,27 +5,35 @@
  */
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
-import { listActuations } from './actuations.ts';
-import type { GreenUtilisation } from './green-utilisation.ts';
-import type { LoopUpdate } from './loop-activity.ts';
-import { pedestrianLanes } from './pedestrian-demand.ts';
+import { listActuations } from './calls/actuations.ts';
+import { pedestrianLanes } from './calls/pedestrian-demand.ts';
+import { recallVehicles } from './calls/recall.ts';
+import type { GreenUtilisation } from './lanes/green-utilisation.ts';
+import type { LoopUpdate } from './lanes/loop-activity.ts';
+import { type PresenceZone, removeMaxedOutQueues } from './lanes/presence-zones.ts';
+import {
+  addQueueMeasurements,
+  type StandingQueues,
+  updateStandingQueues,
+} from './lanes/standing-queues.ts';
+import {
+  describeInside,
+  type EstimatorState,
+  type TrafficEstimate,
+} from './lanes/traffic-estimate.ts';
 import {
   expectedFromNeighbours,
   findArrivalFactors,
   type Neighbourhood,
   type Platoon,
-} from './platoon-forecast.ts';
-import { type PresenceZone, removeMaxedOutQueues } from './presence-zones.ts';
-import { addStorageRatios } from './queue-storage.ts';
-import { recallVehicles } from './recall.ts';
-import { type FullStreet, findBlockedGroups } from './spillback.ts';
+} from './links/platoon-forecast.ts';
+import { addStorageRatios } from './links/queue-storage.ts';
+import { type FullStreet, findBlockedGroups } from './links/spillback.ts';
 import {
-  addQueueMeasurements,
-  type StandingQueues,
-  updateStandingQueues,
-} from './standing-queues.ts';
-import { describeInside, type EstimatorState, type TrafficEstimate } from './traffic-estimate.ts';
-import { describeDetection, estimateUnseenDemand, type UnseenDemand } from './unseen-demand.ts';
+  describeDetection,
+  estimateUnseenDemand,
+  type UnseenDemand,
+} from './unseen/unseen-demand.ts';
 
 /** The state that carries over between sensor updates. */
 export interface CompletionState {

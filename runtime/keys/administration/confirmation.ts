@@ -1,6 +1,7 @@
 /** Decides from their reports which nodes, lamp drivers and gateways have stored all key records. */
+
+import { listRetirableNodes } from '../../../machines/district/commands/roster.ts';
 import { intersectionsOf } from '../../../machines/district/replicated-state/apply-command.ts';
-import { listRetirableNodes } from '../../../machines/district/replicated-state/roster.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';

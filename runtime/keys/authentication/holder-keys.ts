@@ -10,6 +10,7 @@ import {
   type Holder,
   isHolderCertificate,
 } from '../../../protocol/cluster/key-records.ts';
+import type { KeyScheme, Signer } from '../../../protocol/cluster/key-scheme.ts';
 import {
   type AuthenticationResult,
   type Authorship,
@@ -29,7 +30,6 @@ import {
   keyIdOf,
 } from '../holders/key-pair.ts';
 import type { KeyRegistry } from '../holders/key-registry.ts';
-import type { KeyScheme, Signer } from './key-scheme.ts';
 
 const CLOSING_BRACE = Buffer.from('}');
 

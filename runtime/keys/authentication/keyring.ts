@@ -5,6 +5,7 @@
 
 import { randomBytes } from 'node:crypto';
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
+import type { KeyScheme, Signer } from '../../../protocol/cluster/key-scheme.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import {
   type AuthenticationResult,
@@ -20,8 +21,6 @@ import {
   type OperatorLimits,
 } from '../../../protocol/cluster/operator-limits.ts';
 import type { SharedKeys } from '../../../transport/transport.ts';
-import { MigratingKeys } from '../../compatibility/migrating-keys.ts';
-import type { KeySet } from '../../compatibility/shared-keyring.ts';
 import type { HolderFile } from '../holders/holder-file.ts';
 import {
   encodeIntroductions,
@@ -32,9 +31,10 @@ import {
 import { type KeyPair, toKeyPair } from '../holders/key-pair.ts';
 import { KeyRegistry } from '../holders/key-registry.ts';
 import { LocalRecords } from '../holders/record-set.ts';
+import type { KeySet } from '../shared/shared-keyring.ts';
 import { HolderKeys } from './holder-keys.ts';
-import type { KeyScheme, Signer } from './key-scheme.ts';
 import { createLinkKeys } from './link-keys.ts';
+import { MigratingKeys } from './migrating-keys.ts';
 
 /** The part of a holder's key file that a keyring needs. */
 export type HolderKeySet = Pick<HolderFile, 'root' | 'private' | 'records'>;

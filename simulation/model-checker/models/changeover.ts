@@ -8,15 +8,15 @@
  */
 import { assign, emit, setup } from 'xstate';
 import {
+  descriptionOf,
+  validateNoChangeover,
+} from '../../../machines/district/commands/intersection-change.ts';
+import {
   type Context as Description,
   descriptionMachine,
 } from '../../../machines/district/description/description.ts';
 import { reloadMachine } from '../../../machines/district/description/reload.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
-import {
-  descriptionOf,
-  validateNoChangeover,
-} from '../../../machines/district/replicated-state/intersection-change.ts';
 import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';

@@ -4,12 +4,12 @@
  * stands the list of commands that its cluster knows, from which alone the expected lamps follow.
  */
 
+import { descriptionOf } from '../../../machines/district/commands/intersection-change.ts';
+import { isDisputed, isUndecided } from '../../../machines/district/commands/merge-records.ts';
+import { buildEntry } from '../../../machines/district/merge/transfer/part-entry.ts';
+import { recoverState } from '../../../machines/district/merge/transfer/recovered-state.ts';
+import { buildParts } from '../../../machines/district/merge/transfer/state-transfer.ts';
 import { apply, initialState } from '../../../machines/district/replicated-state/apply-command.ts';
-import { descriptionOf } from '../../../machines/district/replicated-state/intersection-change.ts';
-import { isDisputed, isUndecided } from '../../../machines/district/replicated-state/merges.ts';
-import { buildEntry } from '../../../machines/district/state-transfer/part-entry.ts';
-import { recoverState } from '../../../machines/district/state-transfer/recovered-state.ts';
-import { buildParts } from '../../../machines/district/state-transfer/state-transfer.ts';
 import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';

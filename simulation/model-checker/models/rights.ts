@@ -20,7 +20,7 @@ import {
 import { scheduleMachine } from '../../../machines/signals/shared-intersection/schedule.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { Bounds, Model, StateSpaceSize } from '../model.ts';

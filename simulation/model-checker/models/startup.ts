@@ -21,7 +21,7 @@ import {
 import { deriveStatus, hasLog } from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { mayHaveLostOrder } from '../../../protocol/startup-status.ts';

@@ -9,10 +9,10 @@ import {
   signCommand,
 } from '../../../actors/wire/command-signature.ts';
 import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
-import { createGrant } from '../../../runtime/compatibility/operator-grant.ts';
-import type { KeySet } from '../../../runtime/compatibility/shared-keyring.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { commandDigest } from '../../../runtime/keys/holders/key-pair.ts';
+import { createGrant } from '../../../runtime/keys/shared/operator-grant.ts';
+import type { KeySet } from '../../../runtime/keys/shared/shared-keyring.ts';
 import { TestRoot } from '../../runtime/keys/test-root.ts';
 
 const [operator, other] = [generateKeyPairSync('ed25519'), generateKeyPairSync('ed25519')];

@@ -5,15 +5,15 @@ import { expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
 import type { Message } from '../../../protocol/cluster/event.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
+import { buildAcknowledgementRecord } from '../../../protocol/cluster/preempt-clear.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
-import { buildAcknowledgementRecord } from '../../../protocol/compatibility/preempt-clear.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
+import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import {
   buildLimitedKeyFile,
   newDistrictKey,
   toKeySet,
-} from '../../../runtime/compatibility/shared-key-file.ts';
-import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
-import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
+} from '../../../runtime/keys/shared/shared-key-file.ts';
 import { announce, createWireInCluster, sender } from './wire-fixture.ts';
 
 const limits: OperatorLimits = { commands: ['plan', 'order', 'priority'], intersections: ['x1'] };

@@ -14,7 +14,7 @@ import {
   computeCorridorPart,
   computeOwnPlan,
 } from '../../../gateways/city/corridor/district-plan.ts';
-import { markPlanReleased } from '../../../machines/district/replicated-state/plan-ids.ts';
+import { markPlanReleased } from '../../../machines/district/commands/plan-ids.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

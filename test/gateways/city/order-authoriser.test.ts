@@ -14,14 +14,14 @@ import {
 import { SHARED_KEY } from '../../../protocol/cluster/key-records.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
+import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
+import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import {
   buildLimitedKeyFile,
   type KeyFile,
   newDistrictKey,
   toKeySet,
-} from '../../../runtime/compatibility/shared-key-file.ts';
-import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
-import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
+} from '../../../runtime/keys/shared/shared-key-file.ts';
 import { SampleKeys } from '../../../tools/sample-keys.ts';
 
 const operators: KeyFile = { district: [newDistrictKey('seal')], operator: newKeyPair() };

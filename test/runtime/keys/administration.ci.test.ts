@@ -6,7 +6,6 @@ import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { parseFutureTime, parsePastTime } from '../../../cli/options/key-options.ts';
 import { formatListing, formatRevocation } from '../../../cli/output/holder-text.ts';
 import { createAdHocDistrict } from '../../../runtime/ad-hoc/district.ts';
-import { reviewAnnouncements } from '../../../runtime/compatibility/key-announcements.ts';
 import {
   addHolders,
   initialiseKeys,
@@ -19,6 +18,7 @@ import {
   type KeyReport,
 } from '../../../runtime/keys/administration/confirmation.ts';
 import { labelOf, resolveHolder } from '../../../runtime/keys/administration/holder-names.ts';
+import { reviewAnnouncements } from '../../../runtime/keys/administration/key-announcements.ts';
 import type { GrantRequest } from '../../../runtime/keys/administration/key-issuing.ts';
 import { planRevocation } from '../../../runtime/keys/administration/revocation.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';

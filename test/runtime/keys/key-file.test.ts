@@ -14,13 +14,16 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { createKeys } from '../../../runtime/compatibility/shared-key-creation.ts';
-import { type KeyFile, toKeySet } from '../../../runtime/compatibility/shared-key-file.ts';
-import { repairKeys, rotateKeys } from '../../../runtime/compatibility/shared-key-rotation.ts';
 import { formatLocalCommand } from '../../../runtime/io/local-command.ts';
+import { createKeys } from '../../../runtime/keys/administration/shared-key-creation.ts';
+import {
+  repairKeys,
+  rotateKeys,
+} from '../../../runtime/keys/administration/shared-key-rotation.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, loadKeyring, watchKeyFile } from '../../../runtime/keys/keyring.ts';
+import { type KeyFile, toKeySet } from '../../../runtime/keys/shared/shared-key-file.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';
 

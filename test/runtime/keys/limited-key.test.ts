@@ -6,12 +6,15 @@ import { afterAll, expect, test } from 'vitest';
 import {
   createKeys,
   createLimitedKey,
-} from '../../../runtime/compatibility/shared-key-creation.ts';
-import { type KeyFile, toKeySet } from '../../../runtime/compatibility/shared-key-file.ts';
-import { repairKeys, rotateKeys } from '../../../runtime/compatibility/shared-key-rotation.ts';
+} from '../../../runtime/keys/administration/shared-key-creation.ts';
+import {
+  repairKeys,
+  rotateKeys,
+} from '../../../runtime/keys/administration/shared-key-rotation.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { readKeyFile } from '../../../runtime/keys/key-file.ts';
 import { assertOperator, assertUnlimited } from '../../../runtime/keys/keyring.ts';
+import { type KeyFile, toKeySet } from '../../../runtime/keys/shared/shared-key-file.ts';
 import { assertCanRecover, pinOperatorKey } from '../../../runtime/store/operator-key-pin.ts';
 import { removeFolder } from '../../remove-folder.ts';
 import { bytesOf } from '../../transport/recording-handlers.ts';

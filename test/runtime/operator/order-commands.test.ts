@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import {
   buildOrderCommand,

@@ -1,6 +1,6 @@
 /** `greenwave plan` waits only for what a node's control mode lets it confirm. */
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
-import { encodePlan } from '../../../protocol/compatibility/free-plans.ts';
+import { encodePlan } from '../../../protocol/cluster/free-plans.ts';
 import type { Control } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { DistrictClient, LampStatus } from '../../../runtime/operator/district-client.ts';

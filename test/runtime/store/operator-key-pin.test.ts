@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
-import { newDistrictKey, toKeySet } from '../../../runtime/compatibility/shared-key-file.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
+import { newDistrictKey, toKeySet } from '../../../runtime/keys/shared/shared-key-file.ts';
 import {
   assertCanRecover,
   pinKeyRecords,

@@ -18,21 +18,21 @@ test('after two incidents, every cluster believes what its commands say', () => 
 test.each([
   {
     fault: 'a recovered cluster keeps the id of the old one',
-    file: 'machines/district/state-transfer/recovered-state.ts',
+    file: 'machines/district/merge/transfer/recovered-state.ts',
     replace: '{ ...registers, cluster: group }',
     by: 'registers',
     found: /instead of|alarm/,
   },
   {
     fault: 'a command does not record what it has seen',
-    file: 'machines/district/replicated-state/register-writes.ts',
+    file: 'machines/district/registers/register-writes.ts',
     replace: '[[position], ...former.map((one) => one.version)]',
     by: '[[position]]',
     found: /instead of|alarm/,
   },
   {
     fault: 'different files do not stop their intersection',
-    file: 'machines/district/replicated-state/description-values.ts',
+    file: 'machines/district/merge/outcome/description-values.ts',
     replace: 'candidates.some(isFile)',
     by: 'false',
     found: /must stop/,

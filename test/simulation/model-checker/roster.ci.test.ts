@@ -6,7 +6,7 @@ import { roster } from '../../../simulation/model-checker/models/roster.ts';
 import { copyOf } from './sabotaged-copy.ts';
 
 const ELECTORATE = 'machines/cluster/consensus/electorate.ts';
-const ROSTER = 'machines/district/replicated-state/roster.ts';
+const ROSTER = 'machines/district/commands/roster.ts';
 
 test('only an operator removes an intersection, or one of three votes that can return', () => {
   const space = new spaces.StateSpace(roster);

@@ -30,7 +30,7 @@ const LEASE = 'machines/cluster/consensus/lease.ts';
 const ELECTORATE = 'machines/cluster/consensus/electorate.ts';
 const GENESIS = 'machines/cluster/membership/genesis.ts';
 const GENESIS_SETUP = 'machines/cluster/membership/genesis-setup.ts';
-const RIGHTS = 'machines/district/replicated-state/right-of-way.ts';
+const RIGHTS = 'machines/district/commands/right-of-way.ts';
 
 const TWO_GREENS = /west and north are lit at the same time/;
 const FLASH_AND_GREEN =
@@ -277,7 +277,7 @@ const cases: Readonly<Record<string, Case>> = {
       found: TWO_GREENS,
     },
   'the model checker finds a violation if leases ignore the intergreen matrix': {
-    file: 'machines/district/replicated-state/lease-gaps.ts',
+    file: 'machines/district/commands/lease-gaps.ts',
     replace: 'Math.max(0, statedS - includedS) * 1000',
     by: 'Math.max(0, statedS - includedS) * 0',
     check: 'an intergreen matrix',
@@ -302,7 +302,7 @@ const cases: Readonly<Record<string, Case>> = {
   },
   'the model checker finds a violation if an override makes a cabinet flash before the greens of other cabinets have ended':
     {
-      file: 'machines/district/replicated-state/flash-intervals.ts',
+      file: 'machines/district/commands/flash-intervals.ts',
       replace: '.map((one) => computeClearTimeMs(state, one))',
       by: '.map((one) => one.fromMs + 0 * computeClearTimeMs(state, one))',
       check: 'an override to flashing amber and back',

@@ -1,10 +1,10 @@
 /** Two operators who start from the same value do not overwrite each other. */
 import { expect, test } from 'vitest';
+import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
 import {
   apply,
   intersectionsOf,
 } from '../../../machines/district/replicated-state/apply-command.ts';
-import { deriveFrom } from '../../../machines/district/replicated-state/derived-commands.ts';
 import { applyPlanChanges } from '../../../machines/signals/coordination/plan-changes.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';

@@ -4,7 +4,7 @@
  */
 import { expect, test, vi } from 'vitest';
 import { type Replica, tentativeState } from '../../../machines/cluster/consensus/replica-state.ts';
-import { withSuspended } from '../../../machines/district/replicated-state/orders.ts';
+import { withSuspended } from '../../../machines/district/commands/overrides.ts';
 import type { Context as Phases } from '../../../machines/signals/signal-control/phases-context.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';

@@ -3,7 +3,7 @@
  * causes nodes to reject each other, even if some of them crash or are offline.
  */
 import { describe, expect, test } from 'vitest';
-import { computeSettlingTimeMs } from '../../../machines/district/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import { concerns } from '../../../machines/node.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';

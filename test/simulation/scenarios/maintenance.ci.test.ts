@@ -84,7 +84,7 @@ test.each([
   {
     fault: 'a takeover omits the orders',
     invariant: 'commands survive',
-    file: 'machines/district/state-transfer/part-entry.ts',
+    file: 'machines/district/merge/transfer/part-entry.ts',
     replace: 'added.filter(isTrusted)',
     by: 'added.filter(isFile)',
   },

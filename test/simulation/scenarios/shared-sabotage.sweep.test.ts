@@ -60,7 +60,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if right-of-way leases are separated by the maximum clock error instead of twice that error',
     smallSkew,
     {
-      file: 'machines/district/replicated-state/right-of-way.ts',
+      file: 'machines/district/commands/right-of-way.ts',
       replace: 'const boundsMs = newest.clockBoundMs + timescale.clockBoundMs;',
       by: 'const boundsMs = newest.clockBoundMs;',
     },
@@ -80,7 +80,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a right-of-way lease is shortened although its node has not released it',
     callsAndLeaderChanges,
     {
-      file: 'machines/district/replicated-state/right-of-way.ts',
+      file: 'machines/district/commands/right-of-way.ts',
       replace: 'if (timescale === newest) return interval.untilMs + boundsMs;',
       by: 'if (timescale === newest) return interval.untilMs - 6_000 + boundsMs;',
     },
@@ -112,7 +112,7 @@ test.each<[string, Run, Sabotage, string[]]>([
     'the simulation finds a violation if a node does not wait after joining another cluster',
     apart,
     {
-      file: 'machines/district/replicated-state/right-of-way.ts',
+      file: 'machines/district/commands/right-of-way.ts',
       replace: '): number => maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
       by: '): number => 1 + 0 * maxElapsedMs(timing.rightHorizonMs + timing.clockBoundMsMax, ',
     },

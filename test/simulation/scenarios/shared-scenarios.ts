@@ -2,7 +2,7 @@
  * Difficult scenarios for shared intersections: separate clusters, skewed clocks, preemption calls
  * during leader changes, and late greens.
  */
-import { computeSettlingTimeMs } from '../../../machines/district/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';

@@ -3,7 +3,7 @@
  * move to another cluster.
  */
 import { expect, test } from 'vitest';
-import { computeSettlingTimeMs } from '../../../machines/district/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import { type GrantCommand, tailMs } from '../../../machines/signals/shared-intersection/grant.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';

@@ -3,7 +3,7 @@
  * a newer incarnation, but the nodes must still return to service.
  */
 import { expect, test } from 'vitest';
-import { computeSettlingTimeMs } from '../../../machines/district/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { createSharedDistrict } from '../../../simulation/district/shared-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';

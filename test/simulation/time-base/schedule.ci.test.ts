@@ -1,7 +1,7 @@
 /** Complete nodes run the plan that is due, however the district got there, also a free one. */
 
 import { describe, expect, test } from 'vitest';
-import { planNameOf } from '../../../machines/district/replicated-state/plan-ids.ts';
+import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import type { LoopReading } from '../../../protocol/cabinet/sensor-readings.ts';
 import { formatMode } from '../../../protocol/control-mode.ts';
 import type { Control } from '../../../protocol/district/district.ts';

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import type { Fact } from '../../../protocol/cluster/event.ts';
-import type { Order } from '../../../protocol/cluster/orders.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { applyLine } from '../../../visualizer/model/apply-line.ts';

@@ -3,7 +3,7 @@
  * its first stop until it passes the stop line, and its *wait* is the time since that stop.
  */
 import { isTurnLane } from '../../../machines/signals/intersection-model/turn-index.ts';
-import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';

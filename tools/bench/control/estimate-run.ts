@@ -1,7 +1,7 @@
 /** Runs a scenario under its own programs, and compares the loops' estimates with its vehicles. */
 import { createActor } from 'xstate';
 import type { arrivalsMachine } from '../../../machines/signals/vehicle-detection/arrivals.ts';
-import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';

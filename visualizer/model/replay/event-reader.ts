@@ -1,7 +1,7 @@
 /** Reads the events of a replay from a journal. An event uses only the lines that precede it. */
 import { appendTo } from '../../../protocol/collections.ts';
-import { addReasonCode } from '../../../protocol/compatibility/reason-texts.ts';
 import type { JournalLine, LogTail } from '../../../protocol/journal/journal.ts';
+import { addReasonCode } from '../../../protocol/journal/reason-texts.ts';
 import { applyNextLine } from '../apply-line.ts';
 import { findElectedTerm, listClusters } from '../clusters.ts';
 import {

@@ -2,7 +2,7 @@
 
 import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
-import { planOf } from '../../../protocol/compatibility/free-plans.ts';
+import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import { describeCycle } from '../../../protocol/district/plan.ts';
 import { ScrollArea } from '../../elements/scroll-area.tsx';
 import { listClusters, logOf } from '../../model/clusters.ts';

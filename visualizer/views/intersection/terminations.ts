@@ -5,7 +5,7 @@
  */
 
 import { isOutOfService } from '../../../protocol/cabinet/lamp.ts';
-import { orderedLamps } from '../../../protocol/cluster/orders.ts';
+import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import type { Termination as Report } from '../../../protocol/green-reasons.ts';

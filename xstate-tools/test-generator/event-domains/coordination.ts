@@ -2,7 +2,7 @@
  * Test generator inputs for the coordination planner: districts with and without intersections to
  * coordinate, at different times of day.
  */
-import { markPlanReleased } from '../../../machines/district/replicated-state/plan-ids.ts';
+import { markPlanReleased } from '../../../machines/district/commands/plan-ids.ts';
 import type { EventDomain } from '../event-domain.ts';
 import {
   admit,

@@ -4,8 +4,8 @@
  */
 import type { StoredLog } from '../../../machines/cluster/consensus/replica-state.ts';
 import { replayLog } from '../../../machines/cluster/consensus/stored-log.ts';
-import { applyMergeRecord } from '../../../machines/district/replicated-state/merges.ts';
-import { versionOf } from '../../../machines/district/state-transfer/state-transfer.ts';
+import { applyMergeRecord } from '../../../machines/district/commands/merge-records.ts';
+import { versionOf } from '../../../machines/district/merge/transfer/state-transfer.ts';
 import type { EventDomain } from '../event-domain.ts';
 import { committedEvent, restoredEvent, self } from './shared-values.ts';
 

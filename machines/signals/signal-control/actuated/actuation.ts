@@ -26,7 +26,7 @@ import { type GreenEnd, lampIn } from '../../intersection-model/green-times.ts';
 import type { GreenHold } from '../../intersection-model/stage-sequence.ts';
 import { findContinuingGroups, maxGreenMs } from '../../intersection-model/stage-sequence.ts';
 import { isOpposedTurn, isUnopposedTurn } from '../../intersection-model/turn-index.ts';
-import { MAX_WAIT_AT_RED_S } from '../../vehicle-detection/traffic-estimate.ts';
+import { MAX_WAIT_AT_RED_S } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { listBlockedGroups } from '../planner/congestion-policy.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
 import { hasActuation, isLoopActuated, listCalls } from './detector-calls.ts';

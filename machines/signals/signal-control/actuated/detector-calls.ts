@@ -1,8 +1,8 @@
 /** Reads from a traffic estimate which signal groups the detectors call and extend. */
 import type { Group } from '../../../../protocol/district/district.ts';
 import { DEFAULT_PASSAGE_S } from '../../../../protocol/district/signal-rules.ts';
-import { recallLaneOf } from '../../vehicle-detection/recall.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import { recallLaneOf } from '../../vehicle-detection/calls/recall.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { COMMAND_LEAD_MS } from '../stages/stage-change.ts';
 import type { PlannedGroup, PlanWindows } from './plan-windows.ts';
 

@@ -25,7 +25,7 @@ import { findContinuingGroups } from '../../intersection-model/stage-sequence.ts
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { hasArrow, isOpposedTurn } from '../../intersection-model/turn-index.ts';
 import { withoutGroups } from '../../intersection-model/walks.ts';
-import { MAX_WAIT_AT_RED_S } from '../../vehicle-detection/traffic-estimate.ts';
+import { MAX_WAIT_AT_RED_S } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import type { TrafficView } from '../planner/planner-input.ts';
 import {
   type ActuatedChoice,

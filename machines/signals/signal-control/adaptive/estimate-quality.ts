@@ -1,7 +1,7 @@
 /** Judges whether a traffic estimate is good enough for adaptive control to beat the program. */
 import type { Intersection } from '../../../../protocol/district/district.ts';
-import { filedCapacitiesOf } from '../../vehicle-detection/filed-capacity.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import { filedCapacitiesOf } from '../../vehicle-detection/flows/filed-capacity.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 
 /**
  * Returns what makes an estimate unfit for adaptive control, if anything. Even a poor estimate does

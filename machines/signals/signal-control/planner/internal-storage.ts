@@ -5,7 +5,7 @@
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { streetOf } from '../../../../protocol/district/queries.ts';
 import { VEHICLE_SPACE_M } from '../../intersection-model/tuning.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { NOT_SERVED } from './stage-table.ts';
 
 /** An internal link by its index, and the share of a lane's movements that lead into it. */

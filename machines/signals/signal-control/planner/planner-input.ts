@@ -12,7 +12,7 @@ import {
   WAIT_WEIGHT_PER_S,
 } from '../../intersection-model/tuning.ts';
 import { hasArrow } from '../../intersection-model/turn-index.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import type { Deadline } from '../stages/waiting-limit.ts';
 import { listBlockedGroups } from './congestion-policy.ts';
 import { buildStorage, type Exit, findExit, type Storage } from './internal-storage.ts';

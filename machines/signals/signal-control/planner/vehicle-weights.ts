@@ -16,7 +16,7 @@ import {
   STORAGE_WEIGHT,
   TRANSIT_ETA_S_MIN,
 } from '../../intersection-model/tuning.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 
 /** A transit vehicle that has called for priority. */
 export interface TransitArrival {

@@ -15,7 +15,7 @@ import { hasInnerStopLines } from '../../../../protocol/district/inner-stop-line
 import type { IntersectionPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { findShortWindows } from '../../../../protocol/district/plan-windows.ts';
 import { isShared } from '../../../../protocol/district/queries.ts';
-import { allowsStretching } from '../../../district/replicated-state/plan-ids.ts';
+import { allowsStretching } from '../../../district/commands/plan-ids.ts';
 import type { OwnProgram } from '../stages/splits.ts';
 import { compileProgram, ownProgramOf } from './own-program.ts';
 import { stretchProgram } from './stretched-program.ts';

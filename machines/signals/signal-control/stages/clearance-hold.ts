@@ -11,7 +11,7 @@ import {
 } from '../../intersection-model/green-times.ts';
 import type { Green } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { type ControllerState, TIMER_MARGIN_MS } from './splits.ts';
 import { COMMAND_LEAD_MS } from './stage-change.ts';
 import { computeLatenessMs, findDeadlines } from './waiting-limit.ts';

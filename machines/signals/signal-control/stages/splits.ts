@@ -19,7 +19,7 @@ import {
   minGreenMs,
   shortestGreenMs,
 } from '../../intersection-model/stage-sequence.ts';
-import type { TrafficEstimate } from '../../vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import type { Call } from './preemption-calls.ts';
 
 /**

@@ -25,7 +25,7 @@ import {
   openGreenOf,
 } from '../../intersection-model/green-times.ts';
 import { type GroupTiming, timingTableOf } from '../../intersection-model/timing-table.ts';
-import { recallLaneOf } from '../../vehicle-detection/recall.ts';
+import { recallLaneOf } from '../../vehicle-detection/calls/recall.ts';
 import {
   allStagesOf,
   DECISION_MS,

@@ -8,11 +8,11 @@ import { ActiveAlarms } from '../../../../gateways/rsmp/gateway/active-alarms.ts
 import { AlarmInputs } from '../../../../gateways/rsmp/gateway/alarm-inputs.ts';
 import { DistrictAccess } from '../../../../gateways/rsmp/gateway/district-access.ts';
 import { IntersectionView } from '../../../../gateways/rsmp/gateway/intersection-view.ts';
+import { findOutdatedBase } from '../../../../machines/district/proposals/derived-commands.ts';
 import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { findOutdatedBase } from '../../../../machines/district/replicated-state/derived-commands.ts';
 import type { InboundMessage, InboundMessageOf } from '../../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { withDefaults } from '../../../../protocol/district/resolved-district.ts';

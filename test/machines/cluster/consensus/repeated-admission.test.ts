@@ -1,10 +1,10 @@
 /** The leader appends a repeated admission only if its node would otherwise wait for ever. */
 import { expect, test } from 'vitest';
+import { findRepeatedAdmission } from '../../../../machines/district/proposals/leader-rules.ts';
 import {
   apply,
   initialState,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { findRepeatedAdmission } from '../../../../machines/district/replication/leader-rules.ts';
 import type { Command } from '../../../../protocol/cluster/log-commands.ts';
 import { admitting, opening, voters } from './replica-fixtures.ts';
 

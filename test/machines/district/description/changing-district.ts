@@ -11,9 +11,9 @@ import { type DescriptionSource, loadDescription } from '../../../../cabinet/des
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';
 import { memoryLatch } from '../../../../cabinet/latch.ts';
 import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
+import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
 import type { AgreedDescription } from '../../../../machines/district/description/description-choice.ts';
 import { toStartupPuts } from '../../../../machines/district/description/startup-status.ts';
-import { descriptionOf } from '../../../../machines/district/replicated-state/intersection-change.ts';
 import { DRIVER_COMMANDS, DRIVER_FEATURES } from '../../../../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../../protocol/cabinet/lamp-safety-checker.ts';

@@ -1,17 +1,17 @@
 /** Builds replicated states of one district, for tests of what clusters believe after a merge. */
 
+import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
+import { buildEntry } from '../../../../machines/district/merge/transfer/part-entry.ts';
+import { recoverState } from '../../../../machines/district/merge/transfer/recovered-state.ts';
+import {
+  buildParts,
+  versionOf,
+} from '../../../../machines/district/merge/transfer/state-transfer.ts';
 import type { StoredCountdowns } from '../../../../machines/district/orders/countdowns.ts';
 import {
   apply,
   initialState,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import { descriptionOf } from '../../../../machines/district/replicated-state/intersection-change.ts';
-import { buildEntry } from '../../../../machines/district/state-transfer/part-entry.ts';
-import { recoverState } from '../../../../machines/district/state-transfer/recovered-state.ts';
-import {
-  buildParts,
-  versionOf,
-} from '../../../../machines/district/state-transfer/state-transfer.ts';
 import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../../protocol/digest.ts';

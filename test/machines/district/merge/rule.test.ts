@@ -1,31 +1,31 @@
 /** Tests the rule: what an operator has set is replaced only by a command that has seen it. */
 import { describe, expect, test } from 'vitest';
-import {
-  buildMergeRecord,
-  findUpgradeObstacle,
-} from '../../../../machines/compatibility/merge-without-registers.ts';
-import { listFollowed } from '../../../../machines/district/merge/carried.ts';
-import { decideResponse } from '../../../../machines/district/merge/merge-response.ts';
-import { keyOf } from '../../../../machines/district/orders/countdowns.ts';
-import {
-  intersectionsOf,
-  validateCommand,
-} from '../../../../machines/district/replicated-state/apply-command.ts';
-import { descriptionOf } from '../../../../machines/district/replicated-state/intersection-change.ts';
+import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
 import {
   isDisputed,
   isUndecided,
   mergesOf,
-} from '../../../../machines/district/replicated-state/merges.ts';
-import { withSuspended } from '../../../../machines/district/replicated-state/orders.ts';
-import { operatorPlanOf } from '../../../../machines/district/replicated-state/plan-ids.ts';
-import { buildEntry } from '../../../../machines/district/state-transfer/part-entry.ts';
+} from '../../../../machines/district/commands/merge-records.ts';
+import { withSuspended } from '../../../../machines/district/commands/overrides.ts';
+import { operatorPlanOf } from '../../../../machines/district/commands/plan-ids.ts';
+import { listFollowed } from '../../../../machines/district/merge/carried.ts';
+import { decideResponse } from '../../../../machines/district/merge/merge-response.ts';
+import {
+  buildMergeRecord,
+  findUpgradeObstacle,
+} from '../../../../machines/district/merge/transfer/merge-without-registers.ts';
+import { buildEntry } from '../../../../machines/district/merge/transfer/part-entry.ts';
 import {
   buildParts,
   buildReceipt,
   hasReceipt,
   versionOf,
-} from '../../../../machines/district/state-transfer/state-transfer.ts';
+} from '../../../../machines/district/merge/transfer/state-transfer.ts';
+import { keyOf } from '../../../../machines/district/orders/countdowns.ts';
+import {
+  intersectionsOf,
+  validateCommand,
+} from '../../../../machines/district/replicated-state/apply-command.ts';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
 import { coversDistrict } from '../../../../machines/signals/coordination/plan-selection.ts';
 import { HISTORY_MAX } from '../../../../protocol/cluster/audit.ts';
@@ -35,8 +35,8 @@ import {
   type State,
 } from '../../../../protocol/cluster/log-commands.ts';
 import type { StateTransferVersion } from '../../../../protocol/cluster/merge-record.ts';
+import { buildAcknowledgementRecord } from '../../../../protocol/cluster/preempt-clear.ts';
 import { buildRetireCommand, isRetired } from '../../../../protocol/cluster/roster.ts';
-import { buildAcknowledgementRecord } from '../../../../protocol/compatibility/preempt-clear.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 import { receivedFrom } from '../../machine-runner.ts';
 import {

@@ -1,6 +1,6 @@
 /** Tests that only the leader proposes plans, and when it proposes them. */
 import { describe, expect, test } from 'vitest';
-import { markPlanReleased } from '../../../../machines/district/replicated-state/plan-ids.ts';
+import { markPlanReleased } from '../../../../machines/district/commands/plan-ids.ts';
 import { coordinationMachine } from '../../../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';

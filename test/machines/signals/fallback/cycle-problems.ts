@@ -1,6 +1,6 @@
 /** Finds the problems of an intersection’s fallback cycle. */
 
-import { fallbackCycleOf } from '../../../../machines/signals/signal-control/fallback/fallback-cycle.ts';
+import { fallbackCycleOf } from '../../../../machines/signals/fallback/fallback-cycle.ts';
 import { isGreen } from '../../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';

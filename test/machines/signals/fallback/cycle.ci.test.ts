@@ -1,7 +1,7 @@
 /** The cycles that nodes compute, judged by the real lamp driver and the safety checker. */
 
 import { expect, test } from 'vitest';
-import { fallbackCycleOf } from '../../../../machines/signals/signal-control/fallback/fallback-cycle.ts';
+import { fallbackCycleOf } from '../../../../machines/signals/fallback/fallback-cycle.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { readDistrict } from '../../../../runtime/files/district-file.ts';
 import { findProblems } from './cycle-problems.ts';

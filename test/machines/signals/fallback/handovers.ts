@@ -3,8 +3,8 @@ import { readFileSync } from 'node:fs';
 import type { Description } from '../../../../formats/intersection-design/description.ts';
 import { designIntersection } from '../../../../formats/intersection-design/design.ts';
 import { importUtdf } from '../../../../formats/synchro/import/import-utdf.ts';
-import { STRETCHING_NAME } from '../../../../machines/district/replicated-state/plan-ids.ts';
-import { fallbackCycleOf } from '../../../../machines/signals/signal-control/fallback/fallback-cycle.ts';
+import { STRETCHING_NAME } from '../../../../machines/district/commands/plan-ids.ts';
+import { fallbackCycleOf } from '../../../../machines/signals/fallback/fallback-cycle.ts';
 import {
   assemblePlan,
   filedTimingOf,

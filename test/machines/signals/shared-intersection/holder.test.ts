@@ -4,7 +4,7 @@
  * state, reads its leases from the log, and sends lamp sequences to its lamp driver.
  */
 import { describe, expect, test } from 'vitest';
-import { computeSettlingTimeMs } from '../../../../machines/district/replicated-state/right-of-way.ts';
+import { computeSettlingTimeMs } from '../../../../machines/district/commands/right-of-way.ts';
 import { holderMachine } from '../../../../machines/signals/shared-intersection/holder.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
 import type { ShowLampsRequest } from '../../../../protocol/cluster/requests.ts';

@@ -1,7 +1,7 @@
 /** A protected green serves the queue that stood when it began, on an invented junction. */
 import { expect, test } from 'vitest';
 import type { TrafficView } from '../../../../machines/signals/signal-control/planner/planner-input.ts';
-import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
 import { crossing, fromStages, vehicles } from './dual-ring.ts';
 import { decideAfter } from './green-decision.ts';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { createGreenTimes } from '../../../../machines/signals/intersection-model/green-times.ts';
 import { decideStage } from '../../../../machines/signals/signal-control/adaptive/green-rules.ts';
-import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Group, Intersection, Stage } from '../../../../protocol/district/district.ts';
 import { fromStages, vehicles } from './dual-ring.ts';
 import { findViolations, SensedIntersection } from './sensed-intersection.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { decideGreen } from '../../../../machines/signals/signal-control/adaptive/green-rules.ts';
 import type { TrafficView } from '../../../../machines/signals/signal-control/planner/planner-input.ts';
 import { rollOutSensorControl } from '../../../../machines/signals/signal-forecast/sensor-rollout.ts';
-import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Stage } from '../../../../protocol/district/district.ts';
 import { crossing, fromStages, vehicles } from './dual-ring.ts';
 import { createUpdateAfter, decideAfter } from './green-decision.ts';

@@ -9,7 +9,7 @@ import {
   planNextStage,
 } from '../../../../machines/signals/signal-control/planner/adaptive-planner.ts';
 import type { TrafficView } from '../../../../machines/signals/signal-control/planner/planner-input.ts';
-import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import { CROSSING_SENSOR_PREFIX } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection, Stage } from '../../../../protocol/district/district.ts';
 import { findViolations, SensedIntersection } from './sensed-intersection.ts';

@@ -5,7 +5,7 @@ import {
   planNextStage,
 } from '../../../../machines/signals/signal-control/planner/adaptive-planner.ts';
 import type { TrafficView } from '../../../../machines/signals/signal-control/planner/planner-input.ts';
-import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Group, Intersection, Stage } from '../../../../protocol/district/district.ts';
 import { junction, traffic } from './traffic-estimates.ts';
 

@@ -5,7 +5,7 @@
  * what its stages do. Set `SEEDS` to run more seeds.
  */
 import { expect, test } from 'vitest';
-import { STRETCHING_NAME } from '../../../../machines/district/replicated-state/plan-ids.ts';
+import { STRETCHING_NAME } from '../../../../machines/district/commands/plan-ids.ts';
 import {
   assemblePlan,
   filedTimingOf,

@@ -1,7 +1,7 @@
 /**
  * Fixtures for tests of traffic-actuated control: traffic estimates and a matching intersection.
  */
-import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+import type { TrafficEstimate } from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { crossroads } from './two-stage-intersection.ts';
 

@@ -1,11 +1,11 @@
 /** What loops tell about a left turn that waits for oncoming traffic, on an invented junction. */
 import { describe, expect, test } from 'vitest';
-import { findFullStreets } from '../../../../machines/signals/vehicle-detection/spillback.ts';
 import {
   estimateTraffic,
   initialEstimatorState,
   type TrafficEstimate,
-} from '../../../../machines/signals/vehicle-detection/traffic-estimate.ts';
+} from '../../../../machines/signals/vehicle-detection/lanes/traffic-estimate.ts';
+import { findFullStreets } from '../../../../machines/signals/vehicle-detection/links/spillback.ts';
 import type { Lamp } from '../../../../protocol/cabinet/lamp.ts';
 import type { LoopReading } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';

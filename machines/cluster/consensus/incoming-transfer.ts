@@ -1,0 +1,89 @@
+/**
+ * The leader takes over the state transfer of a node of another cluster. For each part, it appends
+ * what is new, and then invites the next part. The receipt comes with the last one, in the same
+ * term, so once the receipt is committed, everything is. A merge is idempotent, so an interrupted
+ * transfer simply starts again.
+ */
+
+import type { InboundMessageOf, Message } from '../../../protocol/cluster/event.ts';
+import {
+  isTakenOver,
+  listTakeoverSteps,
+  type TakeoverStep,
+  type Transfer,
+} from '../../district/merge/transfer/transfer-commands.ts';
+import { flush, validateProposal } from './replica-leader.ts';
+import { type Replica, type Step, tentativeState, withEntry } from './replica-state.ts';
+
+type Offer = InboundMessageOf<'merge.offer'>;
+type PartMessage = InboundMessageOf<'merge.part'>;
+
+/** How long the transfer from one node keeps other nodes waiting without making progress. */
+const TRANSFER_TIMEOUT_MS = 3_000;
+const OBSTACLE_CHARS_MAX = 200;
+const DISCARD_REMEDY = 'give up one of the two clusters, as docs/design/merging.md describes';
+
+/** A log with more entries, which is discarded if the takeover has an obstacle. */
+interface Draft {
+  readonly replica: Replica;
+  readonly obstacle?: string | undefined;
+}
+
+const appendStep = (draft: Draft, step: TakeoverStep): Draft => {
+  if (draft.obstacle !== undefined) return draft;
+  const { replica } = draft;
+  const { command, obstacle } = step(tentativeState(replica));
+  if (!command) return { replica, obstacle };
+  const [problem] = validateProposal(replica, command).problems;
+  return problem === undefined
+    ? { replica: withEntry(replica, command) }
+    : { replica, obstacle: problem };
+};
+
+const appendTransfer = (replica: Replica, message: Transfer): Draft =>
+  listTakeoverSteps(message, replica.timing).reduce(appendStep, { replica });
+
+/** Returns the steps that keep a draft's entries, or that keep none of them and send a refusal. */
+const conclude = (before: Replica, { replica, obstacle }: Draft, from: Transfer): Step => {
+  if (obstacle === undefined) return flush(replica);
+  const reason = `${obstacle.slice(0, OBSTACLE_CHARS_MAX)}; correct that, or ${DISCARD_REMEDY}`;
+  const message = { type: 'merge.refuse' as const, district: from.district, reason };
+  return { next: before, emits: [{ type: 'wire.send', to: from.reply, message }] };
+};
+
+/** The sender may also have reached a later incarnation of the leader, in another cluster. */
+const isUnwanted = (replica: Replica, message: Transfer): boolean =>
+  message.store !== replica.store || isTakenOver(tentativeState(replica), message);
+
+/** All nodes of a cluster offer the same content, so one transfer at a time is enough. */
+const isNextPart = ({ transfer, term }: Replica, message: PartMessage): boolean => {
+  const { from, version, part, isLast, at } = message;
+  const isActive = transfer?.term === term && at - transfer.at < TRANSFER_TIMEOUT_MS;
+  if (part === 0) return isLast || !isActive;
+  return (
+    isActive &&
+    transfer.from === from &&
+    transfer.digest === version.digest &&
+    transfer.part + 1 === part
+  );
+};
+
+export const takeOverPart = (replica: Replica, message: PartMessage): Step => {
+  if (isUnwanted(replica, message) || !isNextPart(replica, message))
+    return { next: replica, emits: [] };
+  const draft = appendTransfer(replica, message);
+  const { next, emits } = conclude(replica, draft, message);
+  if (message.isLast || draft.obstacle !== undefined) return { next, emits };
+  const { from, district, store, leader: reply, version, part, at } = message;
+  const invitation: Message = { type: 'merge.invite', district, store, reply, part: part + 1 };
+  return {
+    next: { ...next, transfer: { from, digest: version.digest, part, term: replica.term, at } },
+    emits: [...emits, { type: 'wire.send', to: message.reply, message: invitation }],
+  };
+};
+
+/** Takes over all parts at once. */
+export const takeOverState = (replica: Replica, offer: Offer): Step => {
+  if (isUnwanted(replica, offer)) return { next: replica, emits: [] };
+  return conclude(replica, appendTransfer(replica, offer), offer);
+};

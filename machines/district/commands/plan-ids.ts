@@ -1,0 +1,74 @@
+/** Tells from its id whether a leader, an operator or a control centre selected a plan. */
+
+import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+
+/** Matches the suffix that a leader appends to its plan ids: its term and a sequence number. */
+const LEADER_SUFFIX = /(^|\.)(t\d+\.\d+)$/;
+
+export const suffixOf = ({ id }: Plan): string | undefined => LEADER_SUFFIX.exec(id)?.[2];
+
+export const appendSuffix = (name: string, suffix: string): string =>
+  `${name}.${suffix}`.slice(-64);
+
+/** True if a leader has adopted `plan` as its selection of a configured plan. */
+export const isSelectionOf = (plan: Plan, configured: Pick<Plan, 'id'>): boolean => {
+  const suffix = suffixOf(plan);
+  return suffix !== undefined && plan.id === appendSuffix(configured.id, suffix);
+};
+
+/**
+ * Suffix that is appended to the plan id when an operator returns to automatic plan selection. It
+ * cannot clash with the suffixes that leaders generate, whose sequence numbers start at 1.
+ */
+const RELEASED_SUFFIX = 't0.0';
+
+/**
+ * Returns the same plan with an id suffix that signals a return to automatic plan selection. A
+ * dedicated command is not used, because nodes running earlier versions would not recognise it.
+ */
+export const markPlanReleased = (plan: Plan): Plan => ({
+  ...plan,
+  id: appendSuffix(plan.id, RELEASED_SUFFIX),
+});
+
+/**
+ * True if an operator has switched back to automatic plan selection and no leader has selected
+ * another plan since.
+ */
+export const isPlanReleased = (plan: Plan): boolean => suffixOf(plan) === RELEASED_SUFFIX;
+
+/**
+ * True if the plan is subject to automatic selection, so that the leader may replace it when the
+ * traffic or the time of day changes.
+ */
+export const isAutomaticPlan = (plan: Plan): boolean => suffixOf(plan) !== undefined;
+
+/**
+ * Returns a plan's id without the term and sequence number that the leader appended. If the result
+ * would be empty, returns the string "plan".
+ */
+export const planNameOf = ({ id }: Plan): string => id.replace(LEADER_SUFFIX, '') || 'plan';
+
+/**
+ * True if the active plan belongs to a corridor through several districts. Such a plan expires
+ * unless it is renewed.
+ */
+export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(plan?.id ?? '');
+
+/** The name of a plan that a leader computed from measured flows. */
+export const MEASURED_NAME = 'measured';
+/**
+ * The name of such a plan if intersections stretch their green intervals to its splits. It is a
+ * name and not a field, because the nodes and clients of earlier releases reject a plan with a new
+ * field.
+ */
+export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;
+
+/** True for a plan of that name, and for a plan that an operator derived from it. */
+export const allowsStretching = ({ id }: Plan): boolean => id.startsWith(STRETCHING_NAME);
+
+/** The plan that an operator selected. A control centre renews a corridor plan by itself. */
+export const operatorPlanOf = (state: State): Plan | undefined =>
+  state.plan && !isAutomaticPlan(state.plan) && !hasCorridorPlan(state) ? planOf(state) : undefined;

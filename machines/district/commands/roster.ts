@@ -1,0 +1,134 @@
+/**
+ * Removes nodes and intersections from the roster. Pure helper functions for `apply-command.ts`.
+ *
+ * Only an operator removes anything: a node that stops stays a member, like one that crashed.
+ * - Retiring an intersection removes its nodes, description, overrides and part of the plan.
+ * - Retiring a node leaves its intersection as it is, so that a replacement is held to the agreed
+ *   description. If no other member serves the intersection, a placeholder holds the description.
+ *
+ * Joining is automatic, so the state remembers the stores of removed nodes and refuses them. The
+ * same id joins again with an empty store. Right-of-way leases are irrevocable, and stay.
+ */
+import {
+  MEMBERS_MAX,
+  type Member,
+  type Retirement,
+  type State,
+  type Voter,
+} from '../../../protocol/cluster/log-commands.ts';
+import {
+  isRetired,
+  isSameVoter,
+  isVacant,
+  listRetiring,
+  VACANT,
+} from '../../../protocol/cluster/roster.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
+import { withOrders } from './overrides.ts';
+import { removeRegistration } from './right-of-way.ts';
+
+export const byNode = (a: Voter, b: Voter): number => (a.node < b.node ? -1 : 1);
+
+/** Replaces the members, and drops the timings and calls of intersections that have none left. */
+export const withMembers = (state: State, members: Member[]): State => {
+  const served = new Set(members.map(({ intersection }) => intersection?.id));
+  const { plan, preemptions = [], ...rest } = state;
+  const active = preemptions.filter(({ intersection }) => served.has(intersection));
+  return {
+    ...rest,
+    members,
+    ...(active.length > 0 && { preemptions: active }),
+    ...(plan && {
+      plan: { ...plan, intersections: plan.intersections.filter(({ id }) => served.has(id)) },
+    }),
+  };
+};
+
+export const unregister = (state: State, { node }: Pick<Voter, 'node'>): State => {
+  const entered = removeRegistration(state, node);
+  return entered ? { ...state, entered } : state;
+};
+
+/** Removes members and records their stores. Only the `dropped` intersections go with them. */
+const removeMembers = (
+  state: State,
+  removed: readonly Member[],
+  dropped: readonly string[] = [],
+): State => {
+  const members = state.members.filter((member) => !removed.includes(member));
+  for (const member of removed) {
+    const { intersection } = member;
+    if (!intersection || dropped.includes(intersection.id)) continue;
+    if (members.some((other) => other.intersection?.id === intersection.id)) continue;
+    members.push({ ...member, node: nodesOf(intersection)[0] ?? member.node, store: VACANT });
+  }
+  const next = withMembers(removed.reduce(unregister, state), members.sort(byNode));
+  // A node that has lost a disk may still have a vote under its earlier store.
+  const votes = state.voters.filter(({ node }) => removed.some((one) => one.node === node));
+  return withRetired(next, [...removed, ...votes]);
+};
+
+const withRetired = (state: State, added: readonly Voter[]): State => {
+  const retired = [...(state.retired ?? [])];
+  for (const { node, store } of added.filter((one) => !isVacant(one))) {
+    if (!retired.some((one) => isSameVoter(one, { node, store }))) retired.push({ node, store });
+  }
+  return { ...state, retired: retired.slice(-MEMBERS_MAX) };
+};
+
+/** Retires one store, which another cluster of the district has retired. */
+export const retireStore = (state: State, voter: Voter): State => {
+  const removed = state.members.filter((member) => isSameVoter(member, voter));
+  return withRetired(removeMembers(state, removed), [voter]);
+};
+
+/** Returns the nodes that can be retired. An initial voter may never have become a member. */
+export const listRetirableNodes = (state: State): string[] => {
+  const all = [...state.members, ...state.voters];
+  const current = all.filter((one) => !isVacant(one) && !isRetired(state, one));
+  return [...new Set(current.map(({ node }) => node))].sort();
+};
+
+export const validateRetirement = (state: State, retire: Retirement): string[] => {
+  const nodes = listRetirableNodes(state);
+  const unknown = [
+    ...retire.nodes.filter((node) => !nodes.includes(node)),
+    ...retire.intersections.filter((id) => !state.members.some((m) => m.intersection?.id === id)),
+  ];
+  if (unknown.length > 0) return [`${unknown.join(', ')} is not on the roster`];
+  const removed = listRetiring(state, retire);
+  return state.members.every((member) => isVacant(member) || removed.includes(member))
+    ? ['the district would have no node left; to shut it down, stop its services']
+    : [];
+};
+
+export const applyRetirement = (state: State, retire: Retirement): State => {
+  const { nodes, intersections } = retire;
+  const next = withRetired(
+    removeMembers(state, listRetiring(state, retire), intersections),
+    state.voters.filter(({ node }) => nodes.includes(node)),
+  );
+  const orders = state.orders?.filter(({ intersection }) => !intersections.includes(intersection));
+  return withOrders(next, orders ?? []);
+};
+
+/** Checks that no node of a new description already has another task in the district. */
+export const validateNodeChange = ({ members }: State, to: Intersection): string[] =>
+  members.flatMap(({ node, intersection }) => {
+    if (intersection?.id === to.id) return [];
+    return (intersection ? nodesOf(intersection) : [node])
+      .filter((taken) => nodesOf(to).includes(taken))
+      .map((taken) => `${taken} already serves ${intersection?.id ?? 'the district'}`);
+  });
+
+/** Retires the members that a new description no longer names, and lets the added nodes join. */
+export const applyNodeChange = (state: State, from: Intersection, to: Intersection): State => {
+  const nodes = nodesOf(to);
+  const added = nodes.filter((node) => !nodesOf(from).includes(node));
+  const retired = (state.retired ?? []).filter(({ node }) => !added.includes(node));
+  const removed = state.members.filter(
+    ({ node, intersection }) => intersection?.id === to.id && !nodes.includes(node),
+  );
+  return removeMembers({ ...state, retired }, removed);
+};

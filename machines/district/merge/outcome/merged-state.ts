@@ -1,0 +1,263 @@
+/**
+ * Applies a `merge.record` entry: merges its values into the registers, and puts in force what each
+ * of those registers then holds. Nothing else changes, so a board's file affects only its own
+ * intersection.
+ *
+ * With keys, a value that could not be verified is *held back*: it replaces nothing, and raises an
+ * alarm. Only a flash or dark override stays in force, at a cabinet that already followed it.
+ */
+import { HISTORY_MAX, type HistoryEntry, readAudit } from '../../../../protocol/cluster/audit.ts';
+import {
+  type Command,
+  commandSchema,
+  MEMBERS_MAX,
+  type MergedMember,
+  type State,
+} from '../../../../protocol/cluster/log-commands.ts';
+import {
+  kindOf,
+  REGISTER_KINDS,
+  type Registers,
+  type Target,
+} from '../../../../protocol/cluster/registers.ts';
+import { isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
+import { canonicalJson } from '../../../../protocol/digest.ts';
+import { nodesOf } from '../../../../protocol/district/queries.ts';
+import type { Timing } from '../../../../protocol/district/timing.ts';
+import { schemaCheck } from '../../../../protocol/schema-check.ts';
+import { descriptionOf } from '../../commands/intersection-change.ts';
+import { applyMergeRecord, mergesOf } from '../../commands/merge-records.ts';
+import { withOrders } from '../../commands/overrides.ts';
+import { byNode } from '../../commands/roster.ts';
+import { digestDescription, listFileValues, toDescription } from '../../registers/file-values.ts';
+import {
+  orderTargetOf,
+  rankValues,
+  selectOrder,
+  stopsSignals,
+} from '../../registers/order-values.ts';
+import {
+  groupByRegister,
+  isFile,
+  listNewValues,
+  mergeValues,
+  registerKeyOf,
+  toRecords,
+  toValues,
+  type Value,
+} from '../../registers/register-values.ts';
+import { selectAgreed, selectRetirement } from './description-values.ts';
+import { describeConflict } from './register-conflicts.ts';
+import {
+  selectPlan,
+  selectPreemption,
+  selectTimetable,
+  selectTiming,
+  withUnplanned,
+} from './setting-values.ts';
+
+export type MergeCommand = Extract<Command, { kind: 'merge.record' }>;
+
+interface Problems {
+  readonly problems: string[];
+}
+
+interface Register {
+  readonly target: Target;
+  readonly values: readonly Value[];
+  readonly held: readonly Value[];
+}
+
+const rankOf = ([name = '']: Target): number => (REGISTER_KINDS as readonly string[]).indexOf(name);
+
+export const byKind = (a: { target: Target }, b: { target: Target }): number =>
+  rankOf(a.target) - rankOf(b.target);
+
+const commandCheck = schemaCheck(commandSchema);
+
+/** True if a value has a valid command, and a description is in its own intersection's register. */
+export const isWellFormed = (value: Value): boolean => {
+  const [kind, id] = value.target;
+  if (!commandCheck.isValid(value.command)) return false;
+  return kind !== 'description' || (toDescription(value)?.id ?? id) === id;
+};
+
+const putOrderInForce = (state: State, { target, values, held }: Register): State => {
+  const description = descriptionOf(state, target[1] ?? '');
+  const nodes = description ? nodesOf(description) : [];
+  const kept = held.filter(({ keptBy }) => keptBy?.some((node) => nodes.includes(node)));
+  const { orders = [] } = state;
+  const key = registerKeyOf({ target });
+  const present = orders.find(
+    (order) =>
+      order.intersection === target[1] && registerKeyOf({ target: orderTargetOf(order) }) === key,
+  );
+  const order = selectOrder([...values, ...kept], present);
+  return withOrders(state, [...orders.filter((one) => one !== present), ...(order ? [order] : [])]);
+};
+
+const putInForce = (state: State, register: Register, timing?: Timing): State | Problems => {
+  const { target, values } = register;
+  const [kind, subject = '', store = ''] = target;
+  const command = rankValues(values)[0]?.command;
+  switch (kindOf(target)) {
+    case 'node':
+      return selectRetirement(state, { node: subject, store }, values);
+    case 'order':
+      return putOrderInForce(state, register);
+    case 'description':
+      return selectAgreed(state, subject, values);
+    case 'plan':
+      return selectPlan(state, command);
+    case 'timetable':
+      return selectTimetable(state, command);
+    case 'timing':
+      return timing ? selectTiming(state, command, timing) : state;
+    case 'preemption':
+      return selectPreemption(state, subject, command);
+    case undefined:
+      return { problems: [`unknown register ${kind}`] };
+  }
+};
+
+/** Adds a node that the roster lacks, so that it can be reported as lost and be retired. */
+const addMember = (state: State, { serves, ...member }: MergedMember): State => {
+  const intersection = descriptionOf(state, serves);
+  const others = state.members.filter(({ node }) => node !== member.node);
+  const isPresent = state.members.some((one) => one.node === member.node && !isVacant(one));
+  const isNamed = intersection && nodesOf(intersection).includes(member.node);
+  if (!isNamed || isPresent || isRetired(state, member)) return state;
+  return { ...state, members: [...others, { ...member, intersection }].sort(byNode) };
+};
+
+/** Returns the entries of `theirs` that the history lacks. */
+export const listNewHistory = ({ history = [] }: State, theirs: readonly HistoryEntry[] = []) => {
+  const known = new Set(history.map(canonicalJson));
+  return theirs.filter((entry) => !known.has(canonicalJson(entry)));
+};
+
+const withHistory = (
+  state: State,
+  { history, atMs }: MergeCommand,
+  conflicts: readonly string[],
+): State => {
+  const added = listNewHistory(state, history);
+  if (added.length + conflicts.length === 0) return state;
+  const timeOf = ({ by }: HistoryEntry) => readAudit(by).atMs ?? Number.MAX_SAFE_INTEGER;
+  const both = [...(state.history ?? []), ...added];
+  const ordered = added.length > 0 ? both.sort((a, b) => timeOf(a) - timeOf(b)) : both;
+  const reports = conflicts.map((text) => ({
+    kind: 'merge.conflict',
+    text,
+    by: readAudit({ atMs }),
+  }));
+  return { ...state, history: [...ordered, ...reports].slice(-HISTORY_MAX) };
+};
+
+/**
+ * Returns this cluster's own unverified overrides for the intersections that an entry adds. To their
+ * cabinets, these are commands of another cluster.
+ */
+const listDistrusted = (state: State, { records, unverified = [] }: MergeCommand): Value[] => {
+  const added = toValues(records)
+    .filter(({ target: [kind, id = ''] }) => kind === 'description' && !descriptionOf(state, id))
+    .map(({ target }) => target[1]);
+  return toValues(state.registers?.records).filter(
+    ({ id, target }) =>
+      target[0] === 'order' && added.includes(target[1]) && unverified.includes(id),
+  );
+};
+
+const mergeRegisters = (state: State, registers: Registers, command: MergeCommand) => {
+  const distrusted = listDistrusted(state, command);
+  const own = listNewValues(distrusted, toValues(registers.records));
+  const arrived = [...toValues(command.records), ...toValues(command.held), ...distrusted];
+  const values = mergeValues([...own, ...listFileValues(state)], toValues(command.records));
+  const allHeld = mergeValues(toValues(registers.held), [...toValues(command.held), ...distrusted]);
+  const { node = '', follows = [] } = command.keeper ?? {};
+  const kept = allHeld
+    .filter((value) => stopsSignals(value) && follows.includes(value.id))
+    .map((value) => ({ ...value, keptBy: [node] }));
+  const held = listNewValues(values, mergeValues(allHeld, kept));
+  return { values, held, arrived, kept };
+};
+
+/** Lists a node in the dispute about the description that it has run so far. */
+const withKeeper = (state: State, { keeper }: MergeCommand): State => {
+  if (!keeper) return state;
+  const merges = mergesOf(state);
+  const disputes = merges.disputes.map((dispute) => {
+    const others = dispute.nodes.filter((node) => node !== keeper.node);
+    const isOwn = keeper.follows.includes(digestDescription(dispute.description));
+    return { ...dispute, nodes: isOwn ? [...others, keeper.node] : others };
+  });
+  return { ...state, merges: { ...merges, disputes } };
+};
+
+/** Returns the state after a `merge.record` entry, or the reasons why the entry is invalid. */
+export const mergeIntoState = (before: State, command: MergeCommand): State | Problems => {
+  const { registers } = before;
+  if (!registers) return { problems: ['a member runs an earlier release'] };
+  if (![command.records, command.held].flatMap(toValues).every(isWellFormed)) {
+    return { problems: ['a command of the other cluster is malformed'] };
+  }
+  const { values, held, arrived, kept } = mergeRegisters(before, registers, command);
+  const [valuesByKey, heldByKey] = [groupByRegister(values), groupByRegister(held)];
+  const listRegisters = (touched: Value[]): Register[] =>
+    [...new Map(touched.toSorted(byKind).map((one) => [registerKeyOf(one), one.target]))].map(
+      ([key, target]) => ({
+        target,
+        values: valuesByKey.get(key) ?? [],
+        held: heldByKey.get(key) ?? [],
+      }),
+    );
+
+  const { direction, receipts } = command;
+  let state = applyMergeRecord(before, {
+    ...(direction && { direction }),
+    ...(receipts && { receipts }),
+  });
+  for (const register of listRegisters([...arrived, ...kept])) {
+    const next = putInForce(state, register, command.timing);
+    if ('problems' in next) return next;
+    state = next;
+  }
+  state = withKeeper((command.roster ?? []).reduce(addMember, state), command);
+  if (state.members.length > MEMBERS_MAX)
+    return { problems: ['the district would have too many members'] };
+  const ids = state.members.flatMap(({ intersection }) => intersection?.id ?? []);
+  state = withUnplanned(
+    state,
+    ids.filter((id) => !descriptionOf(before, id)),
+  );
+
+  const judged = listRegisters(arrived);
+  const found = judged.flatMap((register) => {
+    const text = describeConflict(register.target, register);
+    return text === undefined ? [] : { target: register.target, text };
+  });
+  const keys = new Set(judged.map(registerKeyOf));
+  const conflicts = [
+    ...registers.conflicts.filter((one) => !keys.has(registerKeyOf(one))),
+    ...found,
+  ];
+  return {
+    ...withHistory(
+      state,
+      command,
+      found.map(({ text }) => text),
+    ),
+    registers: {
+      ...registers,
+      records: toRecords(values.filter((value) => !isFile(value))),
+      held: toRecords(held),
+      conflicts,
+    },
+  };
+};
+
+/** Returns the state after a `merge.record` entry. An invalid entry changes nothing. */
+export const applyMerge = (state: State, command: MergeCommand): State => {
+  const merged = mergeIntoState(state, command);
+  return 'problems' in merged ? state : merged;
+};

@@ -1,0 +1,48 @@
+/**
+ * Optimistic concurrency control for commands that replace a value by a modified copy of it. Such a
+ * command names the value that it was derived from, as a comparison in an etcd transaction does.
+ *
+ * Only the leader compares, before it appends. Applying and merging ignore `basedOn`, so members of
+ * earlier releases reach the same state. Like them, the reducer copies it into an override.
+ */
+import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { formatTargets } from '../../../protocol/cluster/order-text.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import { type GiveOrderCommand, listReplacedOrders, withSuspended } from '../commands/overrides.ts';
+import { identifyOrder } from '../registers/order-values.ts';
+
+/** Returns the field with which a command says that it was derived from `value`. */
+export const deriveFrom = (value: State['plan' | 'timetable']): { basedOn: string } => ({
+  basedOn: digestOf(value ?? null),
+});
+
+/**
+ * The code of the refusal of an outdated order, on which its client sends it again. The text also
+ * begins with it, because earlier releases and gateways pass on nothing else.
+ */
+export const ORDERS_CHANGED = 'ordersChanged';
+
+/** Returns the `basedOn` of an order: the digest of the overrides that it displaces in `state`. */
+export const digestDisplacedOrders = (state: State, command: GiveOrderCommand): string =>
+  digestOf(listReplacedOrders(state, command).flatMap(withSuspended).map(identifyOrder).sort());
+
+export const isOutdatedOrder = (state: State, command: Command): boolean =>
+  command.kind === 'order.give' &&
+  command.basedOn !== undefined &&
+  command.basedOn !== digestDisplacedOrders(state, command);
+
+/** Returns the reason to refuse a command that would undo a change that its author has not seen. */
+export const findOutdatedBase = (state: State, command: Command): string[] => {
+  if (command.kind === 'order.give') {
+    if (!isOutdatedOrder(state, command)) return [];
+    return [`${ORDERS_CHANGED}: the orders at ${formatTargets(command)} were changed meanwhile`];
+  }
+  if (command.kind !== 'plan.adopt' && command.kind !== 'timetable.set') return [];
+  if (command.basedOn === undefined) return [];
+  const isPlan = command.kind === 'plan.adopt';
+  const { basedOn: current } = deriveFrom(isPlan ? state.plan : state.timetable);
+  const { basedOn: next } = deriveFrom(isPlan ? command.plan : command.timetable);
+  // If another operator has made the same change, nothing is undone.
+  if (current === command.basedOn || current === next) return [];
+  return [`the ${isPlan ? 'plan' : 'timetable'} was changed meanwhile; run the command again`];
+};

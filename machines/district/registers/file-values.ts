@@ -1,0 +1,53 @@
+/** Derives values for the descriptions that came from files, which no command has set. */
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import type { Position } from '../../../protocol/cluster/registers.ts';
+import { VACANT } from '../../../protocol/cluster/roster.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import type { Intersection } from '../../../protocol/district/district.ts';
+import { mergesOf } from '../commands/merge-records.ts';
+import {
+  groupByRegister,
+  joinVersions,
+  registerKeyOf,
+  toValues,
+  type Value,
+} from './register-values.ts';
+
+const digests = new WeakMap<Intersection, string>();
+
+/** Caches the digest, because a merge compares every description of the district many times. */
+export const digestDescription = (description: Intersection): string => {
+  const digest = digests.get(description) ?? digestOf(description);
+  digests.set(description, digest);
+  return digest;
+};
+
+export const toFileValue = (intersection: Intersection, version: Position[] = []): Value => ({
+  id: `file ${digestDescription(intersection)}`,
+  command: { kind: 'district.admit', node: VACANT, store: VACANT, intersection, links: [] },
+  target: ['description', intersection.id],
+  version,
+});
+
+/** Returns the description that a value sets, or undefined for a retirement. */
+export const toDescription = ({ command }: Value): Intersection | undefined =>
+  command.kind === 'district.admit' ? command.intersection : undefined;
+
+/**
+ * Returns a value for each description that no command has set. An intersection that joined again
+ * after its retirement has seen that retirement.
+ */
+export const listFileValues = (state: State): Value[] => {
+  const registers = groupByRegister(toValues(state.registers?.records));
+  const descriptions = [
+    ...state.members.flatMap(({ intersection }) => intersection ?? []),
+    ...mergesOf(state).disputes.map(({ description }) => description),
+  ];
+  const files = new Map(descriptions.map((one) => [digestDescription(one), one]));
+  return [...files].flatMap(([digest, description]) => {
+    const values = registers.get(registerKeyOf({ target: ['description', description.id] })) ?? [];
+    const commanded = values.flatMap((value) => toDescription(value) ?? []);
+    if (commanded.some((one) => digestDescription(one) === digest)) return [];
+    return toFileValue(description, joinVersions(values.map(({ version }) => version)));
+  });
+};

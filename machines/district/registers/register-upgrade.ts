@@ -1,0 +1,189 @@
+/**
+ * Begins and suspends the registers. Members before release 0.4.0 keep none, and may serve a snapshot
+ * without them. The state therefore has registers only while every member and the leader support
+ * them. When they begin, they inherit whatever is in force.
+ */
+
+import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
+import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
+import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import type {
+  Origin,
+  Position,
+  RegisterKind,
+  Registers,
+  SuspendedRegisters,
+  Target,
+} from '../../../protocol/cluster/registers.ts';
+import { kindOf } from '../../../protocol/cluster/registers.ts';
+import { supportsRegisters, VACANT } from '../../../protocol/cluster/roster.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import { withSuspended } from '../commands/overrides.ts';
+import { markPlanReleased, operatorPlanOf } from '../commands/plan-ids.ts';
+import { digestDescription } from './file-values.ts';
+import { orderTargetOf } from './order-values.ts';
+import {
+  groupByRegister,
+  joinVersions,
+  registerKeyOf,
+  toRecords,
+  toValues,
+  type Value,
+} from './register-values.ts';
+
+const toCommand = ({ suspended: _, ready: __, ...fields }: Order): Command => ({
+  ...fields,
+  kind: 'order.give',
+});
+
+/** For each kind of register, the commands that would put a state's settings in force. */
+const SETTINGS: Record<RegisterKind, (state: State) => [Target, Command][]> = {
+  node: ({ retired = [] }) =>
+    retired.map(({ node, store }) => [
+      ['node', node, store],
+      { kind: 'district.dismiss', node: VACANT, retire: { nodes: [node], intersections: [] } },
+    ]),
+  preemption: ({ preemptions = [] }) =>
+    preemptions
+      .filter(({ isLocal }) => !isLocal)
+      .map((call) => [['preemption', call.id], { ...call, kind: 'preempt.call' }]),
+  plan: (state) => {
+    const plan = operatorPlanOf(state);
+    return plan ? [[['plan'], createAdoptCommand(plan)]] : [];
+  },
+  timetable: ({ timetable }) =>
+    timetable ? [[['timetable'], { kind: 'timetable.set', timetable }]] : [],
+  timing: ({ contract }) => {
+    if (!contract) return [];
+    const { timing: from, next } = contract;
+    return [[['timing'], { kind: 'contract.prepare', from, to: next?.timing ?? from }]];
+  },
+  // `inheritValues` adds the overrides, which suspend each other. Descriptions count as files.
+  order: () => [],
+  description: () => [],
+};
+
+/** Returns what is in force in a state without registers, as if it had been set at `position`. */
+export const inheritValues = (state: State, position: Position): Value[] => {
+  const idOf = (command: Command) =>
+    `${requestIdOf(command) ?? ''} ${digestOf([position.cluster, command])}`;
+  const toValue = (target: Target, command: Command): Value => ({
+    id: idOf(command),
+    command,
+    target,
+    version: [position],
+  });
+  const orders = (state.orders ?? []).flatMap((top) =>
+    withSuspended(top)
+      .map(toCommand)
+      .map((command, k, stack) => ({
+        ...toValue(orderTargetOf(top), command),
+        ...(k + 1 < stack.length && { suspends: stack.slice(k + 1).map(idOf) }),
+      })),
+  );
+  const settings = Object.values(SETTINGS).flatMap((list) => list(state));
+  return [...orders, ...settings.map((setting) => toValue(...setting))];
+};
+
+/** Keeps `registers.begin` within one message. */
+const SUSPENDED_MAX = 1_000;
+
+const listVersions = ({ records }: Registers): SuspendedRegisters =>
+  [...groupByRegister(toValues(records)).values()]
+    .flatMap(([first, ...others]) => {
+      if (!first || !findRestatement(first.target)) return [];
+      const version = joinVersions([first, ...others].map((value) => value.version));
+      return { target: first.target, version };
+    })
+    .slice(-SUSPENDED_MAX);
+
+const NO_PLAN = { id: 'none', cycleS: 60, intersections: [] };
+
+/** Returns a command that leaves a register as it is, if `inheritValues` finds none for it. */
+type Restatement = (state: State, id: string) => Command;
+
+const restateDescription: Restatement = (state, id) => {
+  const intersection = state.members.find((one) => one.intersection?.id === id)?.intersection;
+  if (!intersection)
+    return { kind: 'district.dismiss', node: VACANT, retire: { nodes: [], intersections: [id] } };
+  const change = { id: 'upgrade', from: digestDescription(intersection) };
+  return { kind: 'district.admit', node: VACANT, store: VACANT, intersection, links: [], change };
+};
+
+/** Defined for the kinds whose former values matter, and whose number the roster bounds. */
+const RESTATEMENTS: Record<RegisterKind, Restatement | undefined> = {
+  order: (_, intersection) => ({ kind: 'order.end', intersection }),
+  description: restateDescription,
+  plan: ({ plan }) => ({ kind: 'plan.adopt', plan: markPlanReleased(plan ?? NO_PLAN) }),
+  timetable: () => ({ kind: 'timetable.set' }),
+  node: undefined,
+  timing: undefined,
+  preemption: undefined,
+};
+
+const findRestatement = (target: Target): Restatement | undefined => {
+  const kind = kindOf(target);
+  return kind && RESTATEMENTS[kind];
+};
+
+const createRegisters = (
+  state: State,
+  { cluster, term }: Origin,
+  seen: SuspendedRegisters = [],
+): Registers => {
+  const position = { cluster, term, count: 0 };
+  const registers = groupByRegister(inheritValues(state, position));
+  for (const { target, version } of seen) {
+    const key = registerKeyOf({ target });
+    const id = ` ${digestOf([cluster, target])}`;
+    const restate = findRestatement(target) ?? restateDescription;
+    const values = registers.get(key) ?? [{ id, command: restate(state, target[1] ?? ''), target }];
+    registers.set(
+      key,
+      values.map((value) => ({ ...value, version: joinVersions([version, [position]]) })),
+    );
+  }
+  return {
+    ...position,
+    records: toRecords([...registers.values()].flat()),
+    held: [],
+    conflicts: [],
+  };
+};
+
+/** False if a command shows that a member, or the leader, keeps no registers. */
+export const mayKeepRegisters = (after: State, command: Command): boolean => {
+  if (command.kind === 'term.open' || command.kind === 'registers.begin')
+    return command.origin !== undefined && supportsRegisters(after);
+  return command.kind !== 'district.admit' || supportsRegisters(after);
+};
+
+/** Replaces the registers by their versions, from which they can begin again. */
+export const suspendRegisters = (state: State): State => {
+  const { registers, suspendedRegisters: _, ...rest } = state;
+  if (!registers) return state;
+  const suspendedRegisters = listVersions(registers);
+  return { ...rest, ...(suspendedRegisters.length > 0 && { suspendedRegisters }) };
+};
+
+/** Returns the registers that a command begins in a state that has none. */
+export const beginRegisters = (after: State, command: Command): Registers | undefined => {
+  if (command.kind === 'registers.begin')
+    return createRegisters(after, command.origin, command.seen);
+  // Only a new cluster begins with its term. In any other, the leader appends `registers.begin`.
+  if (command.kind === 'term.open' && command.origin && after.members.length === 0)
+    return createRegisters(after, command.origin);
+  return undefined;
+};
+
+/** True for the commands after which the last outdated member may be upgraded or gone. */
+export const mayEndUpgrade = ({ kind }: Command): boolean =>
+  kind === 'district.admit' || kind === 'district.dismiss' || kind === 'term.open';
+
+/** Returns the entry that a leader appends if a state could have registers, but has none. */
+export const buildRegistersBegin = (state: State, origin: Origin): Command | undefined => {
+  if (state.registers || !supportsRegisters(state)) return undefined;
+  // The entry repeats this field, because a member that ran an earlier release may lack it.
+  const seen = state.suspendedRegisters;
+  return { kind: 'registers.begin', origin, ...(seen && { seen }) };
+};
