@@ -149,7 +149,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
     const endpoint = parseEndpoint(address);
     const credentials = readCredentials(options);
     checkArguments(file, options);
-    const filed = file === undefined ? undefined : await readIntersection(file, options);
+    const configured = file === undefined ? undefined : await readIntersection(file, options);
     const contact = await contactController({
       endpoint,
       credentials,
@@ -160,7 +160,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
     try {
       const { connection } = contact;
       const name = formatEndpoint(endpoint);
-      if (filed) await run({ ...filed, contact, name }, options);
+      if (configured) await run({ ...configured, contact, name }, options);
       else if (!connection) {
         printError(`greenwave: ${contact.problem}`);
         process.exitCode = 1;

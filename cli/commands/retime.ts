@@ -305,7 +305,7 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
     },
   }).finally(() => stopProgress());
   const command = listArguments(file, { ...options, runs: retiming.searchRuns || SUGGESTED_RUNS });
-  const hasReport = report !== undefined && retiming.filedRuns.length > 0;
+  const hasReport = report !== undefined && retiming.existingRuns.length > 0;
   if (hasReport) {
     const timeout =
       deadlineMs && AbortSignal.timeout(Math.max(0, Math.floor(deadlineMs - performance.now())));

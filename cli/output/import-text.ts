@@ -62,8 +62,8 @@ export const summariseImport = (
   };
 };
 
-const describeTiming = (filed: Plan, { intersections }: DistrictFile) => {
-  const plan = markFreeIntersections(filed, intersections);
+const describeTiming = (existing: Plan, { intersections }: DistrictFile) => {
+  const plan = markFreeIntersections(existing, intersections);
   const { cycleS } = summariseCycle(plan);
   return { cycleS, free: plan.intersections.flatMap(({ id, free }) => (free ? id : [])) };
 };

@@ -10,7 +10,7 @@ import {
   estimateMean,
 } from '../../studies/comparison/statistics.ts';
 import type { RunFigures } from '../../studies/drive/summary/run-figures.ts';
-import type { FiledLight } from '../../studies/retime-sumo/filed-lights.ts';
+import type { ExistingLight } from '../../studies/retime-sumo/existing-lights.ts';
 import { groupByMessage, listCycles } from '../../studies/retime-sumo/list-text.ts';
 import type { RetimeProgress, Retiming } from '../../studies/retime-sumo/retime.ts';
 import { isRetimed } from '../../studies/retime-sumo/retimed-programs.ts';
@@ -41,20 +41,20 @@ const MEASURES = {
 } as const;
 type Measure = keyof typeof MEASURES;
 
-const compare = ({ filedRuns, candidateRuns }: Retiming, measure: Measure) => {
+const compare = ({ existingRuns, candidateRuns }: Retiming, measure: Measure) => {
   const select = (runs: readonly RunFigures[]) => runs.map((run) => run[measure]);
-  const [filed, candidate] = [select(filedRuns), select(candidateRuns)];
+  const [existing, candidate] = [select(existingRuns), select(candidateRuns)];
   return {
-    ...(filed.length > 0 && { filed: estimateMean(filed) }),
+    ...(existing.length > 0 && { filed: estimateMean(existing) }),
     ...(candidate.length > 0 && {
       candidate: estimateMean(candidate),
-      difference: estimateDifference(filed, candidate),
-      ...(filed.some(Boolean) && { changePercent: estimateChangePercent(filed, candidate) }),
+      difference: estimateDifference(existing, candidate),
+      ...(existing.some(Boolean) && { changePercent: estimateChangePercent(existing, candidate) }),
     }),
   };
 };
 
-const summariseTiming = (light: FiledLight, timing: LightTiming) => {
+const summariseTiming = (light: ExistingLight, timing: LightTiming) => {
   const { offsetS, phases } = light.toSumo(timing);
   return {
     cycleS: cycleOf(timing),
@@ -67,7 +67,8 @@ const summariseTiming = (light: FiledLight, timing: LightTiming) => {
 };
 
 export const summariseRetiming = (retiming: Retiming, context: RetimeContext) => {
-  const { outcome, reason, searchSeeds, searchRuns, filedRuns, candidateRuns, lights } = retiming;
+  const { outcome, reason, searchSeeds, searchRuns, existingRuns, candidateRuns, lights } =
+    retiming;
   const measures = Object.keys(MEASURES) as Measure[];
   const selectMeasures = (run: RunFigures | undefined) =>
     run && Object.fromEntries(measures.map((measure) => [measure, run[measure]]));
@@ -79,7 +80,7 @@ export const summariseRetiming = (retiming: Retiming, context: RetimeContext) =>
     searchSeeds,
     searchRuns,
     comparison: Object.fromEntries(measures.map((name) => [name, compare(retiming, name)])),
-    runs: filedRuns.map((run, k) => ({
+    runs: existingRuns.map((run, k) => ({
       seed: context.seeds[k],
       filed: selectMeasures(run),
       candidate: selectMeasures(candidateRuns[k]),
@@ -89,7 +90,7 @@ export const summariseRetiming = (retiming: Retiming, context: RetimeContext) =>
       streets: nameStreets(light) || undefined,
       isRetimed: isRetimed(light, timing),
       keptBecause: light.keptBecause,
-      before: summariseTiming(light, light.filed),
+      before: summariseTiming(light, light.existing),
       after: summariseTiming(light, timing),
     })),
     warnings: [
@@ -125,12 +126,12 @@ export const formatRetiming = (summary: ReturnType<typeof summariseRetiming>): s
 
 const formatComparison = ({ comparison, outcome, seeds }: ReturnType<typeof summariseRetiming>) => {
   const rows = Object.entries(MEASURES).flatMap(([measure, label]) => {
-    const { filed, candidate, difference, changePercent } = comparison[measure] ?? {};
-    if (!filed || !(filed.mean || candidate?.mean)) return [];
+    const { filed: existing, candidate, difference, changePercent } = comparison[measure] ?? {};
+    if (!existing || !(existing.mean || candidate?.mean)) return [];
     const percent = changePercent ? ` (${formatEstimate(changePercent, 1, '+')} %)` : '';
     const digits = measure === 'meanStops' ? 2 : 1;
     const change = `${formatEstimate(difference, digits, '+')}${percent}`;
-    return [[label, formatEstimate(filed, digits), formatEstimate(candidate, digits), change]];
+    return [[label, formatEstimate(existing, digits), formatEstimate(candidate, digits), change]];
   });
   if (rows.length === 0) return [];
   const head = ['', 'filed', outcome === 'nothing-better' ? 'candidate' : 'retimed', 'change'];
@@ -147,10 +148,10 @@ const formatEstimate = (estimate: Estimate | undefined, digits: number, plus = '
 };
 
 export const formatRetimeProgress = (progress: RetimeProgress): string => {
-  const { step, searchRuns, filedDelayS, bestDelayS } = progress;
-  if (filedDelayS === undefined) return 'measuring the existing programs';
+  const { step, searchRuns, existingDelayS, bestDelayS } = progress;
+  if (existingDelayS === undefined) return 'measuring the existing programs';
   const best = bestDelayS === undefined ? '' : `, best ${bestDelayS.toFixed(1)} s`;
-  return `${step}: ${pluralise(searchRuns, 'run')}, existing ${filedDelayS.toFixed(1)} s${best}`;
+  return `${step}: ${pluralise(searchRuns, 'run')}, existing ${existingDelayS.toFixed(1)} s${best}`;
 };
 
 export const formatTimingSheet = (rows: readonly SheetRow[]): string =>

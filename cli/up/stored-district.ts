@@ -28,11 +28,11 @@ export const resumeDistrict = async (district: District, data?: string): Promise
     '../../runtime/lamp-driver/stored-description.ts'
   );
   const intersections = [];
-  for (const filed of district.intersections) {
-    const [id = ''] = nodesOf(filed);
+  for (const configured of district.intersections) {
+    const [id = ''] = nodesOf(configured);
     const node = { district, id, data: join(data, id) };
     await seedSimulatedDriver(node, join(data, 'latches'));
-    intersections.push(await findRunningDescription(node, filed));
+    intersections.push(await findRunningDescription(node, configured));
   }
   return { ...district, intersections };
 };

@@ -55,8 +55,8 @@ export const addNearSidePairs = (
     return listUncleared(shortened).length > 0 ? rules : shortened;
   };
   const { conflicts, yields, intergreensS, opposing } = layout;
-  const filed = { conflicts, yields, intergreensS, opposing };
-  return findUnstatedNearSidePairs(layout).reduce(addPair, filed);
+  const original = { conflicts, yields, intergreensS, opposing };
+  return findUnstatedNearSidePairs(layout).reduce(addPair, original);
 };
 
 /**

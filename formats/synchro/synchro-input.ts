@@ -57,22 +57,22 @@ export const parseSynchroInput = (
   text: string,
   { street, signals: numbers, plan }: SynchroInputOptions = {},
 ): SynchroInput => {
-  const filed = readTables(text, plan);
-  if ([...filed.timeplans.keys()].every((node) => node === '')) {
+  const original = readTables(text, plan);
+  if ([...original.timeplans.keys()].every((node) => node === '')) {
     throw new SynchroError(
       '[Timeplans] has no signal controllers under a header RECORDNAME,INTID,DATA',
     );
   }
-  const signals = listSignals(filed);
-  const chosen = selectControllers(filed, signals, { streets: street, signals: numbers });
+  const signals = listSignals(original);
+  const chosen = selectControllers(original, signals, { streets: street, signals: numbers });
   const timed = (some: readonly SignalNodes[]) =>
-    some.filter(({ id }) => explainPlaceholder(filed, id) === undefined);
+    some.filter(({ id }) => explainPlaceholder(original, id) === undefined);
   const own = new Set(chosen.flatMap(({ id, nodes }) => [id, ...nodes]));
-  const near = findNeighbourhood(filed, { signals: timed(signals), chosen: timed(chosen) });
-  const unread = findUnreadColumns(filed, (node) => own.has(node));
-  const { tables, ignored } = separateDefects(filed, { own, near, unread });
+  const near = findNeighbourhood(original, { signals: timed(signals), chosen: timed(chosen) });
+  const unread = findUnreadColumns(original, (node) => own.has(node));
+  const { tables, ignored } = separateDefects(original, { own, near, unread });
   if (timed(chosen).length === 0) {
-    const reasons = chosen.map(({ id }) => explainPlaceholder(filed, id) ?? '');
+    const reasons = chosen.map(({ id }) => explainPlaceholder(original, id) ?? '');
     const notes = unread.map(({ message }) => `; ${message}`).join('');
     throw new SynchroError(`no chosen signal has a timing: ${formatList(reasons)}${notes}`);
   }
@@ -81,7 +81,7 @@ export const parseSynchroInput = (
     warnings.push(...nodes.flatMap((node) => findUnusedTraffic(tables, node)));
   // A placeholder beside a chosen signal matters, because traffic is taken to pass it freely.
   const isRelevant = (id: string) =>
-    own.has(id) || (near.has(id) && explainPlaceholder(filed, id) !== undefined);
+    own.has(id) || (near.has(id) && explainPlaceholder(original, id) !== undefined);
   const controllers = readControllers(tables, (warning) => {
     if (isRelevant(warning.place)) warnings.push(warning);
   });
@@ -103,8 +103,8 @@ interface StudyArea {
 }
 
 /** Throws for the defects that the study depends on. Otherwise omits the distant defective nodes. */
-const separateDefects = (filed: Tables, { own, near, unread }: StudyArea) => {
-  const { network, positions, study } = findDefects(filed);
+const separateDefects = (original: Tables, { own, near, unread }: StudyArea) => {
+  const { network, positions, study } = findDefects(original);
   const local = [...positions, ...study];
   const blocking = [
     ...network.filter(({ node }) => own.has(node) || near.has(node)),
@@ -121,7 +121,7 @@ const separateDefects = (filed: Tables, { own, near, unread }: StudyArea) => {
     throw createRefusal(blocking, notes);
   }
   const distant = others.map(({ node }) => node).filter((node) => !near.has(node));
-  return { tables: omitNodes(filed, new Set(distant)), ignored };
+  return { tables: omitNodes(original, new Set(distant)), ignored };
 };
 
 /**

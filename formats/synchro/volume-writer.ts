@@ -9,17 +9,17 @@ const RECORDS = ['Volume', 'PHF', 'Growth'];
 
 /** `counted` are the tables of the same network, with the counts in place of its volumes. */
 export const writeVolumes = (text: string, counted: Tables): string => {
-  const filed = readTables(text, counted.plan);
-  const editor = createCellEditor(text, filed);
+  const original = readTables(text, counted.plan);
+  const editor = createCellEditor(text, original);
   for (const [node, records] of counted.lanes) {
-    const rowOf = (record: string) => filed.lanes.get(node)?.get(normaliseName(record));
+    const rowOf = (record: string) => original.lanes.get(node)?.get(normaliseName(record));
     for (const record of RECORDS) {
       const [old, current] = [rowOf(record), records.get(normaliseName(record))];
       const changes = new Map(
         [...(old?.keys() ?? []), ...(current?.keys() ?? [])]
           .filter((key) => MOVEMENT_COLUMN.test(key))
-          .map((key) => [key, filed.number(current?.get(key))] as const)
-          .filter(([key, value]) => value !== filed.number(old?.get(key))),
+          .map((key) => [key, original.number(current?.get(key))] as const)
+          .filter(([key, value]) => value !== original.number(old?.get(key))),
       );
       const neighbour = rowOf('Volume') ?? rowOf('Lanes');
       if (old) for (const [key, value] of changes) editor.write(old, key, value);

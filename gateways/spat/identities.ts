@@ -39,13 +39,15 @@ export const createIdentity = (
 
 const numberSignalGroups = (
   { id: intersection, groups }: Intersection,
-  { groups: filed }: IntersectionNumbers,
+  { groups: configured }: IntersectionNumbers,
   overrides: ReadonlyMap<string, number>,
 ): Map<string, number> => {
-  const phases = groups.filter(({ kind }) => kind !== 'pedestrian').map(({ id }) => filed.get(id));
+  const phases = groups
+    .filter(({ kind }) => kind !== 'pedestrian')
+    .map(({ id }) => configured.get(id));
   const numbered = new Map<string, number>();
   for (const { id, kind } of groups) {
-    const own = filed.get(id) ?? 0;
+    const own = configured.get(id) ?? 0;
     const isShared = kind === 'pedestrian' && phases.includes(own);
     const number = overrides.get(id) ?? (isShared ? own + CROSSING_OFFSET : own);
     const [other] = [...numbered].find(([, taken]) => taken === number) ?? [];

@@ -8,7 +8,7 @@ import { extendSchema, partialSchema, recordOf, type Static, Type } from '../sch
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
 import { INTERSECTION_NUMBER_MAX } from './numbers.ts';
 import { holidaysField, numberedPlanSchema } from './plan.ts';
-import { filedTimetableSchema } from './plan-timetable.ts';
+import { configuredTimetableSchema } from './plan-timetable.ts';
 import { discoverySchema, timingSchema } from './timing.ts';
 
 export const CONTROLS = ['fixed', 'actuated', 'coordinated', 'adaptive'] as const;
@@ -710,7 +710,7 @@ export const districtSchema = Type.Object(
       }),
     ),
     plans: Type.Optional(Type.Array(numberedPlanSchema, { maxItems: PLANS_MAX })),
-    timetable: Type.Optional(filedTimetableSchema),
+    timetable: Type.Optional(configuredTimetableSchema),
     timeZone: Type.Optional(
       Type.String({
         minLength: 1,

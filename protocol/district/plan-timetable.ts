@@ -61,7 +61,7 @@ export type Timetable = Static<typeof timetableSchema>;
 const CLOSED = { additionalProperties: false };
 
 /** The same schema without unknown keys, because a misspelt `plan` would mean "no plan". */
-export const filedTimetableSchema = Type.Object(
+export const configuredTimetableSchema = Type.Object(
   {
     week: timetableFields.week,
     tables: createTablesField(Type.Object(switchSchema.properties, CLOSED), CLOSED),

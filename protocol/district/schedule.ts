@@ -62,8 +62,8 @@ export interface ScheduleSource {
  * @param timetable - An operator's timetable, which replaces that of the file.
  */
 export const resolveSchedule = (
-  { plans = [], timetable: filed }: ScheduleSource,
-  timetable: Timetable | undefined = filed,
+  { plans = [], timetable: configured }: ScheduleSource,
+  timetable: Timetable | undefined = configured,
 ): readonly ConfiguredPlan[] => {
   if (!timetable) return plans;
   const preserved = plans.flatMap((plan): ConfiguredPlan[] => {

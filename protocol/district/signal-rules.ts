@@ -156,9 +156,9 @@ export const acceptedTrapsOf = (intersection: Intersection): readonly GroupPair[
   if (intersection.opposing) return intersection.yellowTraps ?? [];
   const pairs = opposingPairsOf(intersection);
   const timetable = intersection.programs?.[0]?.timetable;
-  const filed = [
+  const configured = [
     ...findStageTraps(pairs, intersection.stages),
     ...(timetable ? findCycleGreenTraps(pairs, timetable) : []),
   ];
-  return pairs.filter((pair) => filed.includes(pair));
+  return pairs.filter((pair) => configured.includes(pair));
 };

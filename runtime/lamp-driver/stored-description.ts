@@ -19,30 +19,30 @@ interface StoredNode {
   readonly data: string | undefined;
 }
 
-const readStored = async ({ id, data }: StoredNode, filed: Intersection) => {
+const readStored = async ({ id, data }: StoredNode, configured: Intersection) => {
   if (data === undefined) return undefined;
   // The node reports an unusable store when it starts.
   const store = await readExistingStore(data).catch(() => undefined);
   if (!store) return undefined;
-  const { intersection } = recoverDescription(store.recovered.log, filed, {
+  const { intersection } = recoverDescription(store.recovered.log, configured, {
     node: id,
     store: store.id,
   });
-  return intersection === filed ? undefined : intersection;
+  return intersection === configured ? undefined : intersection;
 };
 
 /** Returns the description with which the node will start. */
 export const findRunningDescription = async (
   node: StoredNode,
-  filed: Intersection,
+  configured: Intersection,
 ): Promise<Intersection> =>
-  selectDescription(filed, (await readStored(node, filed)) ?? filed).running;
+  selectDescription(configured, (await readStored(node, configured)) ?? configured).running;
 
 /** True if the node's store holds exactly the description that `district` gives it. */
 export const isStoredByNode = async (node: StoredNode): Promise<boolean> => {
-  const filed = intersectionOf(node.district, node.id);
-  const stored = filed && (await readStored(node, filed));
-  return stored !== undefined && digestOf(stored) === digestOf(filed);
+  const configured = intersectionOf(node.district, node.id);
+  const stored = configured && (await readStored(node, configured));
+  return stored !== undefined && digestOf(stored) === digestOf(configured);
 };
 
 /**
@@ -51,10 +51,10 @@ export const isStoredByNode = async (node: StoredNode): Promise<boolean> => {
  * has changed. A driver of real lamps must never take its tables from a node.
  */
 export const seedSimulatedDriver = async (node: StoredNode, latchFolder: string): Promise<void> => {
-  const filed = intersectionOf(node.district, node.id);
-  if (!filed) return;
-  const path = locateDescription(latchFolder, filed.id);
-  const stored = existsSync(path) ? undefined : await readStored(node, filed);
+  const configured = intersectionOf(node.district, node.id);
+  if (!configured) return;
+  const path = locateDescription(latchFolder, configured.id);
+  const stored = existsSync(path) ? undefined : await readStored(node, configured);
   // The driver reports an unusable directory when it starts.
   if (stored) await writeLatch(path, JSON.stringify(stored)).catch(() => {});
 };

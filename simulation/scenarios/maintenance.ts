@@ -47,8 +47,9 @@ export const falsifyDescription = (intersection: Intersection): Intersection =>
 export const installBoard = (simulation: Simulation, { node, file, isApart }: Replacement) => {
   const { district } = simulation;
   const own = findIntersection(simulation, node);
-  const filed = file === 'wrong' ? falsifyDescription(own) : own;
-  if (digestOf(filed) !== digestOf(own)) simulation.invariants.maintenance.addWrongFile(filed);
+  const configured = file === 'wrong' ? falsifyDescription(own) : own;
+  if (digestOf(configured) !== digestOf(own))
+    simulation.invariants.maintenance.addWrongFile(configured);
   const others = isApart ? simulation.ids.filter((id) => id !== node) : [];
   const ways = others.flatMap((id) => [[node, id] as const, [id, node] as const]);
   simulation.kill(node);
@@ -56,7 +57,7 @@ export const installBoard = (simulation: Simulation, { node, file, isApart }: Re
   simulation.node(node).file = {
     ...district,
     ...(isApart && { expect: 1 }),
-    intersections: district.intersections.map((one) => (one === own ? filed : one)),
+    intersections: district.intersections.map((one) => (one === own ? configured : one)),
   };
   simulation.restart(node, { wipe: true });
   return () => {

@@ -83,7 +83,7 @@ export class DisturbedRun {
       this.#apply({ kind, isEnd: true, atMs: clock.now() });
       this.settle();
     }
-    const options = { toleranceMs: ROUNDING_MS, allowsFiledTraps: false };
+    const options = { toleranceMs: ROUNDING_MS, allowsAcceptedTraps: false };
     return [
       ...findBrokenRules({ ...intersection, opposing }, changes, options),
       ...checker.verdict().unsafe.map(({ message }) => `unsafe: ${message}`),

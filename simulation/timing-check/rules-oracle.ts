@@ -36,7 +36,7 @@ export interface OracleOptions {
   /** Error allowed in every duration, for late timers. */
   readonly toleranceMs: number;
   /** True if the traps that the file accepts may occur. */
-  readonly allowsFiledTraps: boolean;
+  readonly allowsAcceptedTraps: boolean;
 }
 
 const listIntervals = (changes: readonly LampChange[], group: string): LampInterval[] =>
@@ -239,8 +239,8 @@ const checkFlashingAmber = (
 };
 
 const checkYellowTraps = (observation: Observation): string[] => {
-  const { intersection, greensOf, toleranceMs, allowsFiledTraps } = observation;
-  const accepted = allowsFiledTraps ? acceptedTrapsOf(intersection) : [];
+  const { intersection, greensOf, toleranceMs, allowsAcceptedTraps } = observation;
+  const accepted = allowsAcceptedTraps ? acceptedTrapsOf(intersection) : [];
   return opposingPairsOf(intersection)
     .filter(([turn, oncoming]) => !hasPair(accepted, turn, oncoming))
     .flatMap(([turn, oncoming]) =>

@@ -70,7 +70,7 @@ interface GroupChange {
 
 const timeChange = (intersection: Intersection, from: Stage, to: Stage): GroupChange[] => {
   const before = createGreenTimes(intersection, from, 2 * LONG_AGO_MS);
-  const options = { atMs: LONG_AGO_MS, startMs: 0, keepsFiledTraps: true };
+  const options = { atMs: LONG_AGO_MS, startMs: 0, keepsAcceptedTraps: true };
   const { times } = transition(intersection, before, to, options);
   // A protected green that turns permissive without amber does so as soon as the change begins.
   const place = (ms: number) => (ms === LONG_AGO_MS ? -changeMs(intersection, from, to) : ms);

@@ -47,7 +47,7 @@ export const prepareDrive = async (
     amber: options.amberS,
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
-    asFiled: options.keepClearanceTimes,
+    keepsExistingTimes: options.keepClearanceTimes,
     allowsNewPhasing: options.allowNewPhasing,
     trustsGeometry: options.trustGeometry,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,

@@ -13,12 +13,12 @@ const LIGHTS_SHOWN_MAX = 5;
 
 /** Compares the imports of a network without and with the option. Returns at most one warning. */
 export const findReplacedClearances = (
-  filed: readonly Intersection[],
+  original: readonly Intersection[],
   changed: readonly Intersection[],
 ): Warning[] => {
-  const filedById = new Map(filed.map((one) => [one.id, one]));
+  const originalById = new Map(original.map((one) => [one.id, one]));
   const ids = changed
-    .filter((one) => hasReplacedClearance(filedById.get(one.id) ?? one, one))
+    .filter((one) => hasReplacedClearance(originalById.get(one.id) ?? one, one))
     .map(({ id }) => id);
   if (ids.length === 0) return [];
   const message =
@@ -27,11 +27,11 @@ export const findReplacedClearances = (
   return [{ place: '--red-clearance', message }];
 };
 
-const hasReplacedClearance = (filed: Intersection, changed: Intersection): boolean =>
-  filed.groups.some((before, k) => {
+const hasReplacedClearance = (original: Intersection, changed: Intersection): boolean =>
+  original.groups.some((before, k) => {
     const after = changed.groups[k] ?? before;
     if (before.redClearanceS > 0 && before.redClearanceS !== after.redClearanceS) return true;
-    return filed.groups.some(
-      (starting) => intergreenS(changed, after, starting) < intergreenS(filed, before, starting),
+    return original.groups.some(
+      (starting) => intergreenS(changed, after, starting) < intergreenS(original, before, starting),
     );
   });

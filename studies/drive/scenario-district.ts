@@ -47,7 +47,7 @@ export interface SignalSettings {
   readonly amber?: number | undefined;
   readonly redClearance: number | 'network';
   readonly minGreen: number;
-  readonly asFiled?: boolean | undefined;
+  readonly keepsExistingTimes?: boolean | undefined;
   readonly allowsNewPhasing?: boolean | undefined;
   readonly trustsGeometry?: boolean | undefined;
   readonly forecasts: boolean;
@@ -77,13 +77,13 @@ type WarningListener = (warnings: readonly Warning[]) => void;
  * defaults. Throws `OperatorError`.
  */
 export const importScenarioDistrict = (
-  filed: Scenario,
+  original: Scenario,
   settings: SignalSettings,
   onWarnings?: WarningListener,
   options: GivenOptions = {},
 ): { district: DistrictFile; left: KeptPrograms; planChoice?: PlanChoice } => {
-  const programs = filed.roads.programs.map(withoutUncalledCrossings);
-  const scenario = { ...filed, roads: { ...filed.roads, programs } };
+  const programs = original.roads.programs.map(withoutUncalledCrossings);
+  const scenario = { ...original, roads: { ...original.roads, programs } };
   const { districtFile, lights } = options;
   const signals = indexSignals(scenario.roads);
   const {
@@ -139,7 +139,7 @@ export const importScenarioDistrict = (
     ...planWarnings.map((message) => ({ place: source, message })),
     ...findUnusedPriority(planned.district),
     ...warnings.filter(({ place }) => !omitted.has(place.split(' ')[0])),
-    ...(districtFile === undefined ? warnAboutUncalledCrossings(filed.roads.programs) : []),
+    ...(districtFile === undefined ? warnAboutUncalledCrossings(original.roads.programs) : []),
   ]);
   return {
     district: alignWithScenario(planned.district, scenario.beginS),
@@ -149,12 +149,19 @@ export const importScenarioDistrict = (
 };
 
 const importWithSettings = (scenario: Scenario, settings: SignalSettings, lightsMax: number) => {
-  const { control, sensing, amber, redClearance: clearance, minGreen, asFiled } = settings;
+  const {
+    control,
+    sensing,
+    amber,
+    redClearance: clearance,
+    minGreen,
+    keepsExistingTimes,
+  } = settings;
   // These modes start from the program, whose greens may be shorter than the default minimum.
   const runsProgram = control === 'fixed' || control === 'coordinated';
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
-    ...((asFiled || control === 'fixed') && { asFiled: true }),
+    ...((keepsExistingTimes || control === 'fixed') && { keepsExistingTimes: true }),
     ...((!runsProgram || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
     ...(settings.allowsNewPhasing && { allowsNewPhasing: true }),
   };
@@ -167,14 +174,14 @@ const importWithSettings = (scenario: Scenario, settings: SignalSettings, lights
     lightsMax,
     trustsGeometry: settings.trustsGeometry ?? false,
   };
-  const filed = importNetworkFile(scenario, options);
+  const original = importNetworkFile(scenario, options);
   // Fixed-time control runs the program as SUMO does, even with a red clearance of 0.
-  if (clearance === 'network' || (control === 'fixed' && clearance === 0)) return filed;
+  if (clearance === 'network' || (control === 'fixed' && clearance === 0)) return original;
   const { district, warnings, keptPrograms } = importNetworkFile(scenario, {
     ...options,
     redClearanceS: clearance,
   });
-  const replaced = findReplacedClearances(filed.district.intersections, district.intersections);
+  const replaced = findReplacedClearances(original.district.intersections, district.intersections);
   return { district, warnings: [...replaced, ...warnings], keptPrograms };
 };
 

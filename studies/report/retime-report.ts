@@ -30,8 +30,9 @@ export const buildRetimingStudy = async (
   retiming: Retiming,
   { seeds, teleportS, signal }: StudyOptions,
 ): Promise<Study> => {
-  const { outcome, reason, lights, filedRuns, candidateRuns, searchRuns, searchSeeds } = retiming;
-  const checked = checkDistrict(retiming.filedDistrict);
+  const { outcome, reason, lights, existingRuns, candidateRuns, searchRuns, searchSeeds } =
+    retiming;
+  const checked = checkDistrict(retiming.existingDistrict);
   const view = 'district' in checked ? selectReportView(checked.district, scenario) : undefined;
   const record = (programs?: string) =>
     recordTimeSpace(scenario, view, { seed: seeds[0] ?? 1, teleportS, programs, signal }).catch(
@@ -41,7 +42,7 @@ export const buildRetimingStudy = async (
       },
     );
   const isNew = outcome === 'improved' || outcome === 'limits-met';
-  const before = { name: 'Existing programs', runs: filedRuns, timeSpace: await record() };
+  const before = { name: 'Existing programs', runs: existingRuns, timeSpace: await record() };
   const after = isNew
     ? { name: 'Retimed', runs: candidateRuns, timeSpace: await record(retiming.programs) }
     : candidateRuns.length > 0
@@ -50,9 +51,9 @@ export const buildRetimingStudy = async (
   const kept = lights.flatMap(({ light: { id, keptBecause } }) =>
     keptBecause ? [{ location: id, message: `the program is kept, because ${keptBecause}` }] : [],
   );
-  const filedCycles = listCycles(lights.map(({ light }) => light.filed));
+  const existingCycles = listCycles(lights.map(({ light }) => light.existing));
   const cycles = listCycles(lights.map(({ timing }) => timing));
-  const shortfalls = describeUnservedCounts(findUnservedCounts(filedRuns));
+  const shortfalls = describeUnservedCounts(findUnservedCounts(existingRuns));
   return {
     name: scenario.street?.name ?? basename(scenario.file, '.sumocfg'),
     lengthUnit: scenario.street?.lengthUnit,
@@ -63,7 +64,7 @@ export const buildRetimingStudy = async (
         'Safety times',
         'Those that the scenario states are kept; the remarks above name those that it does not state',
       ],
-      ['Cycles', `${filedCycles} s before; ${cycles} s after`],
+      ['Cycles', `${existingCycles} s before; ${cycles} s after`],
       ['Search', `${searchRuns} runs on the seeds ${searchSeeds.join(', ')}`],
     ],
     notes: [

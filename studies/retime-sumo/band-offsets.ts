@@ -11,7 +11,7 @@ import {
   maximiseBandwidth,
 } from '../../machines/signals/coordination/bandwidth.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import type { Leg, Movement, QueueNetwork } from './queue-network.ts';
 import { cycleOf, type LightTiming, shiftOffset, type Timing } from './timing.ts';
 
@@ -71,7 +71,7 @@ export const findLightPairs = ({ trips }: QueueNetwork): LightPair[] => {
 export const alignOffsets = (
   timing: Timing,
   network: {
-    readonly lights: readonly FiledLight[];
+    readonly lights: readonly ExistingLight[];
     readonly movable: readonly number[];
     readonly pairs: readonly LightPair[];
   },
@@ -81,7 +81,7 @@ export const alignOffsets = (
   const timingAt = (light: number) => aligned[light] as LightTiming;
   const windowOf = (movement: Movement) =>
     findLongestGreen(
-      network.lights[movement.light] as FiledLight,
+      network.lights[movement.light] as ExistingLight,
       timingAt(movement.light),
       movement,
     );
@@ -109,7 +109,7 @@ export const alignOffsets = (
 };
 
 const findLongestGreen = (
-  light: FiledLight,
+  light: ExistingLight,
   timing: LightTiming,
   { exits }: Movement,
 ): GreenWindow => {

@@ -10,7 +10,7 @@ import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Random } from '../../simulation/district/random.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import { alignOffsets, findLightPairs, type LightPair } from './band-offsets.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import type { OverloadGuard } from './overload-guard.ts';
 import { estimatePedestrianDelays } from './pedestrian-delay.ts';
 import type { ModelDelay, QueueModel } from './queue-model.ts';
@@ -28,7 +28,7 @@ import { estimateWebsterDelay, listWebsterTimings, measureLaneFlows } from './we
 export interface ModelSearchOptions {
   readonly model: QueueModel;
   readonly guard: OverloadGuard;
-  readonly lights: readonly FiledLight[];
+  readonly lights: readonly ExistingLight[];
   readonly cycles: CycleRange;
   /** The number of pedestrians in the scenario. */
   readonly people: number;
@@ -127,10 +127,10 @@ export class ModelSearch {
 
   #listStarts(): Timing[] {
     const { model, lights, cycles } = this.#options;
-    const filed = lights.map((light) => light.filed);
+    const existing = lights.map((light) => light.existing);
     const tables = new Map(
       this.movable.map((k) => {
-        const light = lights[k] as FiledLight;
+        const light = lights[k] as ExistingLight;
         const lanes = measureLaneFlows(model, k, light);
         const rows = listWebsterTimings(light, lanes, cycles.maxS)
           .filter((timing) => cycleOf(timing) >= cycles.minS)
@@ -140,14 +140,14 @@ export class ModelSearch {
     );
     const rowsOf = (light: number) => tables.get(light) ?? [];
     const starts = [
-      this.#change(filed, (k, one) => this.#scale(k, one, Math.round(cycleOf(one)))),
-      this.#change(filed, (k) => rowsOf(k).reduce((a, b) => (b.delay < a.delay ? b : a)).timing),
+      this.#change(existing, (k, one) => this.#scale(k, one, Math.round(cycleOf(one)))),
+      this.#change(existing, (k) => rowsOf(k).reduce((a, b) => (b.delay < a.delay ? b : a)).timing),
     ];
     for (let exactS = cycles.maxS; exactS >= cycles.minS; exactS /= CYCLE_RATIO) {
       // An even cycle has a half cycle.
       const cycleS = Math.min(cycles.maxS, 2 * Math.round(exactS / 2));
       const common = this.#change(
-        filed,
+        existing,
         (k, one) => rowsOf(k).find(({ timing }) => cycleOf(timing) >= cycleS)?.timing ?? one,
       );
       starts.push(this.#align(common));
@@ -248,7 +248,7 @@ export class ModelSearch {
 
   #drawGreens(light: number, timing: LightTiming): LightTiming {
     const { random, lights } = this.#options;
-    const limits = lights[light] as FiledLight;
+    const limits = lights[light] as ExistingLight;
     const isIsolated = this.#neighbours[light]?.length === 0;
     const byS = random.pick(GREEN_STEPS_S);
     const [to = 0, ...others] = random.shuffle(limits.adjustable);
@@ -294,7 +294,7 @@ export class ModelSearch {
   #scale(light: number, timing: LightTiming, cycleS: number): LightTiming {
     const { lights, cycles } = this.#options;
     const allowedS = Math.max(cycles.minS, Math.min(cycles.maxS, cycleS));
-    return scaleToCycle(lights[light] as FiledLight, timing, allowedS);
+    return scaleToCycle(lights[light] as ExistingLight, timing, allowedS);
   }
 
   /** Applies a change to every movable light. */

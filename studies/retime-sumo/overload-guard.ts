@@ -7,7 +7,7 @@
 import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Period } from '../comparison/short-period.ts';
 import { listPassages, type Passage } from './calibration.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
 import { computeLoads, type MovementFlow } from './movement-load.ts';
 import { computeHeadwayS, type QueueModel } from './queue-model.ts';
@@ -44,7 +44,7 @@ interface MovementLimits {
 
 export class OverloadGuard {
   readonly #network: QueueNetwork;
-  readonly #lights: readonly FiledLight[];
+  readonly #lights: readonly ExistingLight[];
   readonly #period: Period;
   readonly #flows: readonly (readonly (MovementFlow & Movement)[])[];
   readonly #loads = new WeakMap<LightTiming['durationsS'], number[]>();
@@ -53,7 +53,7 @@ export class OverloadGuard {
   /** `trips` are those of a run with the existing programs. */
   constructor(
     model: Pick<QueueModel, 'network' | 'period'>,
-    lights: readonly FiledLight[],
+    lights: readonly ExistingLight[],
     demand: Period,
     trips: readonly MeasuredTrip[],
   ) {
@@ -63,7 +63,7 @@ export class OverloadGuard {
     const flows = measureFlows(model.network, this.#period);
     this.#flows = lights.map((_, light) => flows.filter((flow) => flow.light === light));
     const queues = this.#measureQueues(trips);
-    this.#limits = this.listLoads(lights.map(({ filed }) => filed)).map((load, k) => {
+    this.#limits = this.listLoads(lights.map(({ existing }) => existing)).map((load, k) => {
       const queue = queues[k] ?? 0;
       const isServed = load <= 1 || queue < RESIDUAL_VEHICLES;
       const toleratedLoad = Math.max(LOAD_MAX, load, Math.min(1, load + LOAD_TOLERANCE));

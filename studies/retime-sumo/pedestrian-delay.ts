@@ -6,7 +6,7 @@
 
 import { isGreen, linksOf } from '../../formats/sumo/import/phase-classes.ts';
 import { sumOf } from '../../protocol/arithmetic.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import { cycleOf, type Timing } from './timing.ts';
 
 /**
@@ -14,7 +14,7 @@ import { cycleOf, type Timing } from './timing.ts';
  * assumed to use one crossing, and all crossings equally.
  */
 export const estimatePedestrianDelays = (
-  lights: readonly FiledLight[],
+  lights: readonly ExistingLight[],
   timing: Timing,
   people: number,
 ): number[] => {

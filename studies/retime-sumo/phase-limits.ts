@@ -22,20 +22,22 @@ interface LimitsInput {
 
 export const findPhaseLimits = (input: LimitsInput): PhaseLimits => {
   const { program, groups, minGreenS = 0 } = input;
-  const filedS = program.phases.map(({ durationS }) => durationS);
+  const existingS = program.phases.map(({ durationS }) => durationS);
   const classes = classifyPhases(program, groups);
   const roles = classes.map(({ role }) => role);
   const adjustable = roles.flatMap((role, k) => (role === 'fixed' ? [] : [k]));
   const minimumsS = classes.map(({ minS }) => minS);
   // A green that is already shorter than it needs to be keeps its length.
   for (const { phases, neededS } of listNeeds(program, groups)) {
-    for (const k of phases.toSorted((a, b) => (filedS[b] ?? 0) - (filedS[a] ?? 0))) {
+    for (const k of phases.toSorted((a, b) => (existingS[b] ?? 0) - (existingS[a] ?? 0))) {
       const minS = minimumsS[k] ?? 0;
       const missingS = neededS - sumOf(phases.map((phase) => minimumsS[phase] ?? 0));
-      minimumsS[k] = Math.max(minS, Math.min(filedS[k] ?? 0, roundToMs(minS + missingS)));
+      minimumsS[k] = Math.max(minS, Math.min(existingS[k] ?? 0, roundToMs(minS + missingS)));
     }
   }
-  const safeS = input.keepsRules(minimumsS) ? minimumsS : shortenInTurn(filedS, minimumsS, input);
+  const safeS = input.keepsRules(minimumsS)
+    ? minimumsS
+    : shortenInTurn(existingS, minimumsS, input);
   const wholeS = safeS.map((s, k) =>
     roles[k] === 'fixed' ? s : Math.ceil(Math.max(s, roles[k] === 'start' ? minGreenS : 0)),
   );
@@ -78,11 +80,11 @@ const listNeeds = ({ phases, stated }: SumoProgram, groups: readonly Group[]) =>
 
 /** Shortens one existing phase after another towards its minimum, as far as the rules allow. */
 const shortenInTurn = (
-  filedS: readonly number[],
+  existingS: readonly number[],
   minimumsS: readonly number[],
   { keepsRules }: LimitsInput,
 ): number[] => {
-  let safeS = filedS.map((durationS, k) => Math.max(durationS, minimumsS[k] ?? 0));
+  let safeS = existingS.map((durationS, k) => Math.max(durationS, minimumsS[k] ?? 0));
   for (const [k, minS] of minimumsS.entries()) {
     let lowS = Math.ceil(minS);
     for (let trialS = lowS; lowS < (safeS[k] ?? 0); ) {

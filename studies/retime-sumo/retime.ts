@@ -11,10 +11,10 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { computeWarmUpS, isShort, listPeriodWarnings } from '../comparison/short-period.ts';
 import { describeUnservedCounts, findUnservedCounts } from '../comparison/unserved-counts.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
-import { type FiledLight, listFiledLights } from './filed-lights.ts';
+import { type ExistingLight, listExistingLights } from './existing-lights.ts';
 import { findDemandPeriod } from './measured-trips.ts';
 import { runPlain, runWithTrips } from './plain-run.ts';
-import { buildRetimedDistrict, importFiledDistrict } from './retimed-district.ts';
+import { buildRetimedDistrict, importExistingDistrict } from './retimed-district.ts';
 import { formatRetimedPrograms, isRetimed } from './retimed-programs.ts';
 import { BudgetExhausted, RunBudget } from './run-budget.ts';
 import { type SearchResult, searchTiming } from './search.ts';
@@ -49,7 +49,7 @@ export interface RetimeProgress {
   /**
    * The mean delay of the existing programs and of the best candidate, on the first search seed.
    */
-  readonly filedDelayS?: number;
+  readonly existingDelayS?: number;
   readonly bestDelayS?: number;
 }
 
@@ -65,10 +65,10 @@ export interface Retiming {
   readonly searchSeeds: readonly number[];
   readonly searchRuns: number;
   /** The results on the judging seeds. A list is empty if those runs were not completed. */
-  readonly filedRuns: readonly RunFigures[];
+  readonly existingRuns: readonly RunFigures[];
   readonly candidateRuns: readonly RunFigures[];
   readonly lights: readonly RetimedLight[];
-  readonly filedDistrict: DistrictFile;
+  readonly existingDistrict: DistrictFile;
   readonly district: DistrictFile;
   /** The text of an additional file for SUMO. */
   readonly programs: string;
@@ -78,10 +78,10 @@ export const DEFAULT_CYCLES: CycleRange = { minS: 30, maxS: 150 };
 const SEARCH_SEED_FIRST = 1001;
 
 /** Widens the usual range to the existing cycles, as far as the default waiting limit allows. */
-const findDefaultCycles = (lights: readonly FiledLight[]): CycleRange => {
+const findDefaultCycles = (lights: readonly ExistingLight[]): CycleRange => {
   const usedS = lights
     .filter(({ keptBecause }) => keptBecause === undefined)
-    .map(({ filed }) => Math.round(cycleOf(filed)));
+    .map(({ existing }) => Math.round(cycleOf(existing)));
   return {
     minS: Math.min(DEFAULT_CYCLES.minS, ...usedS),
     maxS: Math.min(DEFAULT_MAX_WAIT_S, Math.max(DEFAULT_CYCLES.maxS, ...usedS)),
@@ -121,9 +121,9 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       }),
     );
   try {
-    const filedLights = listFiledLights(scenario.roads, options.minGreenS);
-    const cycles = options.cycles ?? findDefaultCycles(filedLights);
-    const lights = filedLights.map((light) =>
+    const existingLights = listExistingLights(scenario.roads, options.minGreenS);
+    const cycles = options.cycles ?? findDefaultCycles(existingLights);
+    const lights = existingLights.map((light) =>
       light.keptBecause === undefined && minCycleOf(light) > cycles.maxS
         ? {
             ...light,
@@ -133,39 +133,39 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
         : light,
     );
     const forced = lights.flatMap((light, k) =>
-      light.keptBecause === undefined && findBrokenLimit(light, light.filed, options) ? k : [],
+      light.keptBecause === undefined && findBrokenLimit(light, light.existing, options) ? k : [],
     );
-    const filedDistrict = importFiledDistrict(scenario, lights);
+    const existingDistrict = importExistingDistrict(scenario, lights);
     let period: Pick<Retiming, 'warmUpS' | 'warnings'> = { warmUpS: 0, warnings: [] };
     let searched: SearchResult | undefined;
-    let filedRuns: RunFigures[] = [];
+    let existingRuns: RunFigures[] = [];
     let candidateRuns: RunFigures[] = [];
     const conclude = (outcome: Retiming['outcome'], reason?: string, found?: Timing): Retiming => {
-      const existing = lights.map(({ filed }) => filed);
+      const existing = lights.map((light) => light.existing);
       const timing = found ?? existing;
       const base = lights.some(({ rings }) => rings)
-        ? importFiledDistrict(scenario, lights, timing)
-        : filedDistrict;
+        ? importExistingDistrict(scenario, lights, timing)
+        : existingDistrict;
       const district = buildRetimedDistrict(base, lights, timing);
       const [before, after] = [existing, timing].map((one) => searched?.guard.listLinkLoads(one));
       const unmet = lights.flatMap((light, k) => {
-        const limit = findBrokenLimit(light, timing[k] ?? light.filed, options);
+        const limit = findBrokenLimit(light, timing[k] ?? light.existing, options);
         return limit ? `${light.id} does not meet ${limit}` : [];
       });
       return {
         ...period,
         warnings: [
           ...period.warnings,
-          ...describeUnservedCounts(findUnservedCounts(filedRuns)),
+          ...describeUnservedCounts(findUnservedCounts(existingRuns)),
           ...unmet,
         ],
         outcome,
         reason,
         searchSeeds,
         searchRuns: budget.searchRuns,
-        filedRuns,
+        existingRuns,
         candidateRuns,
-        filedDistrict,
+        existingDistrict,
         district,
         programs: formatRetimedPrograms(scenario.roads, lights, timing),
         lights: lights.map((light, k) => ({
@@ -173,7 +173,7 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
           timing: timing[k] as LightTiming,
           loads: { before: before?.[k], after: after?.[k] },
           studyWarnings: period.warnings,
-          before: filedDistrict.intersections[k] as Intersection,
+          before: existingDistrict.intersections[k] as Intersection,
           after: district.intersections[k] as Intersection,
         })),
       };
@@ -187,12 +187,12 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       // The existing programs are judged while the model, which needs only one processor, is
       // searched.
       let judging = isShort(scenario) ? [] : judge();
-      let filedRun = await measuring;
-      if (filedRun.results.vehicles === 0)
+      let existingRun = await measuring;
+      if (existingRun.results.vehicles === 0)
         throw new OperatorError(
           `${scenario.file} has no vehicles in its period; retiming needs demand`,
         );
-      const demand = findDemandPeriod(scenario, filedRun);
+      const demand = findDemandPeriod(scenario, existingRun);
       const warmUpS = computeWarmUpS(demand);
       const measuredFromS = warmUpS > 0 ? demand.beginS + warmUpS : undefined;
       period = { warmUpS, warnings: listPeriodWarnings(demand, warmUpS) };
@@ -200,19 +200,19 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
       if (isShort(demand)) {
         await Promise.all(judging);
         progress = { ...progress, judgingRuns: 0 };
-        filedRun = await measure(measuredFromS);
+        existingRun = await measure(measuredFromS);
         judging = judge(measuredFromS);
       }
-      progress = { ...progress, step: 'searching', filedDelayS: filedRun.results.meanDelayS };
+      progress = { ...progress, step: 'searching', existingDelayS: existingRun.results.meanDelayS };
       const onLeader = (bestDelayS: number) => {
         progress = { ...progress, bestDelayS };
       };
       const isRetimable = lights.some(({ keptBecause }) => keptBecause === undefined);
-      const search = { scenario, lights, cycles, forced, teleportS, budget, filedRun, onLeader };
+      const search = { scenario, lights, cycles, forced, teleportS, budget, existingRun, onLeader };
       searched = await searchTiming({ ...search, demand, measuredFromS, seeds: searchSeeds });
       const best = searched?.best;
       progress = { ...progress, step: 'judging' };
-      filedRuns = await Promise.all(judging);
+      existingRuns = await Promise.all(judging);
       if (!isRetimable) return conclude('nothing-better', 'no program may be changed');
       if (budget.searchRuns === 0 && budget.hasSearchEnded) throw new BudgetExhausted();
       if (!best && searched?.hasRejectedGain)
@@ -224,7 +224,7 @@ export const retime = async (scenario: SumoScenario, options: RetimeOptions): Pr
         return conclude('nothing-better', 'no candidate of the search had less delay');
       const improved = conclude('improved', undefined, best);
       candidateRuns = await Promise.all(judge(measuredFromS, improved.programs));
-      const objection = findObjection(filedRuns, candidateRuns);
+      const objection = findObjection(existingRuns, candidateRuns);
       if (!objection) return { ...improved, candidateRuns };
       return forced.some((k) => lights[k] && isRetimed(lights[k], best[k]))
         ? conclude('limits-met', objection, best)

@@ -20,7 +20,7 @@ import {
 } from '../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import { isRetimed, RETIMED_ID } from './retimed-programs.ts';
 import type { Timing } from './timing.ts';
 
@@ -29,13 +29,16 @@ import type { Timing } from './timing.ts';
  * lights. The stages of a dual-ring controller depend on its splits, which `timing` may replace.
  * The result runs on fixed times, so its greens cover the crossings on call too.
  */
-export const importFiledDistrict = (
+export const importExistingDistrict = (
   { file, roads }: Pick<SumoScenario, 'file' | 'roads'>,
-  lights: readonly FiledLight[] = [],
+  lights: readonly ExistingLight[] = [],
   timing: Timing = [],
 ): DistrictFile => {
   const replacements = new Map(
-    lights.map((light, k) => [light.rings?.program, light.toFixedTime(timing[k] ?? light.filed)]),
+    lights.map((light, k) => [
+      light.rings?.program,
+      light.toFixedTime(timing[k] ?? light.existing),
+    ]),
   );
   const programs = roads.programs.map((program) =>
     withRecalledCrossings(replacements.get(program) ?? program),
@@ -45,7 +48,7 @@ export const importFiledDistrict = (
     {
       name: defaultDistrictName(file),
       isNumbered: true,
-      asFiled: true,
+      keepsExistingTimes: true,
       lightsMax: CITY_INTERSECTIONS_MAX,
     },
   );
@@ -54,18 +57,18 @@ export const importFiledDistrict = (
 
 /** Throws an `OperatorError` if the timing breaks a rule, so that it is never written. */
 export const buildRetimedDistrict = (
-  filed: DistrictFile,
-  lights: readonly FiledLight[],
+  existing: DistrictFile,
+  lights: readonly ExistingLight[],
   timing: Timing,
 ): DistrictFile => {
-  const intersections = filed.intersections.map((intersection, k): Intersection => {
+  const intersections = existing.intersections.map((intersection, k): Intersection => {
     const [light, one] = [lights[k], timing[k]];
     assert(light !== undefined, 'every imported intersection has a traffic light');
     if (!isRetimed(light, one)) return { ...intersection, control: 'fixed' };
     const isWithinLimits = one.durationsS.every((durationS, phase) =>
       light.adjustable.includes(phase)
         ? durationS >= (light.minimumsS[phase] ?? 0)
-        : durationS === light.filed.durationsS[phase],
+        : durationS === light.existing.durationsS[phase],
     );
     const converted = isWithinLimits
       ? light.convert(one)
@@ -83,7 +86,7 @@ export const buildRetimedDistrict = (
     };
   });
   const plan = buildPlan(intersections.filter((_, k) => lights[k]?.rules.control !== 'fixed'));
-  const district = { ...filed, intersections, ...(plan && { plans: [plan] }) };
+  const district = { ...existing, intersections, ...(plan && { plans: [plan] }) };
   return validateImport('the retimed programs', { district, warnings: [] }).district;
 };
 

@@ -2,19 +2,19 @@
 
 import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import { isSameTiming, type LightTiming, type Timing } from './timing.ts';
 
 export const RETIMED_ID = 'retimed';
 
 export const isRetimed = (
-  { filed }: FiledLight,
+  { existing }: ExistingLight,
   timing: LightTiming | undefined,
-): timing is LightTiming => timing !== undefined && !isSameTiming(timing, filed);
+): timing is LightTiming => timing !== undefined && !isSameTiming(timing, existing);
 
 export const formatRetimedPrograms = (
   { programs }: SumoNetwork,
-  lights: readonly FiledLight[],
+  lights: readonly ExistingLight[],
   timing: Timing,
 ): string => {
   // SUMO rejects a second program with the same id, as in a scenario that was retimed before.

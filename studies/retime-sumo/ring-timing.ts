@@ -28,7 +28,7 @@ import { cycleOf, type LightTiming, type PhaseLimits } from './timing.ts';
 export interface RingTiming extends PhaseLimits {
   readonly rings: DualRing & { readonly minSplitsS: readonly number[] };
   readonly program: SumoProgram;
-  readonly filed: LightTiming;
+  readonly existing: LightTiming;
   toFixedTime(timing: LightTiming): SumoProgram;
   toSumo(timing: LightTiming): SumoProgram;
 }
@@ -73,7 +73,7 @@ export const createRingTiming = (
     source.offsetS - findReferenceS(rings, existingS),
     cycleOf({ durationsS }),
   );
-  const filed = { durationsS, offsetS };
+  const existing = { durationsS, offsetS };
   const fractionS = modToMs(-sumOf(fixedS), 1);
   const added = pairs.map(({ durationS, phases: pair }) => ({
     durationS,
@@ -89,7 +89,7 @@ export const createRingTiming = (
       offsetS,
       phases: [...fixed, ...added],
     },
-    filed,
+    existing,
     adjustable: pairs.map((_, n) => fixed.length + n),
     minimumsS: [...fixedS, ...pairs.map((_, n) => (n === 0 ? fractionS : 0))],
     toFixedTime: (timing) => {
@@ -108,7 +108,7 @@ export const createRingTiming = (
       };
     },
     toSumo: (timing) => {
-      if (timing === filed) return source;
+      if (timing === existing) return source;
       const [splitsS, cycleS] = [toSplitsS(timing), cycleOf(timing)];
       return {
         ...source,

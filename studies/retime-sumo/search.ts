@@ -12,7 +12,7 @@ import type { Period } from '../comparison/short-period.ts';
 import { computeMean } from '../comparison/statistics.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { calibrate, measureMovementDelays, type Observation } from './calibration.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import type { MeasuredTrip } from './measured-trips.ts';
 import { ModelSearch } from './model-search.ts';
 import { OverloadGuard } from './overload-guard.ts';
@@ -26,7 +26,7 @@ import { scoreRun } from './verdict.ts';
 
 export interface SearchOptions {
   readonly scenario: SumoScenario;
-  readonly lights: readonly FiledLight[];
+  readonly lights: readonly ExistingLight[];
   readonly cycles: CycleRange;
   /** The lights whose existing programs break a user's limit, and so must change at any cost. */
   readonly forced: readonly number[];
@@ -38,7 +38,7 @@ export interface SearchOptions {
   /** The end of the warm-up. */
   readonly measuredFromS: number | undefined;
   /** The run of the existing programs on the first seed. */
-  readonly filedRun: { readonly results: RunFigures; readonly trips: readonly MeasuredTrip[] };
+  readonly existingRun: { readonly results: RunFigures; readonly trips: readonly MeasuredTrip[] };
   /** Called with the mean delay on the first seed whenever a candidate takes the lead. */
   readonly onLeader: (meanDelayS: number) => void;
 }
@@ -93,9 +93,9 @@ export const searchTiming = async (options: SearchOptions): Promise<SearchResult
 };
 
 const buildModel = async (options: SearchOptions): Promise<QueueModel> => {
-  const { scenario, lights, filedRun, budget, seeds, teleportS } = options;
-  const { vehicles, waitingOutside } = filedRun.results;
-  let { trips } = filedRun;
+  const { scenario, lights, existingRun, budget, seeds, teleportS } = options;
+  const { vehicles, waitingOutside } = existingRun.results;
+  let { trips } = existingRun;
   // SUMO reports no route for a vehicle that never departed.
   if (Math.max(waitingOutside, vehicles - trips.length) > BACKLOG_MAX * vehicles) {
     const demand = await budget
@@ -126,38 +126,41 @@ class Search implements SearchResult {
   readonly #model: QueueModel;
   readonly #random = createRandom(1, 'retime');
   readonly #proposer: ModelSearch;
-  readonly #filed: Candidate;
+  readonly #existing: Candidate;
   readonly #tried: Candidate[] = [];
   #leader: Candidate | undefined;
 
   constructor(options: SearchOptions, model: QueueModel) {
-    const { lights, cycles, budget, filedRun } = options;
+    const { lights, cycles, budget, existingRun } = options;
     const { checkpoint } = budget;
     this.#options = options;
     this.#model = model;
-    this.guard = new OverloadGuard(model, lights, options.demand, filedRun.trips);
+    this.guard = new OverloadGuard(model, lights, options.demand, existingRun.trips);
     this.#proposer = new ModelSearch({
       guard: this.guard,
       model,
       lights,
       cycles,
-      people: filedRun.results.people,
+      people: existingRun.results.people,
       random: this.#random,
       checkpoint,
     });
     const actuated = lights.flatMap(({ program }, k) => (program.type === 'static' ? [] : [k]));
-    this.#filed = this.#observe({ timing: lights.map(({ filed }) => filed), actuated }, filedRun);
+    this.#existing = this.#observe(
+      { timing: lights.map(({ existing }) => existing), actuated },
+      existingRun,
+    );
   }
 
   get best(): Timing | undefined {
     const leader = this.#leader;
     if (!leader) return undefined;
-    const isPromising = !leader.isOverloaded && compareScores(leader, this.#filed) < CLEAR_LOSS;
+    const isPromising = !leader.isOverloaded && compareScores(leader, this.#existing) < CLEAR_LOSS;
     return isPromising || this.#options.forced.length > 0 ? this.#resolve(leader) : undefined;
   }
 
   get hasRejectedGain(): boolean {
-    return this.#tried.some((one) => one.isOverloaded && compareScores(one, this.#filed) < 0);
+    return this.#tried.some((one) => one.isOverloaded && compareScores(one, this.#existing) < 0);
   }
 
   async run(): Promise<void> {
@@ -165,8 +168,8 @@ class Search implements SearchResult {
     for (let round = 0, idle = 0; idle < IDLE_ROUNDS_MAX; round += 1) {
       const leader = this.#leader;
       this.#model.drawSample(this.#random.next);
-      const recent = [this.#filed, ...this.#tried].slice(-CALIBRATION_RUNS);
-      const observations = [...new Set([...recent, leader ?? this.#filed])];
+      const recent = [this.#existing, ...this.#tried].slice(-CALIBRATION_RUNS);
+      const observations = [...new Set([...recent, leader ?? this.#existing])];
       await calibrate(this.#model, observations, this.#options.budget.checkpoint);
       await this.#race(leader ? await this.#propose(leader, round) : await this.#proposeStarts());
       idle = this.#leader === leader ? idle + 1 : 0;
@@ -176,7 +179,7 @@ class Search implements SearchResult {
   async #proposeStarts(): Promise<Proposal[]> {
     const starts = await this.#proposer.findStarts();
     const proposals = starts.map((timing): Proposal => ({ timing, actuated: [] }));
-    const { actuated } = this.#filed;
+    const { actuated } = this.#existing;
     const kinds = new Set(this.#proposer.movable.map((light) => actuated.includes(light)));
     // Fixed times often lose against actuated control, so one candidate changes only the others.
     return kinds.size > 1
@@ -209,10 +212,10 @@ class Search implements SearchResult {
     const delayAt = (light: number, { measuredS }: Candidate) =>
       sumOf(movements.map((m) => (m.light === light ? m.vehicles * (measuredS[m.index] ?? 0) : 0)));
     const findBest = (light: number) =>
-      [this.#filed, ...this.#tried].reduce((a, b) =>
+      [this.#existing, ...this.#tried].reduce((a, b) =>
         delayAt(light, b) < delayAt(light, a) ? b : a,
       );
-    const { actuated } = this.#filed;
+    const { actuated } = this.#existing;
     return {
       timing: timing.map((one, k) => {
         const best = actuated.includes(k) ? findBest(k) : undefined;
@@ -253,7 +256,7 @@ class Search implements SearchResult {
   }
 
   async #runOtherSeeds(...candidates: readonly Candidate[]): Promise<void> {
-    const { scenario, seeds, budget, filedRun } = this.#options;
+    const { scenario, seeds, budget, existingRun } = this.#options;
     const missing = seeds.flatMap((seed, k) =>
       candidates.filter(({ scores }) => scores.length <= k).map((one) => ({ one, seed })),
     );
@@ -265,19 +268,19 @@ class Search implements SearchResult {
       ),
     );
     for (const [k, run] of results.entries())
-      missing[k]?.one.scores.push(scoreRun(run, filedRun.results));
+      missing[k]?.one.scores.push(scoreRun(run, existingRun.results));
   }
 
-  #observe(proposal: Proposal, { results, trips }: SearchOptions['filedRun']): Candidate {
+  #observe(proposal: Proposal, { results, trips }: SearchOptions['existingRun']): Candidate {
     const { network, period } = this.#model;
     const measuredS = measureMovementDelays(network, trips, period.endS);
     // The model cannot reproduce the delay at an actuated light.
     const delaysS = network.movements.map(({ light, index }) => {
-      const { adjustable, program } = this.#options.lights[light] as FiledLight;
+      const { adjustable, program } = this.#options.lights[light] as ExistingLight;
       const isActuated = adjustable.length === 0 && program.type !== 'static';
       return isActuated || proposal.actuated.includes(light) ? undefined : measuredS[index];
     });
-    const scores = [scoreRun(results, this.#options.filedRun.results)];
+    const scores = [scoreRun(results, this.#options.existingRun.results)];
     const isOverloaded = this.guard.checkRun(this.#resolve(proposal), trips);
     return {
       ...proposal,
@@ -296,7 +299,7 @@ class Search implements SearchResult {
 
   #wasTried(proposal: Proposal): boolean {
     const programs = this.#format(proposal);
-    return [this.#filed, ...this.#tried].some((other) => this.#format(other) === programs);
+    return [this.#existing, ...this.#tried].some((other) => this.#format(other) === programs);
   }
 
   #format(proposal: Proposal): string {
@@ -306,8 +309,8 @@ class Search implements SearchResult {
 
   #resolve({ timing, actuated }: Proposal): Timing {
     const { lights, forced } = this.#options;
-    return lights.map(({ filed }, k) =>
-      actuated.includes(k) && !forced.includes(k) ? filed : (timing[k] as LightTiming),
+    return lights.map(({ existing }, k) =>
+      actuated.includes(k) && !forced.includes(k) ? existing : (timing[k] as LightTiming),
     );
   }
 }

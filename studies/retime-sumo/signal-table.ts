@@ -1,5 +1,5 @@
 /** Answers the queue model's questions about the signals from tables with one entry a second. */
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import { cycleOf, type LightTiming, type Timing } from './timing.ts';
 
 interface Signal {
@@ -27,7 +27,7 @@ interface LightTable {
   readonly waitsS: Float32Array;
 }
 
-export type ModelLight = Pick<FiledLight, 'toFixedTime'>;
+export type ModelLight = Pick<ExistingLight, 'toFixedTime'>;
 
 export class SignalTable {
   readonly #lights: readonly ModelLight[];

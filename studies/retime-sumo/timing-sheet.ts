@@ -17,7 +17,7 @@ import { computeGreenRuns } from '../../protocol/district/cycle-greens.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
 import { measureRedClearanceS } from './clearances.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import { isRetimed } from './retimed-programs.ts';
 import { greenOf, splitOf } from './ring-timing.ts';
 import { cycleOf, type LightTiming } from './timing.ts';
@@ -35,7 +35,7 @@ export interface SheetRow {
  * A traffic light with its new timing, and its intersection in the existing and the new district.
  */
 export interface RetimedLight {
-  readonly light: FiledLight;
+  readonly light: ExistingLight;
   readonly timing: LightTiming;
   readonly before: Intersection;
   readonly after: Intersection;
@@ -56,15 +56,15 @@ const NO_PEDESTRIAN_TIMES =
   'the network has no pedestrian times here; if people cross, check walk and clearance ' +
   'against the new greens before use';
 
-export const nameStreets = ({ approaches }: FiledLight): string =>
+export const nameStreets = ({ approaches }: ExistingLight): string =>
   joinStreets(approaches.map(({ street }) => street));
 
-const findStreets = ({ approaches }: FiledLight, { movements = [] }: Group): string =>
+const findStreets = ({ approaches }: ExistingLight, { movements = [] }: Group): string =>
   joinStreets(
     movements.map(({ from }) => approaches.find(({ edge }) => edge === streetOf(from))?.street),
   );
 
-export const nameGroup = (light: FiledLight, group: Group): string =>
+export const nameGroup = (light: ExistingLight, group: Group): string =>
   withStreet(group.id, findStreets(light, group));
 
 /** Returns what an engineer must check before using the timing of a light. */
@@ -120,11 +120,11 @@ export const buildTimingSheet = (lights: readonly RetimedLight[]): SheetRow[] =>
         (message): Row => ['program', 'WARNING', undefined, undefined, message],
       ),
       ...light.faults.map((fault): Row => ['program', 'fault', undefined, undefined, fault]),
-      ['program', 'cycle', cycleOf(light.filed), cycleOf(timing)],
+      ['program', 'cycle', cycleOf(light.existing), cycleOf(timing)],
       [
         'program',
         'offset',
-        light.toSumo(light.filed).offsetS,
+        light.toSumo(light.existing).offsetS,
         light.toSumo(timing).offsetS,
         describeOffset(light),
       ],
@@ -158,7 +158,7 @@ export const buildTimingSheet = (lights: readonly RetimedLight[]): SheetRow[] =>
     }));
   });
 
-const describeOffset = ({ rings }: FiledLight): string => {
+const describeOffset = ({ rings }: ExistingLight): string => {
   if (!rings) return 'start of interval 1; cycles count from time 0';
   if (!rings.isCoordinated)
     return 'not used: the controller runs free, and its splits are maximums';
@@ -171,7 +171,7 @@ const describeOffset = ({ rings }: FiledLight): string => {
 
 const NOT_STATED = 'assumed; the scenario does not state it';
 
-const hasStatedMinimum = ({ rings, program: own }: FiledLight, group: Group): boolean => {
+const hasStatedMinimum = ({ rings, program: own }: ExistingLight, group: Group): boolean => {
   const program = rings?.program ?? own;
   return linksOf(group).some((link) => {
     const greens = program.phases.filter(({ state }) => isGreen(state, link));
@@ -186,7 +186,7 @@ const hasStatedMinimum = ({ rings, program: own }: FiledLight, group: Group): bo
 };
 
 const listStatedCrossings = ({ light, timing }: RetimedLight) => {
-  const [before = [], after = []] = [light.filed, timing].map((one) =>
+  const [before = [], after = []] = [light.existing, timing].map((one) =>
     light.toSumo(one).phases.map((phase) => (light.rings ? { durationS: greenOf(phase) } : phase)),
   );
   return (light.toSumo(timing).stated?.crossings ?? []).map((crossing) => ({
@@ -248,13 +248,13 @@ const listIntervals = ({ light, timing, after }: RetimedLight): Row[] =>
   });
 
 const listSplits = ({ before, after }: RetimedLight): Row[] => {
-  const [filed = [], steps = []] = [before, after].map(({ programs }) => programs?.[0]?.steps);
+  const [existing = [], steps = []] = [before, after].map(({ programs }) => programs?.[0]?.steps);
   const isAlike =
-    filed.length === steps.length && steps.every((s, k) => s.stage === filed[k]?.stage);
+    existing.length === steps.length && steps.every((s, k) => s.stage === existing[k]?.stage);
   return steps.map(({ stage, splitS }, k): Row => {
     const { green = [], permissive = [] } = after.stages.find(({ id }) => id === stage) ?? {};
     const note = `green: ${green.join(' ')}${permissive.length > 0 ? `; permissive: ${permissive.join(' ')}` : ''}`;
-    return [`stage ${stage}`, 'split', isAlike ? filed[k]?.splitS : undefined, splitS, note];
+    return [`stage ${stage}`, 'split', isAlike ? existing[k]?.splitS : undefined, splitS, note];
   });
 };
 
@@ -262,7 +262,7 @@ const listGroupTimes = (group: Group, { light, timing, before, after }: RetimedL
   const item = `signal group ${group.id}`;
   const isCrossing = group.kind === 'pedestrian';
   const green = isCrossing ? 'walk' : 'green';
-  const filed = listGreens(group, before, light.filed);
+  const existing = listGreens(group, before, light.existing);
   const kept = (setting: string, valueS: number | undefined, note = ''): Row[] =>
     valueS === undefined ? [] : [[item, setting, valueS, valueS, note]];
   const [redBeforeS, redAfterS] = [before, after].map(
@@ -272,8 +272,8 @@ const listGroupTimes = (group: Group, { light, timing, before, after }: RetimedL
   );
   return [
     ...listGreens(group, after, timing).flatMap(({ startS, lengthS }, k): Row[] => [
-      [item, `${green} start`, filed[k]?.startS, startS, 'after the start of interval 1'],
-      [item, green, filed[k]?.lengthS, lengthS, findStreets(light, group)],
+      [item, `${green} start`, existing[k]?.startS, startS, 'after the start of interval 1'],
+      [item, green, existing[k]?.lengthS, lengthS, findStreets(light, group)],
     ]),
     ...kept(`minimum ${green}`, group.minGreenS, hasStatedMinimum(light, group) ? '' : NOT_STATED),
     ...kept(isCrossing ? 'pedestrian clearance' : 'amber', group.amberS),
@@ -287,7 +287,7 @@ const listGroupTimes = (group: Group, { light, timing, before, after }: RetimedL
 };
 
 /** A group's own amber is its shortest. A permissive turn often ends with that of through traffic. */
-const listLongerAmbers = ({ imported }: FiledLight, { id, amberS }: Group) =>
+const listLongerAmbers = ({ imported }: ExistingLight, { id, amberS }: Group) =>
   imported.course.shown
     .filter(({ group, yellowS }) => group === id && roundToMs(yellowS - amberS) > 0)
     .map(

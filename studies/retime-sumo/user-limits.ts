@@ -1,5 +1,5 @@
 /** The limits that the user sets on the timing of SUMO programs. They come before any gain. */
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import { greenOf } from './ring-timing.ts';
 import { type CycleRange, cycleOf, type LightTiming } from './timing.ts';
 
@@ -10,7 +10,7 @@ export interface UserLimits {
 
 /** Returns the option whose limit a timing breaks, if there is one. */
 export const findBrokenLimit = (
-  light: FiledLight,
+  light: ExistingLight,
   timing: LightTiming,
   { cycles, minGreenS = 0 }: UserLimits,
 ): string | undefined => {

@@ -18,11 +18,11 @@ const computeOverallDelayS = ({ vehicles, meanDelayS, people, meanPeopleDelayS }
   (vehicles * meanDelayS + people * meanPeopleDelayS) / (vehicles + people || 1);
 
 /** Returns what the search minimises: the overall delay, with a penalty for more incidents. */
-export const scoreRun = (run: JudgedRun, filed: JudgedRun): number => {
+export const scoreRun = (run: JudgedRun, existing: JudgedRun): number => {
   const incidents =
-    Math.max(0, run.teleports - Math.max(TELEPORTS_TOLERATED, filed.teleports)) +
-    Math.max(0, run.collisions - filed.collisions);
-  const usual = 1 + (filed.teleports + filed.collisions) / TELEPORTS_TOLERATED;
+    Math.max(0, run.teleports - Math.max(TELEPORTS_TOLERATED, existing.teleports)) +
+    Math.max(0, run.collisions - existing.collisions);
+  const usual = 1 + (existing.teleports + existing.collisions) / TELEPORTS_TOLERATED;
   return computeOverallDelayS(run) * (1 + (INCIDENT_PENALTY * incidents) / usual);
 };
 
@@ -31,12 +31,12 @@ export const scoreRun = (run: JudgedRun, filed: JudgedRun): number => {
  * with the same index have the same seed.
  */
 export const findObjection = (
-  filed: readonly JudgedRun[],
+  existing: readonly JudgedRun[],
   retimed: readonly JudgedRun[],
 ): string | undefined => {
   const findChange = (select: (run: JudgedRun) => number) => {
     const { mean, margin = Number.POSITIVE_INFINITY } = estimateDifference(
-      filed.map(select),
+      existing.map(select),
       retimed.map(select),
     );
     return { isLower: mean + margin < 0, isHigher: mean - margin > 0 };
@@ -46,7 +46,7 @@ export const findObjection = (
   if (!findChange(computeOverallDelayS).isLower)
     return 'the best candidate costs pedestrians about as much time as it saves vehicles, or more';
   const teleportsOf = (runs: readonly JudgedRun[]) => computeMean(runs.map((run) => run.teleports));
-  if (teleportsOf(retimed) > Math.max(TELEPORTS_TOLERATED, teleportsOf(filed)))
+  if (teleportsOf(retimed) > Math.max(TELEPORTS_TOLERATED, teleportsOf(existing)))
     return 'more vehicles get stuck and are teleported under the best candidate';
   if (findChange(({ collisions }) => collisions).isHigher)
     return 'SUMO reports more collisions under the best candidate';

@@ -10,7 +10,7 @@
 
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import { appendTo } from '../../protocol/collections.ts';
-import type { FiledLight } from './filed-lights.ts';
+import type { ExistingLight } from './existing-lights.ts';
 import { computeHeadwayS, type QueueModel } from './queue-model.ts';
 import { CAR_SPACING_M, type Queue } from './queue-network.ts';
 import { type LightTiming, minCycleOf } from './timing.ts';
@@ -38,7 +38,7 @@ const ANALYSIS_PERIOD_S = 900;
 export const measureLaneFlows = (
   { network, headwayFactors, period }: QueueModel,
   light: number,
-  { program }: FiledLight,
+  { program }: ExistingLight,
 ): LaneFlows => {
   const lanes = new Map<Queue, Stream[]>();
   for (const { exits, vehicles, index } of network.movements.filter((m) => m.light === light)) {
@@ -85,7 +85,7 @@ export const estimateWebsterDelay = (lanes: LaneFlows, durationsS: readonly numb
  * Returns the timing of every cycle from the shortest to `cycleMaxS`.
  */
 export const listWebsterTimings = (
-  light: FiledLight,
+  light: ExistingLight,
   lanes: LaneFlows,
   cycleMaxS: number,
 ): LightTiming[] => {

@@ -63,13 +63,13 @@ export const buildPrograms = (
     );
     return { imported, intersections, exported };
   };
-  const filed = convert([]);
-  const fixed = filed.exported.programs.flatMap(
+  const original = convert([]);
+  const fixed = original.exported.programs.flatMap(
     ({ light, type }) => (type !== 'NEMA' && controllers.get(light)) || [],
   );
   const averaged = averagesGreens ? withAverageGreens(tables, fixed) : [];
-  const { imported, intersections, exported } = averaged.length > 0 ? convert(averaged) : filed;
-  for (const warning of [...filed.imported.warnings, ...exported.warnings]) {
+  const { imported, intersections, exported } = averaged.length > 0 ? convert(averaged) : original;
+  for (const warning of [...original.imported.warnings, ...exported.warnings]) {
     if (controllers.has(warning.place)) warn(warning);
   }
   for (const { id } of averaged)

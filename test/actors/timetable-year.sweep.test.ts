@@ -46,7 +46,7 @@ const plan = (id: string, hours?: NonNullable<ConfiguredPlan['hours']>): Configu
   })),
   ...(hours && { hours }),
 });
-const filed = [
+const configured = [
   plan('rest'),
   plan('morning', { from: '06:30', to: '09:00', days: ['mon', 'tue', 'wed', 'thu', 'fri'] }),
   plan('friday', { from: '14:00', to: '18:00', days: ['fri'] }),
@@ -95,7 +95,11 @@ const expectedPlanAt = (() => {
 })();
 
 test('the correct plan is active throughout a year', () => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing: lan(), filed });
+  const runner = new MachineRunner(coordinationMachine, {
+    id: 'n1',
+    timing: lan(),
+    filed: configured,
+  });
   const localTime = createLocalTimeConverter('Europe/Berlin');
   let nowMs = Date.parse('2025-12-31T23:00:00Z');
   const endMs = Date.parse('2026-12-31T23:00:00Z');

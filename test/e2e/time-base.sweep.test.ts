@@ -4,7 +4,7 @@ import { test } from 'vitest';
 import { importUtdf } from '../../formats/synchro/import/import-utdf.ts';
 import { mod } from '../../protocol/arithmetic.ts';
 import { findGroupId, findSpans } from '../../tools/synchro/lamp-records.ts';
-import { indexRows, readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { indexRows, readUtdfControllers } from '../../tools/synchro/utdf-reader.ts';
 import { externalData } from '../external-data.ts';
 import { relaxedTiming } from './crossroads.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
@@ -22,7 +22,7 @@ test.skipIf(!existsSync(tempe))(
     const text = readFileSync(tempe, 'utf8');
     const rows = indexRows(text);
     const { district } = importUtdf(text, { name: 'tempe' });
-    const controllers = readFiledControllers(text)
+    const controllers = readUtdfControllers(text)
       .filter((one) => one.isCoordinated)
       .slice(0, 3);
     const isChosen = ({ id }: { id: string }) => controllers.some((one) => one.id === id);

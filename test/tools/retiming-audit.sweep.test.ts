@@ -6,7 +6,7 @@ import { parseSynchroInput } from '../../formats/synchro/synchro-input.ts';
 import { retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
 import { auditRetiming } from '../../tools/synchro/retiming-audit.ts';
 import { judgeController } from '../../tools/synchro/timing-exceptions.ts';
-import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { readUtdfControllers } from '../../tools/synchro/utdf-reader.ts';
 import { externalData } from '../external-data.ts';
 
 const tempe = externalData('field/tempe/UTDF.csv');
@@ -24,7 +24,7 @@ test.runIf(existsSync(tempe))(
     expect(retimed).toBeGreaterThan(10);
     expect(problems).toEqual([]);
     const { district } = importUtdf(text, { name: 'tempe', only: input.ids });
-    const controllers = readFiledControllers(text).filter(({ id }) => input.ids.includes(id));
+    const controllers = readUtdfControllers(text).filter(({ id }) => input.ids.includes(id));
     expect(controllers.length).toBeGreaterThan(10);
     const deviations = controllers.flatMap(
       (one) => judgeController(district, one, 'fixed').excessive,

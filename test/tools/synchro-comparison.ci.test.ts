@@ -5,14 +5,14 @@ import { listTimingPlans } from '../../formats/synchro/import/timing-plans.ts';
 import { readTables } from '../../formats/synchro/utdf/tables.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController, judgeSecondPlan } from '../../tools/synchro/timing-exceptions.ts';
-import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { readUtdfControllers } from '../../tools/synchro/utdf-reader.ts';
 import { LEAD_LAG, mainStreet, withRows } from '../formats/synchro/utdf-fixture.ts';
 
-/** Compares node 1 of `imported` with `filed`, and returns what deviates. */
-const findDeviations = (imported: string, filed: string, mode: (typeof MODES)[number]) => {
+/** Compares node 1 of `imported` with `expected`, and returns what deviates. */
+const findDeviations = (imported: string, expected: string, mode: (typeof MODES)[number]) => {
   const { district } = importUtdf(imported, { name: 'main' });
-  const withReference = filed.replace('Offset,1,', 'Referenced To,1,0\nOffset,1,');
-  return readFiledControllers(withReference)
+  const withReference = expected.replace('Offset,1,', 'Referenced To,1,0\nOffset,1,');
+  return readUtdfControllers(withReference)
     .slice(0, 1)
     .flatMap((controller) => judgeController(district, controller, mode).excessive)
     .map(({ subject }) => subject);
@@ -36,10 +36,10 @@ test('a pretimed controller runs its second plan when that is due, which `fixed`
   const plans = [first, second].flatMap((text, k) => listTimingPlans(readTables(text), `plan${k}`));
   const { district } = importUtdf(first, { name: 'main', plans });
   const fixed = district.intersections.map((one) => ({ ...one, control: 'fixed' as const }));
-  const [filed] = readFiledControllers(second);
-  assert(filed);
-  expect((await judgeSecondPlan(district, filed)).excessive).toEqual([]);
-  const unplanned = await judgeSecondPlan({ ...district, intersections: fixed }, filed);
+  const [expected] = readUtdfControllers(second);
+  assert(expected);
+  expect((await judgeSecondPlan(district, expected)).excessive).toEqual([]);
+  const unplanned = await judgeSecondPlan({ ...district, intersections: fixed }, expected);
   expect(unplanned.excessive).not.toEqual([]);
 });
 

@@ -9,7 +9,7 @@ import { readTables } from '../../formats/synchro/utdf/tables.ts';
 import { retimeUtdf } from '../../studies/retime-synchro/retime-utdf.ts';
 import { MODES } from '../../tools/synchro/timing-comparison.ts';
 import { judgeController, judgeSecondPlan } from '../../tools/synchro/timing-exceptions.ts';
-import { readFiledControllers } from '../../tools/synchro/utdf-reader.ts';
+import { readUtdfControllers } from '../../tools/synchro/utdf-reader.ts';
 import { externalData } from '../external-data.ts';
 
 const tempe = externalData('field/tempe/UTDF.csv');
@@ -24,7 +24,7 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
     (mode) => {
       const text = readFileSync(tempe, 'utf8');
       const { district } = importUtdf(text, { name: 'tempe' });
-      const controllers = readFiledControllers(text);
+      const controllers = readUtdfControllers(text);
       const verdicts = controllers.map((one) => judgeController(district, one, mode));
       const deviating = verdicts.filter(({ excessive }) => excessive.length > 0);
       expect(controllers).toHaveLength(227);
@@ -45,11 +45,12 @@ describe.runIf(existsSync(tempe))('Tempe', () => {
     }).text;
     const plans = [text, retimed].flatMap((one, k) => listTimingPlans(readTables(one), `plan${k}`));
     const { district } = importUtdf(text, { name: 'tempe', plans });
-    const controllers = readFiledControllers(retimed);
+    const controllers = readUtdfControllers(retimed);
     expect(controllers.filter(({ cycleS }) => cycleS === 100).length).toBeGreaterThan(170);
     const deviating: string[] = [];
-    for (const filed of controllers)
-      if ((await judgeSecondPlan(district, filed)).excessive.length > 0) deviating.push(filed.id);
+    for (const expected of controllers)
+      if ((await judgeSecondPlan(district, expected)).excessive.length > 0)
+        deviating.push(expected.id);
     expect(deviating).toEqual(exceptions);
   });
 });

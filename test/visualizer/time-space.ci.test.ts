@@ -385,9 +385,12 @@ describe('the bundled arterial district', () => {
     [5, true],
     [6, false],
   ])('with %i of six signals free, cycle starts are marked: %s', (freeCount, isMarked) => {
-    const filed = scene.schedule?.plan as Plan;
-    const intersections = filed.intersections.map((one, k) => ({ ...one, free: k < freeCount }));
-    const plan = { plan: { ...filed, intersections }, sinceMs: 0 };
+    const configured = scene.schedule?.plan as Plan;
+    const intersections = configured.intersections.map((one, k) => ({
+      ...one,
+      free: k < freeCount,
+    }));
+    const plan = { plan: { ...configured, intersections }, sinceMs: 0 };
     const district = { ...history.at(FILE_PLAN_ACTIVE_MS), plan };
     const { cycleStarts } = buildScene(FILE_PLAN_ACTIVE_MS, new LampRecording(), district);
     expect(cycleStarts.length > 0).toBe(isMarked);

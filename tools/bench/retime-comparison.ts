@@ -58,9 +58,11 @@ const compare = async (file: string, folder: string) => {
   const elapsedS = (performance.now() - startedMs) / 1000;
   const run = (seed: number, programs?: string) =>
     runPlain(scenario, { seed, teleportS, programs });
-  const { filedRuns, candidateRuns, outcome, searchSeeds } = retiming;
-  const filed = delaysOf(filedRuns.length > 0 ? filedRuns : await runInParallel(seeds, jobs, run));
-  const retimed = outcome === 'improved' ? delaysOf(candidateRuns) : filed;
+  const { existingRuns, candidateRuns, outcome, searchSeeds } = retiming;
+  const existing = delaysOf(
+    existingRuns.length > 0 ? existingRuns : await runInParallel(seeds, jobs, run),
+  );
+  const retimed = outcome === 'improved' ? delaysOf(candidateRuns) : existing;
   const found = await timeWithSumoTools(scenario, {
     folder,
     jobs,
@@ -74,10 +76,10 @@ const compare = async (file: string, folder: string) => {
   const overTools = tools && estimateChangePercent(tools, retimed);
   printRow([
     basename(file, '.sumocfg'),
-    format(estimateMean(filed)),
+    format(estimateMean(existing)),
     tools ? format(estimateMean(tools)) : 'failed',
     outcome === 'improved' ? format(estimateMean(retimed)) : `existing (${outcome})`,
-    format(estimateChangePercent(filed, retimed)),
+    format(estimateChangePercent(existing, retimed)),
     overTools ? format(overTools) : '–',
     `${retiming.searchRuns} runs, ${elapsedS.toFixed(0)} s`,
     found.notes.join('; '),

@@ -25,7 +25,10 @@ import { sumOf } from '../../protocol/arithmetic.ts';
 import { runInParallel } from '../../studies/comparison/parallel-runs.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
 import { formatBaselinePrograms } from '../../studies/drive/simulator/baseline-programs.ts';
-import { type FiledLight, listFiledLights } from '../../studies/retime-sumo/filed-lights.ts';
+import {
+  type ExistingLight,
+  listExistingLights,
+} from '../../studies/retime-sumo/existing-lights.ts';
 import { measureDemand, runPlain } from '../../studies/retime-sumo/plain-run.ts';
 import { DEFAULT_CYCLES } from '../../studies/retime-sumo/retime.ts';
 import {
@@ -42,7 +45,7 @@ interface ToolOptions {
   readonly teleportS: number;
 }
 
-const CYCLES = ['own', 'common', 'filed'] as const;
+const CYCLES = ['own', 'common', 'existing'] as const;
 type Cycles = (typeof CYCLES)[number];
 
 const HOUR_S = 3600;
@@ -75,7 +78,7 @@ export const addRedClearance = async (
 
 /** Returns the text of an additional file, unless the tools fail, and notes on what happened. */
 export const timeWithSumoTools = async (scenario: SumoScenario, options: ToolOptions) => {
-  const lights = listFiledLights(scenario.roads);
+  const lights = listExistingLights(scenario.roads);
   await writeInputs(scenario, lights, options);
   const notes: string[] = [];
   const variants: { cycles: Cycles; programs: string }[] = [];
@@ -101,7 +104,7 @@ export const timeWithSumoTools = async (scenario: SumoScenario, options: ToolOpt
 
 const writeInputs = async (
   scenario: SumoScenario,
-  lights: readonly FiledLight[],
+  lights: readonly ExistingLight[],
   options: ToolOptions,
 ): Promise<void> => {
   const { folder } = options;
@@ -119,7 +122,7 @@ const writeInputs = async (
   let network = '';
   for await (const chunk of streamNetworkText(scenario.network)) network += chunk;
   const programs = formatProgramFile(
-    lights.map(({ program, filed }) => applyTiming(program, filed)),
+    lights.map(({ program, existing }) => applyTiming(program, existing)),
   );
   const inForce = programs.replace(/<\/?additional>/g, '');
   const merged = network
@@ -129,7 +132,7 @@ const writeInputs = async (
 };
 
 const runTools = async (
-  lights: readonly FiledLight[],
+  lights: readonly ExistingLight[],
   folder: string,
   cycles: Cycles,
 ): Promise<string> => {
@@ -160,7 +163,7 @@ const runTools = async (
       DEFAULT_CYCLES.maxS,
       '--restrict-cyclelength',
     ],
-    ...{ own: [], common: ['--unified-cycle'], filed: ['--existing-cycle'] }[cycles],
+    ...{ own: [], common: ['--unified-cycle'], existing: ['--existing-cycle'] }[cycles],
   ]);
   const timings = retimable.map((light) => {
     const { phases } = adapted.find((program) => program.light === light.id) ?? light.program;
@@ -173,7 +176,7 @@ const runTools = async (
   );
   const programs = timings.map(({ light, timing }) => {
     const safe = restoreSafetyTimes(light, timing);
-    const cycleS = cycles === 'common' ? commonS : cycleOf(light.filed);
+    const cycleS = cycles === 'common' ? commonS : cycleOf(light.existing);
     const fitted = cycles === 'own' ? safe : scaleToCycle(light, safe, Math.round(cycleS));
     return { ...applyTiming(light.program, fitted), id: 'sumo-tools' };
   });
@@ -188,7 +191,7 @@ const runTools = async (
 };
 
 /** Restores the fixed phases and the minimum greens, and keeps the tool's other greens. */
-const restoreSafetyTimes = (light: FiledLight, { durationsS }: LightTiming): LightTiming => {
+const restoreSafetyTimes = (light: ExistingLight, { durationsS }: LightTiming): LightTiming => {
   const { phases } = light.program;
   const safeS = light.minimumsS.map((minS, k) => {
     if (!light.adjustable.includes(k)) return minS;

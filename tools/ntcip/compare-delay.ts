@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
 import { computeMean } from '../../studies/comparison/statistics.ts';
-import { readFiledControllers } from '../synchro/utdf-reader.ts';
+import { readUtdfControllers } from '../synchro/utdf-reader.ts';
 import { CONTROLS, type Control, compareDelays } from './delay-comparison.ts';
 
 /**
@@ -35,7 +35,7 @@ const { only, controls, seeds, minutes } = command.opts<{
 }>();
 const [utdf = ''] = command.args;
 const { district } = await importSynchro(utdf);
-const candidates = readFiledControllers(readFileSync(utdf, 'utf8'))
+const candidates = readUtdfControllers(readFileSync(utdf, 'utf8'))
   .filter(({ phases, movements }) => phases.length === 8 && movements.some((m) => m.volumePerHour))
   .map(({ id }) => id);
 

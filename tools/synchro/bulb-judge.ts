@@ -88,11 +88,11 @@ const measureAmbers = (movement: Movement, changes: readonly BulbChange[], shape
     // A circular green may give way to a green arrow without an amber.
     if (!wasArrow && !isLit(change, 'amber') && hasColour(change, movement, 'green')) return [];
     const end = changes.slice(k).find((later) => !isLit(later, 'amber'));
-    const filedS = [wasArrow ? protectedS : permittedS, protectedS, throughS].find(
+    const expectedS = [wasArrow ? protectedS : permittedS, protectedS, throughS].find(
       ({ length }) => length > 0,
     );
-    return end && filedS
-      ? { column, shownS: end.atS - change.atS, filedS: Math.min(...filedS) }
+    return end && expectedS
+      ? { column, shownS: end.atS - change.atS, expectedS: Math.min(...expectedS) }
       : [];
   });
 
@@ -107,10 +107,10 @@ export const judgeBulbs = (
     ['', 'Arrow'].flatMap((shape) => measureAmbers(movement, changes, shape)),
   );
   const violations = ambers
-    .filter(({ shownS, filedS }) => shownS < filedS - TOLERANCE_S)
+    .filter(({ shownS, expectedS }) => shownS < expectedS - TOLERANCE_S)
     .map(
-      ({ column, shownS, filedS }) =>
-        `${column} has ${shownS.toFixed(1)} s of amber instead of ${filedS} s`,
+      ({ column, shownS, expectedS }) =>
+        `${column} has ${shownS.toFixed(1)} s of amber instead of ${expectedS} s`,
     );
   /** True for an amber that ends no green, and therefore flashes. */
   const isFlashing = (one: Movement, k: number) =>

@@ -8,7 +8,7 @@ import { Command } from 'commander';
 import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
 import { MODES, TOLERANCE_S } from './timing-comparison.ts';
 import { judgeController, judgeSecondPlan, type Verdict } from './timing-exceptions.ts';
-import { readFiledControllers } from './utdf-reader.ts';
+import { readUtdfControllers } from './utdf-reader.ts';
 
 const command = new Command('compare:synchro')
   .description('Compares the lamps of imported controllers with their UTDF file.')
@@ -19,7 +19,7 @@ const command = new Command('compare:synchro')
 const { only } = command.opts<{ only?: string[] }>();
 const [utdf = '', second] = command.args;
 const { district } = await importSynchro(utdf, { planFiles: second ? [second] : [] });
-const controllers = readFiledControllers(readFileSync(second ?? utdf, 'utf8')).filter(
+const controllers = readUtdfControllers(readFileSync(second ?? utdf, 'utf8')).filter(
   ({ id }) => only?.includes(id) ?? true,
 );
 
@@ -41,10 +41,10 @@ if (second === undefined) {
   for (const mode of MODES)
     print(
       mode,
-      controllers.map((filed) => judgeController(district, filed, mode)),
+      controllers.map((expected) => judgeController(district, expected, mode)),
     );
 } else {
   const verdicts: Verdict[] = [];
-  for (const filed of controllers) verdicts.push(await judgeSecondPlan(district, filed));
+  for (const expected of controllers) verdicts.push(await judgeSecondPlan(district, expected));
   print('second plan, scheduled', verdicts);
 }

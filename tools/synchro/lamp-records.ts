@@ -1,7 +1,7 @@
 /** Finds the greens of a UTDF movement in a record of lamp changes. */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import type { FiledMovement } from './utdf-reader.ts';
+import type { UtdfMovement } from './utdf-reader.ts';
 
 export interface LampChange {
   readonly atS: number;
@@ -33,7 +33,7 @@ const DIRECTIONS: Readonly<Record<string, string>> = { T: 's', L: 'l', R: 'r', U
 /** Returns the id of the signal group that controls a movement of the UTDF file. */
 export const findGroupId = (
   { groups }: Intersection,
-  { node, column, upNode, destNode }: FiledMovement,
+  { node, column, upNode, destNode }: UtdfMovement,
 ): string | undefined =>
   groups.find(({ movements = [] }) =>
     movements.some(

@@ -11,7 +11,7 @@ import type {
 } from '../../protocol/district/district.ts';
 import { listViolations, startBench } from './controller-bench.ts';
 import { findGroupId, findSpans, type LampChange, type Span } from './lamp-records.ts';
-import type { FiledController, FiledPhase } from './utdf-reader.ts';
+import type { UtdfController, UtdfPhase } from './utdf-reader.ts';
 
 export const MODES = ['fixed', 'coordinated, no sensors', 'coordinated, constant queues'] as const;
 export type Mode = (typeof MODES)[number];
@@ -41,46 +41,46 @@ export const NOT_IMPORTED = [{ subject: 'import', errorS: Number.POSITIVE_INFINI
 /** Runs one controller, and returns the deviation of every green, the cycle and the offset. */
 export const compareTiming = (
   district: DistrictFile,
-  filed: FiledController,
+  expected: UtdfController,
   mode: Mode,
 ): Deviation[] => {
-  const intersection = district.intersections.find(({ id }) => id === filed.id);
+  const intersection = district.intersections.find(({ id }) => id === expected.id);
   if (!intersection) return NOT_IMPORTED;
-  return compareLamps(run(district, { filed, intersection }, mode), filed, intersection);
+  return compareLamps(run(district, { expected, intersection }, mode), expected, intersection);
 };
 
 export const compareLamps = (
   { changes, violations }: LampRun,
-  filed: FiledController,
+  expected: UtdfController,
   intersection: Intersection,
 ): Deviation[] => {
-  const signals = listSignals(filed, intersection).map((signal) => ({
+  const signals = listSignals(expected, intersection).map((signal) => ({
     ...signal,
-    shown: findShownGreens(changes, signal, filed.cycleS),
+    shown: findShownGreens(changes, signal, expected.cycleS),
   }));
   return [
     ...violations.map((subject) => ({ subject, errorS: Number.POSITIVE_INFINITY })),
     ...signals.map(({ subject, phases, shown }) => ({
       subject,
-      errorS: compareGreens(computeFiledGreens(phases, filed.cycleS), shown, filed.cycleS),
+      errorS: compareGreens(computeExpectedGreens(phases, expected.cycleS), shown, expected.cycleS),
     })),
-    ...compareCycleAndOffset(filed, signals),
+    ...compareCycleAndOffset(expected, signals),
   ];
 };
 
-export const listPhasesWithoutVehicles = ({ phases, movements }: FiledController): FiledPhase[] => {
+export const listPhasesWithoutVehicles = ({ phases, movements }: UtdfController): UtdfPhase[] => {
   const used = movements.flatMap((one) => [...one.protectedPhases, ...one.permittedPhases]);
   return phases.filter(({ number }) => !used.includes(number));
 };
 
 const run = (
   district: DistrictFile,
-  { filed, intersection }: { filed: FiledController; intersection: NumberedIntersection },
+  { expected, intersection }: { expected: UtdfController; intersection: NumberedIntersection },
   mode: Mode,
 ) => {
   const control = mode === 'fixed' ? 'fixed' : 'coordinated';
-  const bench = startBench(district, filed.id, control);
-  const endS = RUN_CYCLES * filed.cycleS;
+  const bench = startBench(district, expected.id, control);
+  const endS = RUN_CYCLES * expected.cycleS;
   for (let atS = 1; mode === 'coordinated, constant queues' && atS < endS; atS += 1) {
     bench.clock.run(atS * 1000);
     bench.send({ type: 'sensors.read', ...reportQueues(intersection, bench.driver.lamps()) });
@@ -111,23 +111,23 @@ const reportQueues = ({ groups }: Intersection, lamps: Lamps): SensorFrame => ({
 interface Signal {
   readonly subject: string;
   readonly group: string | undefined;
-  readonly phases: readonly FiledPhase[];
+  readonly phases: readonly UtdfPhase[];
   /** True if only the protected green is compared. */
   readonly isProtected: boolean;
 }
 
 /** Lists one signal for each movement that has a phase, and one for each dummy phase. */
-const listSignals = (filed: FiledController, intersection: NumberedIntersection) => [
-  ...filed.movements.flatMap((movement): Signal[] => {
+const listSignals = (expected: UtdfController, intersection: NumberedIntersection) => [
+  ...expected.movements.flatMap((movement): Signal[] => {
     const { node, column, protectedPhases, permittedPhases } = movement;
     const isProtected = protectedPhases.length > 0;
     const numbers = isProtected ? protectedPhases : permittedPhases;
-    const phases = filed.phases.filter(({ number }) => numbers.includes(number));
-    const subject = `${node === filed.id ? '' : `${node} `}${column} (phase ${numbers.join(', ')})`;
+    const phases = expected.phases.filter(({ number }) => numbers.includes(number));
+    const subject = `${node === expected.id ? '' : `${node} `}${column} (phase ${numbers.join(', ')})`;
     const group = findGroupId(intersection, movement);
     return phases.length > 0 ? [{ subject, group, phases, isProtected }] : [];
   }),
-  ...listPhasesWithoutVehicles(filed)
+  ...listPhasesWithoutVehicles(expected)
     .filter(({ hasCrossing }) => !hasCrossing)
     .map((phase): Signal => {
       const group = intersection.groups.find(({ number }) => number === phase.number)?.id;
@@ -151,8 +151,8 @@ const distanceS = (aS: number, bS: number, cycleS: number): number =>
   Math.min(wrap(aS - bS, cycleS), wrap(bS - aS, cycleS));
 
 /** Returns the greens of a movement. Consecutive phases form one green, as an overlap does. */
-const computeFiledGreens = (phases: readonly FiledPhase[], cycleS: number): Span[] => {
-  const follows = (a: FiledPhase, b: FiledPhase) =>
+const computeExpectedGreens = (phases: readonly UtdfPhase[], cycleS: number): Span[] => {
+  const follows = (a: UtdfPhase, b: UtdfPhase) =>
     a !== b && distanceS(a.endS, b.startS, cycleS) < 0.01;
   return phases
     .filter((phase) => !phases.some((other) => follows(other, phase)))
@@ -164,15 +164,19 @@ const computeFiledGreens = (phases: readonly FiledPhase[], cycleS: number): Span
 };
 
 /** Returns the largest error in the start, end or duration of a green. */
-const compareGreens = (filed: readonly Span[], shown: readonly Span[], cycleS: number): number => {
+const compareGreens = (
+  expected: readonly Span[],
+  shown: readonly Span[],
+  cycleS: number,
+): number => {
   const errorS = (a: Span, b: Span) =>
     Math.max(
       distanceS(a.fromS, b.fromS, cycleS),
       distanceS(a.untilS, b.untilS, cycleS),
       Math.abs(a.untilS - a.fromS - (b.untilS - b.fromS)),
     );
-  if (shown.length < COMPARED_CYCLES * filed.length) return Number.POSITIVE_INFINITY;
-  return Math.max(...shown.map((green) => Math.min(...filed.map((one) => errorS(green, one)))));
+  if (shown.length < COMPARED_CYCLES * expected.length) return Number.POSITIVE_INFINITY;
+  return Math.max(...shown.map((green) => Math.min(...expected.map((one) => errorS(green, one)))));
 };
 
 /** The values of `Referenced To`. */
@@ -180,13 +184,13 @@ const REFERENCE = { lastGreen: 0, yellow: 1, red: 2, firstGreen: 3 };
 
 /** Compares the cycle and the offset, both measured at the reference phases. */
 const compareCycleAndOffset = (
-  { cycleS, offsetS, referenceEvent, referencePhases, isCoordinated }: FiledController,
+  { cycleS, offsetS, referenceEvent, referencePhases, isCoordinated }: UtdfController,
   signals: readonly (Signal & { readonly shown: readonly Span[] })[],
 ): Deviation[] => {
   // A phase that drives only overlaps is seen in one whose green starts with it.
   const showsStart = ({ phases }: Signal) =>
     [REFERENCE.firstGreen, REFERENCE.lastGreen].includes(referenceEvent) &&
-    computeFiledGreens(phases, cycleS).every(({ fromS }) => fromS === phases[0]?.startS);
+    computeExpectedGreens(phases, cycleS).every(({ fromS }) => fromS === phases[0]?.startS);
   const references = referencePhases.flatMap((number) => {
     const own = signals.filter(({ phases }) => phases[0]?.number === number);
     const signal = own.find(({ phases }) => phases.length === 1) ?? own.find(showsStart);

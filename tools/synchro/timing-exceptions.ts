@@ -10,7 +10,7 @@ import {
   NOT_IMPORTED,
   TOLERANCE_S,
 } from './timing-comparison.ts';
-import type { FiledController } from './utdf-reader.ts';
+import type { UtdfController } from './utdf-reader.ts';
 
 export interface Verdict {
   readonly id: string;
@@ -23,41 +23,44 @@ export interface Verdict {
 
 export const judgeController = (
   district: DistrictFile,
-  filed: FiledController,
+  expected: UtdfController,
   mode: Mode,
 ): Verdict =>
   toVerdict(
-    filed,
-    compareTiming(district, filed, mode),
-    mode === 'fixed' ? undefined : explain(filed),
+    expected,
+    compareTiming(district, expected, mode),
+    mode === 'fixed' ? undefined : explain(expected),
   );
 
-/** Compares the lamps with `filed` after a timetable has started the district's second plan. */
+/** Compares the lamps with `expected` after a timetable has started the district's second plan. */
 export const judgeSecondPlan = async (
   district: DistrictFile,
-  filed: FiledController,
+  expected: UtdfController,
 ): Promise<Verdict> => {
-  const intersection = district.intersections.find(({ id }) => id === filed.id);
-  if (!intersection) return toVerdict(filed, NOT_IMPORTED, undefined);
-  const run = await runScheduled(district, intersection, filed.cycleS);
-  return toVerdict(filed, compareLamps(run, filed, intersection), explain(filed));
+  const intersection = district.intersections.find(({ id }) => id === expected.id);
+  if (!intersection) return toVerdict(expected, NOT_IMPORTED, undefined);
+  const run = await runScheduled(district, intersection, expected.cycleS);
+  return toVerdict(expected, compareLamps(run, expected, intersection), explain(expected));
 };
 
 const toVerdict = (
-  filed: FiledController,
+  expected: UtdfController,
   deviations: readonly Deviation[],
   knownReason: string | undefined,
 ): Verdict => {
   const excessive = deviations.filter(({ errorS }) => !(errorS <= TOLERANCE_S));
   const reason = excessive.length > 0 ? knownReason : undefined;
-  return { id: filed.id, deviations, excessive, reason };
+  return { id: expected.id, deviations, excessive, reason };
 };
 
-const explain = (filed: FiledController): string | undefined => {
-  if (!filed.isPretimed && listPhasesWithoutVehicles(filed).some((phase) => phase.hasCrossing)) {
+const explain = (expected: UtdfController): string | undefined => {
+  if (
+    !expected.isPretimed &&
+    listPhasesWithoutVehicles(expected).some((phase) => phase.hasCrossing)
+  ) {
     return 'a pedestrian-only phase is skipped, because nobody calls it';
   }
-  return filed.phases.every(({ slackS }) => slackS <= 0)
+  return expected.phases.every(({ slackS }) => slackS <= 0)
     ? 'every split equals its minimum, which leaves no time for the timer margin'
     : undefined;
 };

@@ -3,7 +3,7 @@
  * `formats/synchro`, so that a mistake in the import cannot hide itself.
  */
 
-export interface FiledPhase {
+export interface UtdfPhase {
   readonly number: number;
   /** `Start` and `End`, which count from the start of the common cycle. */
   readonly startS: number;
@@ -15,7 +15,7 @@ export interface FiledPhase {
   readonly slackS: number;
 }
 
-export interface FiledMovement {
+export interface UtdfMovement {
   readonly node: string;
   /** The column of the table [Lanes], such as `NBL`. */
   readonly column: string;
@@ -28,7 +28,7 @@ export interface FiledMovement {
   readonly speedMph: number;
 }
 
-export interface FiledController {
+export interface UtdfController {
   readonly id: string;
   readonly isPretimed: boolean;
   readonly isCoordinated: boolean;
@@ -37,8 +37,8 @@ export interface FiledController {
   /** `Referenced To`: the event of the reference phases that the offset refers to. */
   readonly referenceEvent: number;
   readonly referencePhases: readonly number[];
-  readonly phases: readonly FiledPhase[];
-  readonly movements: readonly FiledMovement[];
+  readonly phases: readonly UtdfPhase[];
+  readonly movements: readonly UtdfMovement[];
 }
 
 type Row = Readonly<Record<string, string>>;
@@ -62,7 +62,7 @@ export const indexRows = (text: string): Map<string, Row> => {
 const SLOTS = [1, 2, 3, 4];
 const NODES_MAX = 8;
 
-export const readFiledControllers = (text: string): FiledController[] => {
+export const readUtdfControllers = (text: string): UtdfController[] => {
   const rows = indexRows(text);
   const ids = [...rows.keys()].flatMap((key) => /^\[Phases\] (\d+) BRP$/.exec(key)?.[1] ?? []);
   return ids.map((id) => {
@@ -83,7 +83,7 @@ export const readFiledControllers = (text: string): FiledController[] => {
   });
 };
 
-const readPhases = (rows: ReadonlyMap<string, Row>, id: string): FiledPhase[] =>
+const readPhases = (rows: ReadonlyMap<string, Row>, id: string): UtdfPhase[] =>
   Object.keys(rows.get(`[Phases] ${id} Start`) ?? {}).map((column) => {
     const value = (record: string) => Number(rows.get(`[Phases] ${id} ${record}`)?.[column]);
     return {
@@ -96,7 +96,7 @@ const readPhases = (rows: ReadonlyMap<string, Row>, id: string): FiledPhase[] =>
     };
   });
 
-const readMovements = (rows: ReadonlyMap<string, Row>, node: string): FiledMovement[] =>
+const readMovements = (rows: ReadonlyMap<string, Row>, node: string): UtdfMovement[] =>
   Object.entries(rows.get(`[Lanes] ${node} Dest Node`) ?? {}).map(([column, destNode]) => {
     const cell = (record: string) => rows.get(`[Lanes] ${node} ${record}`)?.[column];
     const phasesIn = (record: string) =>

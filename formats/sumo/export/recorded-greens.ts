@@ -51,7 +51,7 @@ export const recordCycleGreens = (
   }));
   const splits = steps.map(({ greenS, splitS }, k) => {
     const from = stages[k] as Stage;
-    const change = { from, to: stages[(k + 1) % stages.length] as Stage, keepsFiledTraps: true };
+    const change = { from, to: stages[(k + 1) % stages.length] as Stage, keepsAcceptedTraps: true };
     const changeMs = changeDurationMs(intersection, change);
     return {
       stage: from,
@@ -59,8 +59,8 @@ export const recordCycleGreens = (
       shortestMs: shortestGreenMs(intersection, change) + TIMER_MARGIN_MS + changeMs,
     };
   });
-  const filed = recordCycle(intersection, splits);
-  if (filed) return { timetable: filed, isLengthened: false };
+  const existing = recordCycle(intersection, splits);
+  if (existing) return { timetable: existing, isLengthened: false };
   const lengthened = recordCycle(
     intersection,
     splits.map((split) => ({ ...split, splitMs: Math.max(split.splitMs, split.shortestMs) })),
@@ -76,7 +76,7 @@ const recordCycle = (intersection: Intersection, splits: readonly Split[]) => {
   const listCycle = (cycle: number) =>
     [...served].map((id) => {
       const greens = [...(recorded.get(id)?.values() ?? [])];
-      return [id, toTimetableRows(greens, { originMs: cycle * cycleMs, cycleMs })] as const;
+      return [id, toGreenIntervals(greens, { originMs: cycle * cycleMs, cycleMs })] as const;
     });
   const rows = listCycle(SETTLING_CYCLES);
   const isRepeating = JSON.stringify(rows) === JSON.stringify(listCycle(SETTLING_CYCLES + 1));
@@ -85,7 +85,7 @@ const recordCycle = (intersection: Intersection, splits: readonly Split[]) => {
 };
 
 /** Returns the greens that start in one cycle, or a green for the whole cycle if one never ends. */
-const toTimetableRows = (
+const toGreenIntervals = (
   greens: readonly GreenTime[],
   { originMs, cycleMs }: { readonly originMs: number; readonly cycleMs: number },
 ): CycleGreens['greens'][string] =>

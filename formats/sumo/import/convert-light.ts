@@ -41,7 +41,12 @@ import {
 } from './signal-groups.ts';
 import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
 import { buildStages, type GroupedLight } from './stages.ts';
-import { findFiledTraps, findMaxWait, findOpposingPairs, withStatedRules } from './stated-rules.ts';
+import {
+  findExistingTraps,
+  findMaxWait,
+  findOpposingPairs,
+  withStatedRules,
+} from './stated-rules.ts';
 
 export interface ConvertedLight extends GroupedLight {
   /** The phases of the program that is imported. */
@@ -74,12 +79,12 @@ interface Roads {
 }
 
 export const convertLight = (
-  filed: Light,
+  original: Light,
   roads: Roads,
   options: TimingOverrides,
 ): ConvertedLight => {
   const { edges } = roads;
-  const checked = selectSafePhases(filed);
+  const checked = selectSafePhases(original);
   const { light, phases } = checked;
   const signalGroups = groupSignals(light, phases, edges);
   const pairs = computeGroupRelations(light, signalGroups, phases);
@@ -96,9 +101,9 @@ export const convertLight = (
   const isMeter = stepped !== undefined && isMetering(grouped, course);
   const uncovered = programs.flatMap(({ stated }) => stated?.uncovered ?? []);
   const keepsProgram = isMeter || (stepped !== undefined && uncovered.length > 0);
-  const overrides = keepsProgram ? { asFiled: true } : options;
+  const overrides = keepsProgram ? { keepsExistingTimes: true } : options;
   const rings = keepsProgram ? undefined : findRings(programs[0]);
-  const filedGroups = signalGroups.map(
+  const originalGroups = signalGroups.map(
     (group): Group => ({
       id: group.id,
       kind: group.kind,
@@ -108,8 +113,8 @@ export const convertLight = (
   );
   const timedGroups =
     rings && options.amberS === undefined
-      ? filedGroups.map((group) => withPhaseAmbers(group, rings))
-      : filedGroups;
+      ? originalGroups.map((group) => withPhaseAmbers(group, rings))
+      : originalGroups;
   const { conflicts, yields, merges } = pairs;
   const rules = {
     conflicts,
@@ -150,7 +155,7 @@ export const convertLight = (
     isValid ? [timetable] : [],
   );
   const { opposing } = relations;
-  const yellowTraps = program ? findFiledTraps(opposing, stages, program) : [];
+  const yellowTraps = program ? findExistingTraps(opposing, stages, program) : [];
   const lanes = listIncomingLanes(groups, roads);
   const adaptive = keepsProgram
     ? []
@@ -180,7 +185,7 @@ export const convertLight = (
   const isUnexpected = !isValid && (!hasTimes || schedule.lacksPedestrianClearance);
   const messages = [
     ...describeYellowTraps(yellowTraps),
-    ...(overrides.asFiled || isUnexpected ? schedule.messages : []),
+    ...(overrides.keepsExistingTimes || isUnexpected ? schedule.messages : []),
     ...(problem ? [describeInvalidCycleGreens(problem)] : []),
   ];
   const crossings = uncovered.map((one) => describeCrossing(one, windows, groups)).join('; ');
@@ -225,12 +230,12 @@ export const listAdaptiveStages = (
   if (findCrossingWindows(groups, phases).length > 0) return [];
   // Ignore transition phases here. Otherwise, a permissive green that exists only during a
   // transition could be extended to a whole stage.
-  const filed = computeGroupRelations(light, groups, filterStagePhases(phases));
+  const original = computeGroupRelations(light, groups, filterStagePhases(phases));
   const { stages, opposing = [] } = description;
   const inOtherLanes = opposing.filter(
-    ([a, b]) => !hasPair(filed.conflicts, a, b) && !hasPair(filed.conflicts, b, a),
+    ([a, b]) => !hasPair(original.conflicts, a, b) && !hasPair(original.conflicts, b, a),
   );
-  const pairs = { ...filed, ...inOtherLanes.reduce(addYield, filed) };
+  const pairs = { ...original, ...inOtherLanes.reduce(addYield, original) };
   const generated = generateAdaptiveStages(
     { light, groups, pairs: withoutConflicts(pairs, dropped) },
     stages,

@@ -71,7 +71,7 @@ export const buildSchedule = (
   const timedGroups = groups.map((group) => {
     // Derive the minimum green from the program's original green intervals. Otherwise, shortening a
     // green to extend pedestrian clearance would also lower the minimum.
-    const greens = overrides.asFiled
+    const greens = overrides.keepsExistingTimes
       ? computeGreenRuns(timetable, group)
       : course.shown.filter((green) => green.group === group.id).map(spanOf);
     const lengths = greens.map(({ fromS, untilS, isEndless }) =>
@@ -84,7 +84,9 @@ export const buildSchedule = (
     const message = describeInvalidCycleGreens(problem);
     const crossing = groups.find(({ id, kind }) => kind === 'pedestrian' && id === problem.path[1]);
     const lacksPedestrianClearance =
-      crossing !== undefined && !overrides.asFiled && hasShortfall(course, crossing, rules);
+      crossing !== undefined &&
+      !overrides.keepsExistingTimes &&
+      hasShortfall(course, crossing, rules);
     const messages = [lacksPedestrianClearance ? describeMissingClearance(crossing) : message];
     return { groups, timetable, isValid: false, lacksPedestrianClearance, problem, messages };
   }
@@ -196,14 +198,14 @@ const fitGreens = (
   { rules, overrides }: CycleGreensOptions,
 ): { readonly parts: GreenPart[]; readonly amberS: number }[] => {
   const { amberS } = group;
-  const minRedS = overrides.asFiled ? RED_S_MIN : DEFAULT_MIN_RED_S;
+  const minRedS = overrides.keepsExistingTimes ? RED_S_MIN : DEFAULT_MIN_RED_S;
   const groupGreens = shown.filter((green) => green.group === group.id);
   const ends = groupGreens.map(({ parts, gaps, yellowS }) => {
     const leastS = (parts.at(-1)?.permissive && group.permissiveAmberS) || amberS;
     const shortfallS = computeShortfallS(gaps, { ...group, amberS: leastS }, rules);
-    const filedS = shortfallS > 0 ? 0 : Math.min(yellowS, overrides.amberS ?? yellowS);
+    const existingS = shortfallS > 0 ? 0 : Math.min(yellowS, overrides.amberS ?? yellowS);
     const endS = roundToMs((parts.at(-1) as GreenPart).untilS - shortfallS);
-    return { endS, amberS: Math.max(filedS, leastS) };
+    return { endS, amberS: Math.max(existingS, leastS) };
   });
   return groupGreens.map((green, k) => {
     const { endS, amberS: lastS } = ends[k] as (typeof ends)[number];

@@ -25,7 +25,7 @@ import { mergePrograms } from '../programs/signal-programs.ts';
 import { withoutOnCallCrossings } from '../programs/uncalled-crossings.ts';
 import { findCloseLights } from './close-lights.ts';
 import { type ConvertedLight, indexLanes } from './convert-light.ts';
-import { buildFiledPlan } from './filed-plan.ts';
+import { buildExistingPlan } from './existing-plan.ts';
 import { toUniqueIds } from './ids.ts';
 import { indexPredecessors } from './internal-links.ts';
 import { findIntersectionLinks, type ImportedLight } from './intersection-links.ts';
@@ -69,7 +69,7 @@ const intersectionValidator = schemaCheck(intersectionSchema);
  * many.
  */
 export const importNetwork = (network: SumoNetwork, options: ImportOptions): ImportedNetwork => {
-  const filedPrograms = mergePrograms(network.programs);
+  const existingPrograms = mergePrograms(network.programs);
   const programs = network.programs.map(withoutOnCallCrossings);
   const { lights, warnings } = extractLights({ ...network, programs });
   if (lights.length === 0) throw new NetworkError(formatNoLightError(warnings));
@@ -106,7 +106,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     const imported = converted.phases[0]?.program;
     const { description, messages } = addOnCallCrossings(
       withoutCalls,
-      filedPrograms.find((one) => one.light === light.id && one.id === imported?.id),
+      existingPrograms.find((one) => one.light === light.id && one.id === imported?.id),
     );
     const numbers = options.isNumbered ? assignSignalNumbers(light, groups) : [];
     const { device } = options.isNumbered ? findLogNumbers(light.programs) : {};
@@ -155,7 +155,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     ? { intersections, warnings: [] }
     : recallUndetectedLanes(intersections, network);
   const district = buildImportedDistrict(options, { intersections: recalled.intersections, links });
-  const { plan, warnings: unplanned } = buildFiledPlan(intersections, coordinations);
+  const { plan, warnings: unplanned } = buildExistingPlan(intersections, coordinations);
   return {
     district: { ...district, ...(plan && { plans: [plan] }) },
     warnings: [...warnings, ...unplanned, ...recalled.warnings, ...relaxations],

@@ -99,7 +99,7 @@ export const importSumo = async (
       ...(amberS !== undefined && { amberS }),
       ...(redClearanceS !== undefined && { redClearanceS }),
       ...(minGreenS !== undefined && { minGreenS }),
-      ...(options.keepClearanceTimes && { asFiled: true }),
+      ...(options.keepClearanceTimes && { keepsExistingTimes: true }),
       ...(options.allowNewPhasing && { allowsNewPhasing: true }),
       ...(options.trustGeometry && { trustsGeometry: true }),
     });

@@ -57,10 +57,10 @@ export const computeIntergreens = (
       .filter(({ group }) => group === id)
       .flatMap(({ gaps, yellowS }) =>
         gaps.map((gap): Change => {
-          const filedS = kind === 'pedestrian' ? amberS : yellowS || amberS;
-          const addedS = overrides.amberS === undefined ? 0 : amberS - filedS;
+          const existingS = kind === 'pedestrian' ? amberS : yellowS || amberS;
+          const addedS = overrides.amberS === undefined ? 0 : amberS - existingS;
           const gapS = kind === 'pedestrian' ? gap.gapS : shortenYellows(gap, overrides);
-          const redS = gapS - filedS - (groupsById.get(gap.to)?.redAmberS ?? 0);
+          const redS = gapS - existingS - (groupsById.get(gap.to)?.redAmberS ?? 0);
           return { ...gap, from: id, gapS: gapS + addedS, redS };
         }),
       ),
@@ -74,20 +74,20 @@ export const computeIntergreens = (
     const defaultS = intergreenS({}, ending, starting);
     const own = changes.filter(({ from, to }) => from === ending.id && to === starting.id);
     if (own.length === 0) return defaultS;
-    const filedS = Math.min(...own.map(({ gapS }) => gapS));
+    const existingS = Math.min(...own.map(({ gapS }) => gapS));
     const { redAmberS = 0 } = starting;
     if (own.some(({ isAssumed }) => isAssumed)) {
       const shortestS = Math.min(...own.map(({ gapS, extensionS }) => gapS - extensionS));
       return Math.max(shortestS, redAmberS, isVehicle(ending.id) ? ending.amberS : defaultS);
     }
     if (overrides.redClearanceS !== undefined) return defaultS;
-    if (own.some(({ hasStage }) => !hasStage)) return Math.max(defaultS, filedS);
+    if (own.some(({ hasStage }) => !hasStage)) return Math.max(defaultS, existingS);
     const redS = Math.max(
       shortestRedS(({ from }) => from === ending.id),
       shortestRedS(({ from, to }) => to === starting.id && isVehicle(from)),
     );
     const statedS = findStatedIntergreenS(stated, ending, starting);
-    return Math.max(defaultS, statedS, Math.min(filedS, ending.amberS + redS + redAmberS));
+    return Math.max(defaultS, statedS, Math.min(existingS, ending.amberS + redS + redAmberS));
   };
   const rows = groups.flatMap((ending) => {
     const entries = groups.flatMap((starting) => {

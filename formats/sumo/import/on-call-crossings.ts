@@ -26,14 +26,14 @@ import { BUFFER_S, RED_CLEARANCE_S_MAX } from './signal-times.ts';
 
 type Description = ConvertedLight['description'];
 
-/** `filed` is the imported program as the file states it. */
+/** `original` is the imported program as the file states it. */
 export const addOnCallCrossings = (
   converted: Description,
-  filed: SumoProgram | undefined,
+  original: SumoProgram | undefined,
 ): { description: Description; messages: string[] } => {
-  if (!filed) return { description: converted, messages: [] };
-  const description = listOnCallCrossings(filed).reduce(
-    (before, crossing) => addCrossing(before, filed, crossing),
+  if (!original) return { description: converted, messages: [] };
+  const description = listOnCallCrossings(original).reduce(
+    (before, crossing) => addCrossing(before, original, crossing),
     converted,
   );
   const { groups, stages, programs: [{ timetable } = {}] = [] } = description;
@@ -44,16 +44,16 @@ export const addOnCallCrossings = (
       ? `has no room for crossing ${id} in its program, so it stays red under fixed-time control`
       : [];
   });
-  return { description, messages: [...warnAboutScatteredPhases(filed), ...messages] };
+  return { description, messages: [...warnAboutScatteredPhases(original), ...messages] };
 };
 
 /** A mistyped index would remove the conflicts between the crossing and the greens of that phase. */
-const warnAboutScatteredPhases = (filed: SumoProgram): string[] => {
+const warnAboutScatteredPhases = (original: SumoProgram): string[] => {
   // The phases of a NEMA program do not run in the order of their indices.
-  if (filed.type === 'NEMA') return [];
-  return listOnCallCrossings(filed)
+  if (original.type === 'NEMA') return [];
+  return listOnCallCrossings(original)
     .filter(
-      ({ phases }) => listRuns([...filed.phases.keys()], (k) => phases.includes(k)).length > 1,
+      ({ phases }) => listRuns([...original.phases.keys()], (k) => phases.includes(k)).length > 1,
     )
     .map(
       ({ id, phases }) =>
@@ -63,17 +63,17 @@ const warnAboutScatteredPhases = (filed: SumoProgram): string[] => {
 
 const addCrossing = (
   description: Description,
-  filed: SumoProgram,
+  original: SumoProgram,
   crossing: StatedCrossing,
 ): Description => {
   const { groups, conflicts, yields, intergreensS = {}, stages, adaptiveStages } = description;
   const traffic = groups.filter(({ kind }) => kind !== 'pedestrian');
-  const states = listConcurrentStates(filed, crossing);
+  const states = listConcurrentStates(original, crossing);
   const shows = (group: Group, signal: string) =>
     states.some((state) => linksOf(group).every((link) => state[link] === signal));
   const foes = traffic.filter((group) => !shows(group, 'G'));
   const yielding = foes.filter((group) => shows(group, 'g'));
-  const parallelLinks = findParallelLinks(filed, crossing).map(({ link }) => link);
+  const parallelLinks = findParallelLinks(original, crossing).map(({ link }) => link);
   const parallel = traffic.filter((group) =>
     linksOf(group).some((link) => parallelLinks.includes(link)),
   );

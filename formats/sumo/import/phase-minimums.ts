@@ -33,14 +33,15 @@ export const linkMinimumOf = (program: SumoProgram, link: number): number =>
   hasMinimums(program) ? (readConstant(program, `linkMinDur:${link}`) ?? 0) : 0;
 
 /** Returns the program with its phases in execution order, none of them below its minimum. */
-export const withPhaseMinimums = (filed: SumoProgram): SumoProgram => {
-  if (!hasMinimums(filed)) return orderPhases(filed);
-  const resolved = filed.phases.map((phase, k) => {
+export const withPhaseMinimums = (original: SumoProgram): SumoProgram => {
+  if (!hasMinimums(original)) return orderPhases(original);
+  const resolved = original.phases.map((phase, k) => {
     if (shortestOf(phase) >= 0) return phase;
-    const minS = readConstant(filed, `minDur:${k}`) ?? Math.max(phase.durationS, phase.maxS ?? 0);
+    const minS =
+      readConstant(original, `minDur:${k}`) ?? Math.max(phase.durationS, phase.maxS ?? 0);
     return { ...phase, minS };
   });
-  const program = orderPhases({ ...filed, phases: resolved });
+  const program = orderPhases({ ...original, phases: resolved });
   const phases = withLinkMinimums(program).map((phase, k, all) => {
     const { rules = [] } = all[(k + 1) % all.length] ?? phase;
     // SUMO checks a `finalTarget` only when the previous phase reaches `maxDur`. An `earlyTarget`
@@ -48,7 +49,7 @@ export const withPhaseMinimums = (filed: SumoProgram): SumoProgram => {
     const runsToMax = rules.includes('earlyTarget')
       ? !startsGreen(phase, all.at(k - 1))
       : rules.includes('finalTarget');
-    const earliestEndS = readConstant(filed, `earliestEnd:${k}`) ?? phase.earliestEndS ?? 0;
+    const earliestEndS = readConstant(original, `earliestEnd:${k}`) ?? phase.earliestEndS ?? 0;
     const heldS = earliestEndS - sumShortest(all.slice(0, k));
     const durationS = Math.max(
       phase.durationS,

@@ -54,17 +54,17 @@ export interface CheckedProgram {
  * is used.
  */
 export const selectSafePhases = (source: Light): CheckedProgram => {
-  const filed = { ...source, programs: source.programs.map(withRedAmber) };
+  const original = { ...source, programs: source.programs.map(withRedAmber) };
   const warnings: Warning[] = [];
   const repaired: CheckedProgram[] = [];
-  for (const program of filed.programs.toReversed()) {
-    const place = `${filed.id} program ${program.id}`;
-    const problem = validateProgram(program, filed);
+  for (const program of original.programs.toReversed()) {
+    const place = `${original.id} program ${program.id}`;
+    const problem = validateProgram(program, original);
     if (problem !== undefined) {
       warnings.push({ place, message: `${problem}; the program is skipped` });
       continue;
     }
-    const { light, turns, messages } = resolveDoubtfulPairs(filed, program);
+    const { light, turns, messages } = resolveDoubtfulPairs(original, program);
     const resolved = messages.map((message) => ({ place, message }));
     const permissiveTurns = addPermissiveTurns(light, { program, turns }, 'nearSide');
     const conflicts = findUnsafePhases(light, permissiveTurns);
@@ -79,7 +79,7 @@ export const selectSafePhases = (source: Light): CheckedProgram => {
     );
   }
   const best = repaired.find(({ isWhole }) => isWhole) ?? repaired[0];
-  return best ?? { light: filed, phases: [], warnings, isWhole: false };
+  return best ?? { light: original, phases: [], warnings, isWhole: false };
 };
 
 /**
@@ -150,10 +150,10 @@ const findUnsafePhases = (light: Light, permissiveTurns: PermissiveTurns): Warni
  */
 const separateFoes = (
   light: Light,
-  filed: PermissiveTurns,
+  original: PermissiveTurns,
   conflicts: readonly Warning[],
 ): CheckedProgram => {
-  const permissiveTurns = addPermissiveTurns(light, filed, 'farSide');
+  const permissiveTurns = addPermissiveTurns(light, original, 'farSide');
   const { program } = permissiveTurns;
   const checked = program.phases.map((_, number) => analysePhase(light, permissiveTurns, number));
   const countGreens = (link: number) => checked.filter(({ lit }) => lit.has(link)).length;
@@ -182,7 +182,7 @@ const separateFoes = (
   const location = `${light.id} program ${program.id}`;
   const omitted = [...removed].map((link) => describeLink(light, link));
   const demoted = [...permissiveTurns.turns]
-    .filter((link) => !filed.turns.has(link))
+    .filter((link) => !original.turns.has(link))
     .map((link) => describeLink(light, link));
   const warnings = [
     ...(demoted.length > 0 ? [`makes ${formatList(demoted, CONFLICTS_SHOWN_MAX)} permissive`] : []),

@@ -18,19 +18,19 @@ const REPLACED_GREEN_S = 30;
 
 /** Converts a light, and replaces its placeholder greens if only they prevent the import. */
 export const convertWithoutPlaceholders: typeof convertLight = (light, roads, options) => {
-  const filed = convertLight(light, roads, options);
-  const program = filed.phases[0]?.program;
-  const keepsTimes = options.asFiled || filed.description.control === 'fixed';
-  if (!hasLongCycle(filed) || keepsTimes || !program || program.ringPhases) return filed;
-  const placeholders = listPlaceholders(filed);
-  if (placeholders.some(({ greenS }) => greenS === undefined)) return filed;
+  const original = convertLight(light, roads, options);
+  const program = original.phases[0]?.program;
+  const keepsTimes = options.keepsExistingTimes || original.description.control === 'fixed';
+  if (!hasLongCycle(original) || keepsTimes || !program || program.ringPhases) return original;
+  const placeholders = listPlaceholders(original);
+  if (placeholders.some(({ greenS }) => greenS === undefined)) return original;
   const phases = program.phases.map((phase, k) => ({
     ...phase,
     durationS: placeholders.find(({ number }) => number === k)?.greenS ?? phase.durationS,
   }));
   const programs = light.programs.map((one) => (one.id === program.id ? { ...one, phases } : one));
   const replaced = convertLight({ ...light, programs }, roads, options);
-  if (hasLongCycle(replaced)) return filed;
+  if (hasLongCycle(replaced)) return original;
   const changes = placeholders.map(
     ({ number, durationS, greenS }) => `phase ${number} gets ${greenS} s for ${durationS} s`,
   );

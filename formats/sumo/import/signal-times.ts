@@ -27,7 +27,7 @@ export interface TimingOverrides {
    * can run unchanged: its shortest yellow after each type of green, its shortest red, and its
    * pedestrian clearance.
    */
-  readonly asFiled?: boolean;
+  readonly keepsExistingTimes?: boolean;
   /** If true, additional stages may protect a movement that the program only ever permits. */
   readonly allowsNewPhasing?: boolean;
 }
@@ -142,12 +142,12 @@ const computeChangeTimes = (
   );
   const computeRedS = (amberOf: (yellowS: number) => number) => {
     const redsS = changes.map(({ changeS, yellowS }) => changeS - amberOf(yellowS));
-    const filedS = Math.max(0, Math.min(computeAllRedS(programs), ...redsS));
-    return overrides.redClearanceS ?? roundToMs(filedS);
+    const existingS = Math.max(0, Math.min(computeAllRedS(programs), ...redsS));
+    return overrides.redClearanceS ?? roundToMs(existingS);
   };
   const link = group.signals[0]?.link ?? 0;
   const yellowS =
-    (overrides.asFiled && findShortestYellowS(greens)) ||
+    (overrides.keepsExistingTimes && findShortestYellowS(greens)) ||
     longestIntervalS(programs, (state) => isYellow(state[link])) ||
     (changes.length > 0 ? AMBER_S : fitInsertedAmberS(greens, course.cycleS));
   if (group.kind !== 'pedestrian') {
@@ -155,12 +155,14 @@ const computeChangeTimes = (
     return {
       amberS,
       permissiveAmberS: overrides.amberS ?? findPermissiveAmberS(group, groups, course),
-      redClearanceS: computeRedS((filedS) => filedS || amberS),
+      redClearanceS: computeRedS((existingS) => existingS || amberS),
     };
   }
   const fullS = Math.max(Math.ceil(measureCrossingM(group, edges) / WALK_MPS), yellowS);
-  const filedS = Math.min(...changes.map(({ changeS }) => roundToMs(changeS - BUFFER_S)));
-  const amberS = overrides.asFiled ? Math.min(fullS, Math.max(filedS, INSERTED_S_MIN)) : fullS;
+  const existingS = Math.min(...changes.map(({ changeS }) => roundToMs(changeS - BUFFER_S)));
+  const amberS = overrides.keepsExistingTimes
+    ? Math.min(fullS, Math.max(existingS, INSERTED_S_MIN))
+    : fullS;
   return {
     amberS,
     redClearanceS: Math.max(

@@ -40,7 +40,7 @@ export const findOpposingPairs = ({ light, groups, pairs }: GroupedLight): Pair[
 };
 
 /** Returns the opposing pairs for which the program contains a yellow trap. */
-export const findFiledTraps = (
+export const findExistingTraps = (
   opposing: readonly Pair[],
   stages: readonly Stage[],
   { steps, timetable }: Program,

@@ -101,18 +101,18 @@ export const applyGeometry = (
   const relaxation = findRelaxation(converted, search);
   if (isEmpty(relaxation)) return { description: converted.description, changes: [] };
   const { dropped, shortened } = relaxation;
-  const { adaptiveStages: filedStages = [], programs = [], ...filed } = converted.description;
+  const { adaptiveStages: originalStages = [], programs = [], ...original } = converted.description;
   const adaptiveStages = listAdaptiveStages(converted, search.edges, { ...options, dropped });
   const tied = listTiedCrossings(converted);
   const description = {
-    ...filed,
-    ...(tied.length > 0 && givePedestrianPriority(filed.groups, tied)),
-    conflicts: filed.conflicts.filter(([a, b]) => !hasPair(dropped, a, b)),
-    intergreensS: editIntergreens(filed, relaxation),
+    ...original,
+    ...(tied.length > 0 && givePedestrianPriority(original.groups, tied)),
+    conflicts: original.conflicts.filter(([a, b]) => !hasPair(dropped, a, b)),
+    intergreensS: editIntergreens(original, relaxation),
     ...(adaptiveStages.length > 0 && { adaptiveStages }),
     programs,
   };
-  const hasNewStages = JSON.stringify(adaptiveStages) !== JSON.stringify(filedStages);
+  const hasNewStages = JSON.stringify(adaptiveStages) !== JSON.stringify(originalStages);
   // A run prints only the first messages.
   const changes = [
     'the intersection is marked as unreviewed; have an engineer check the following changes, then delete the mark',
@@ -181,7 +181,8 @@ export const findRelaxableLights = (network: SumoNetwork): string[] => {
   const roads = { edges, lanes: indexLanes(network), predecessors: indexPredecessors(network) };
   return joined
     .filter(
-      (light) => !isEmpty(findRelaxation(convertLight(light, roads, { asFiled: true }), search)),
+      (light) =>
+        !isEmpty(findRelaxation(convertLight(light, roads, { keepsExistingTimes: true }), search)),
     )
     .map(({ id }) => id);
 };

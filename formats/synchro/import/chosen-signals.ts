@@ -27,18 +27,18 @@ export const chooseLaterSignals = (tables: Tables, selection: SignalSelection): 
  * through them, unless they have defects.
  */
 export const keepSignals = (
-  filed: Tables,
+  original: Tables,
   chosen: readonly SignalNodes[],
 ): { readonly tables: Tables; readonly warnings: readonly Warning[] } => {
   const own = new Set(chosen.flatMap(({ id, nodes }) => [id, ...nodes]));
   const keep = (table: Tables['phases']) =>
     new Map([...table].filter(([id]) => chosen.some((signal) => signal.id === id)));
   const reduced: Tables = {
-    ...filed,
-    timeplans: keep(filed.timeplans),
-    phases: keep(filed.phases),
-    repeated: filed.repeated.filter(({ node }) => own.has(node)),
-    withPlan: (id) => keepSignals(filed.withPlan(id), chosen).tables,
+    ...original,
+    timeplans: keep(original.timeplans),
+    phases: keep(original.phases),
+    repeated: original.repeated.filter(({ node }) => own.has(node)),
+    withPlan: (id) => keepSignals(original.withPlan(id), chosen).tables,
   };
   const defects = findDefects(reduced).network.filter(({ node }) => !own.has(node));
   return {

@@ -27,9 +27,9 @@ export const computeEnding = (group: Group, { endingPhases, protectedIntervals }
   if (endingPhases.length === 0) return { amberS: group.amberS, changeS: 0 };
   const timings = group.kind === 'pedestrian' ? [group] : [group, ...endingPhases];
   const permissiveS = protectedIntervals.length === 0 ? (group.permissiveAmberS ?? 0) : 0;
-  const filedS = Math.max(...timings.map(({ amberS }) => amberS));
-  const amberS = Math.max(filedS, permissiveS);
-  return { amberS, changeS: Math.max(...timings.map(changeOf)) + (amberS - filedS) };
+  const existingS = Math.max(...timings.map(({ amberS }) => amberS));
+  const amberS = Math.max(existingS, permissiveS);
+  return { amberS, changeS: Math.max(...timings.map(changeOf)) + (amberS - existingS) };
 };
 
 const computeGreens = (timeline: Timeline, phased: PhasedGroup, cycleS: number): Green[] => {

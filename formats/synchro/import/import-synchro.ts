@@ -87,10 +87,10 @@ export const importSynchro = async (
 /** Parses the timetable. Throws `OperatorError` with the reasons if it starts a skipped plan. */
 const parseSchedule = (
   rows: readonly string[],
-  filed: readonly TimingPlan[],
+  original: readonly TimingPlan[],
   { district: { plans = [] }, warnings }: ImportedDistrict,
 ): Timetable => {
-  const skipped = makeIdsUnique(filed).flatMap(({ id }) => {
+  const skipped = makeIdsUnique(original).flatMap(({ id }) => {
     const reasons = warnings.flatMap(({ place, message }) =>
       place === locatePlan(id) ? message : [],
     );
@@ -139,15 +139,15 @@ const readFiles = async (file: string, options: SynchroImportOptions) => {
   const { plan, planFiles = [], street: streets, signals } = options;
   const selection = isSelective(options) ? { streets, signals } : undefined;
   const { tables, warnings, chosen } = await withImportErrors(file, [SynchroError], async () => {
-    const filed = readTables(await readUtdfText(file), plan);
-    if (!selection) return { tables: filed, warnings: [], chosen: [] };
-    const found = chooseSignals(filed, selection);
-    return { ...keepSignals(filed, found), chosen: found };
+    const original = readTables(await readUtdfText(file), plan);
+    if (!selection) return { tables: original, warnings: [], chosen: [] };
+    const found = chooseSignals(original, selection);
+    return { ...keepSignals(original, found), chosen: found };
   });
-  const reduce = (filed: Tables) =>
+  const reduce = (original: Tables) =>
     selection
-      ? keepSignals(filed, [...chosen, ...chooseLaterSignals(filed, selection)]).tables
-      : filed;
+      ? keepSignals(original, [...chosen, ...chooseLaterSignals(original, selection)]).tables
+      : original;
   const later: PlanFile[] = [];
   for (const path of planFiles) later.push({ path, tables: await readLaterTables(path, reduce) });
   return { first: { path: file, tables }, later, warnings };
@@ -155,15 +155,15 @@ const readFiles = async (file: string, options: SynchroImportOptions) => {
 
 const readLaterTables = async (
   file: string,
-  reduce: (filed: Tables) => Tables,
+  reduce: (original: Tables) => Tables,
 ): Promise<Tables> => {
   if (!(await isUtdfFile(file))) throw notUtdfError(file);
   return withImportErrors(file, [SynchroError], async () => {
-    const filed = readTables(await readUtdfText(file));
-    const tables = reduce(filed);
+    const original = readTables(await readUtdfText(file));
+    const tables = reduce(original);
     if (listingAllDefects(tables, () => readControllers(tables)).length > 0) return tables;
     throw new SynchroError(
-      `the file has ${tables === filed ? 'no signal controllers' : 'none of the chosen signals'}`,
+      `the file has ${tables === original ? 'no signal controllers' : 'none of the chosen signals'}`,
     );
   });
 };

@@ -194,21 +194,21 @@ interface ImportContext {
   readonly warn: Warn;
 }
 
-const importController = (filed: Controller, context: ImportContext) => {
+const importController = (original: Controller, context: ImportContext) => {
   const { first, later, isScheduled, streets, warn } = context;
-  const { id, nodes } = filed;
-  const timings = [filed, ...later.map(({ controllers }) => controllers.get(id) ?? filed)];
+  const { id, nodes } = original;
+  const timings = [original, ...later.map(({ controllers }) => controllers.get(id) ?? original)];
   const differing = findDifferingTimes(timings).join(', ');
   if (differing) {
     warn({ place: id, message: `the timing plans differ in ${differing}; all use the longest` });
   }
   const toVersion = (plan: TimingPlan, controller: Controller): ControllerVersion => ({
     plan: plan.id,
-    tables: controller === filed ? first.tables : plan.tables,
+    tables: controller === original ? first.tables : plan.tables,
     controller: withLongestTimes(controller, timings),
   });
-  const main = toVersion(first, filed);
-  const others = later.map((plan) => toVersion(plan, plan.controllers.get(id) ?? filed));
+  const main = toVersion(first, original);
+  const others = later.map((plan) => toVersion(plan, plan.controllers.get(id) ?? original));
   const versions = [main, ...others] as const;
   const shared = buildSharedGroups(versions);
   const lanes = readSignalisedLanes(main.controller, streets, warn);

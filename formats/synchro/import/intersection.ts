@@ -128,12 +128,12 @@ const deriveRules = (
   { phases, stages }: { readonly phases: readonly Phase[]; readonly stages: Stage[] },
   timings: readonly Timing[],
 ) => {
-  const filed = computeConflicts(lamps, phases);
+  const original = computeConflicts(lamps, phases);
   const timelines = timings.map(({ steps }) => steps);
-  const matrix = computeIntergreens({ lamps, phases, conflicts: filed.conflicts, timelines });
+  const matrix = computeIntergreens({ lamps, phases, conflicts: original.conflicts, timelines });
   const plain = lamps.map(({ group }) => group);
   const { conflicts, yields, intergreensS, opposing } = addNearSidePairs(
-    { ...filed, groups: plain, intergreensS: matrix, stages, drivingSide: 'right' },
+    { ...original, groups: plain, intergreensS: matrix, stages, drivingSide: 'right' },
     timings.map(({ timetable }) => timetable),
   );
   const traps = timings.flatMap(({ steps, timetable }) => [

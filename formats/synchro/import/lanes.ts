@@ -37,7 +37,7 @@ export const readSignalisedLanes = (
     const speedMps = roundToHundredths(streets.readSpeedMps(first) || ASSUMED_SPEED_MPS);
     const { node, heading } = first;
     const records = streets.tables.lanes.get(node);
-    const filed = Object.entries(TURNS).map(([code, turn]) => {
+    const original = Object.entries(TURNS).map(([code, turn]) => {
       const key = `${heading}${code}`;
       const column = { table: 'Lanes', node, records, key, label: key.toUpperCase() };
       const cells = readCells(streets.tables, column, warn);
@@ -45,16 +45,16 @@ export const readSignalisedLanes = (
       const lanes = cells.optional('Lanes', LANE_COUNTS) ?? 0;
       return { node, key, turn, movement, lanes, cells, ...readSharing(cells) };
     });
-    const hasLanes = filed.some(({ lanes }) => lanes > 0);
-    for (const { cells } of filed) {
+    const hasLanes = original.some(({ lanes }) => lanes > 0);
+    for (const { cells } of original) {
       if (cells.text('Lanes') !== undefined || !streets.tables.number(cells.text('Volume')))
         continue;
       cells.warn('has no Lanes', hasLanes ? 'it has no lane of its own' : 'one lane is assumed');
     }
     // Without any lanes in the file, each movement gets one.
     const columns = hasLanes
-      ? filed
-      : filed.map((column) => ({
+      ? original
+      : original.map((column) => ({
           ...column,
           lanes: column.movement ? 1 : 0,
           sharesLeft: false,

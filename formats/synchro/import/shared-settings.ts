@@ -67,14 +67,14 @@ const awaitsCall = (versions: Versions, number: number): boolean => {
   return phases.length > 0 && phases.every(({ recall }) => recall === RECALL.none);
 };
 
-/** Builds the groups of one plan. A crossing keeps the filed recall, because it may lack a button. */
+/** Builds the groups of one plan. A crossing keeps the file's recall, because it may lack a button. */
 const buildPlanGroups = (controller: Controller, versions: Versions): PhasedGroup[] => {
   const build = (source: Controller) =>
     buildSignalGroups(withActuationOf(versions[0].controller, source));
-  const filed = build(controller);
-  if (versions.length === 1) return filed;
+  const original = build(controller);
+  if (versions.length === 1) return original;
   const effective = build(withEffectiveRecalls(controller, versions));
-  return filed.map((phased, k) => (phased.movements.length > 0 && effective[k]) || phased);
+  return original.map((phased, k) => (phased.movements.length > 0 && effective[k]) || phased);
 };
 
 const withSkipping = (phased: PhasedGroup, versions: Versions): PhasedGroup =>
@@ -119,12 +119,12 @@ export const buildSharedGroups = (
   });
   const remarks = built.flatMap((version) => {
     const lost = groups.flatMap(({ group, movements }, k) => {
-      const filed = version.groups[k]?.group ?? group;
+      const original = version.groups[k]?.group ?? group;
       const pretimed = movements.length === 0 ? [describeService] : [];
       const name = group.number ? `${group.id} (phase ${group.number})` : group.id;
       return (version.isActuated ? [describeService, describePassage] : pretimed)
-        .filter((describe) => describe(group) !== describe(filed))
-        .map((describe) => `${name} runs with ${describe(group)} instead of ${describe(filed)}`);
+        .filter((describe) => describe(group) !== describe(original))
+        .map((describe) => `${name} runs with ${describe(group)} instead of ${describe(original)}`);
     });
     return lost.length === 0
       ? []

@@ -68,7 +68,7 @@ const TOLERANCE_S = 0.2;
 export interface CorridorInput {
   /** The name of the corridor. All its districts must use the same name. */
   readonly corridor: string;
-  readonly filed: DistrictConfig;
+  readonly config: DistrictConfig;
 }
 
 interface Context extends CorridorInput {
@@ -127,12 +127,12 @@ const reachablePeers = ({ peerMessages }: Context, atMs: number): string[] =>
  * Returns all other districts that have ever joined the corridor. Unreachable districts are
  * included, because they may reconnect.
  */
-const knownPeers = ({ peerMessages, plan, filed }: Context): string[] => {
+const knownPeers = ({ peerMessages, plan, config }: Context): string[] => {
   const named = [
     ...peerMessages.map(([one]) => one),
     ...(plan?.districts ?? []).map((d) => d.district),
   ];
-  return [...new Set(named)].filter((one) => one !== filed.name).sort();
+  return [...new Set(named)].filter((one) => one !== config.name).sort();
 };
 
 /**
@@ -141,22 +141,22 @@ const knownPeers = ({ peerMessages, plan, filed }: Context): string[] => {
  */
 const buildCacheKey = (context: Context, { state, minute }: CorridorTick): readonly unknown[] => {
   const { members, timetable } = state;
-  const isTimed = resolveSchedule(context.filed, timetable).some(({ hours }) => hours);
+  const isTimed = resolveSchedule(context.config, timetable).some(({ hours }) => hours);
   return [members, timetable, isTimed && minute, ...knownPeers(context)];
 };
 
 const computeOwnPart = (context: Context, tick: CorridorTick): Pick<Context, 'own' | 'part'> => {
-  const own = computeOwnPlan(context.filed, tick);
+  const own = computeOwnPlan(context.config, tick);
   const { state } = tick;
   return {
     own,
-    part: computeCorridorPart(context.filed, own, { state, others: knownPeers(context) }),
+    part: computeCorridorPart(context.config, own, { state, others: knownPeers(context) }),
   };
 };
 
-const collectParts = ({ peerMessages, filed, part }: Context) => [
+const collectParts = ({ peerMessages, config, part }: Context) => [
   ...peerMessages.map(([district, message]) => [district, message.part] as const),
-  ...(part ? [[filed.name, part] as const] : []),
+  ...(part ? [[config.name, part] as const] : []),
 ];
 
 const isValid = (plan: CorridorPlan | null, atMs: number): plan is CorridorPlan =>
@@ -182,7 +182,7 @@ const pickNewerPlan = (
  * published.
  */
 const matchesCurrentParts = (plan: CorridorPlan, context: Context, atMs: number): boolean => {
-  const reachable = new Set([...reachablePeers(context, atMs), context.filed.name]);
+  const reachable = new Set([...reachablePeers(context, atMs), context.config.name]);
   return collectParts(context)
     .filter(([district]) => reachable.has(district))
     .every(([district, part]) =>
@@ -192,9 +192,9 @@ const matchesCurrentParts = (plan: CorridorPlan, context: Context, atMs: number)
 
 /** Returns a new or renewed corridor plan to propose, or undefined if no proposal is due. */
 const proposePlan = (context: Context, atMs: number): CorridorPlan | undefined => {
-  const { plan, filed, known } = context;
+  const { plan, config, known } = context;
   const number = Math.max(Math.floor(atMs / 1000), (plan?.number ?? 0) + 1);
-  const header = { number, by: filed.name, untilMs: atMs + PLAN_VALIDITY_MS };
+  const header = { number, by: config.name, untilMs: atMs + PLAN_VALIDITY_MS };
   if (isValid(plan, atMs) && matchesCurrentParts(plan, context, atMs)) {
     return plan.untilMs - atMs < RENEW_BEFORE_EXPIRY_MS ? { ...plan, ...header } : undefined;
   }
@@ -218,18 +218,18 @@ export const corridorMachine = setup({
     },
     isAlone: ({ context, event }) => reachablePeers(context, event.atMs).length === 0,
     isFirst: ({ context, event }) =>
-      reachablePeers(context, event.atMs).every((other) => context.filed.name < other),
+      reachablePeers(context, event.atMs).every((other) => context.config.name < other),
   },
   actions: {
     recordMessage: assign(({ context, event }) => {
       assertEvent(event, 'corridor.told');
-      const { peerMessages, filed } = context;
+      const { peerMessages, config } = context;
       const { message, atMs } = event;
       const { district } = message;
       const plan = pickNewerPlan(context.plan, message.plan, atMs);
       const isKnown = peerMessages.some(([one]) => one === district);
       const isOther =
-        district !== filed.name && (isKnown || peerMessages.length < DISTRICTS_MAX - 1);
+        district !== config.name && (isKnown || peerMessages.length < DISTRICTS_MAX - 1);
       return { plan, ...(isOther && { peerMessages: withPair(peerMessages, district, message) }) };
     }),
     updatePart: assign(({ context, event }) => {
@@ -247,23 +247,23 @@ export const corridorMachine = setup({
     })),
     adopt: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'corridor.look');
-      const { plan, own, filed, corridor } = context;
+      const { plan, own, config, corridor } = context;
       const { state, atMs, aheadMs } = event;
       const active = planOf(state);
       if (!isValid(plan, atMs) || !own || !active || aheadMs === null) return;
       const isIncluded = plan.districts.some(
-        ({ district, intersections }) => district === filed.name && intersections.length > 0,
+        ({ district, intersections }) => district === config.name && intersections.length > 0,
       );
       if (!isIncluded || !(isAutomaticPlan(active) || hasCorridorPlan(state))) return;
       const id = `corridor:${corridor}.${plan.number}`;
-      const desired = deriveDistrictPlan(id, { plan, own, filed, state, aheadMs });
+      const desired = deriveDistrictPlan(id, { plan, own, config, state, aheadMs });
       if (active.id === id && maxOffsetDifferenceS(active, desired) <= TOLERANCE_S) return;
       const problems = validateCommand(state, createAdoptCommand(desired));
       if (problems.length > 0) enqueue.emit({ type: 'corridor.refuse', by: plan.by, problems });
       else enqueue.emit({ type: 'corridor.adopt', plan: desired });
     }),
     publish: enqueueActions(({ context, event, enqueue }) => {
-      const { part, plan, filed, lastPublished } = context;
+      const { part, plan, config, lastPublished } = context;
       const { atMs } = event;
       if (!part) return;
       const content = { part, ...(isValid(plan, atMs) && { plan }) };
@@ -271,7 +271,7 @@ export const corridorMachine = setup({
       if (lastPublished?.digest === digest && atMs - lastPublished.atMs < PUBLISH_INTERVAL_MS)
         return;
       enqueue.assign({ lastPublished: { digest, atMs } });
-      enqueue.emit({ type: 'corridor.tell', message: { district: filed.name, atMs, ...content } });
+      enqueue.emit({ type: 'corridor.tell', message: { district: config.name, atMs, ...content } });
     }),
   },
 }).createMachine({

@@ -79,7 +79,7 @@ const findStreetEndingAt = (
  * districts in `others`, and the data needed to compute signal offsets along those streets.
  */
 export const computeCorridorPart = (
-  filed: DistrictConfig,
+  config: DistrictConfig,
   { intersections: planned, cycleS }: Plan,
   { state, others }: { readonly state: State; readonly others: readonly string[] },
 ): CorridorPart => {
@@ -88,10 +88,10 @@ export const computeCorridorPart = (
     ({ id }) => !planned.some((one) => one.id === id && one.free),
   );
   const isLocal = (id: string) => served.some((one) => one.id === id);
-  const borders = (filed.borders ?? []).filter(
+  const borders = (config.borders ?? []).filter(
     ({ district, from, to }) => others.includes(district) && (isLocal(from) || isLocal(to)),
   );
-  const corridors = findCorridors(served, filed.links);
+  const corridors = findCorridors(served, config.links);
   const stops = new Set(
     borders.flatMap(({ from, to }) => findStreetEndingAt(isLocal(from) ? from : to, corridors)),
   );
@@ -104,7 +104,7 @@ export const computeCorridorPart = (
       .filter(({ id }) => chosen.has(id))
       .map(({ free: _, ...timing }) => timing)
       .sort(byId),
-    links: filed.links.filter(({ from, to }) => chosen.has(from) && chosen.has(to)),
+    links: config.links.filter(({ from, to }) => chosen.has(from) && chosen.has(to)),
     borders: borders.filter(({ from, to }) => chosen.has(from) || chosen.has(to)),
   };
 };
@@ -134,13 +134,13 @@ const indexNeighbours = (links: readonly Link[]): ReadonlyMap<string, readonly s
  */
 export const deriveDistrictPlan = (
   id: string,
-  { plan: corridor, own, filed, state, aheadMs }: DistrictPlanInput,
+  { plan: corridor, own, config, state, aheadMs }: DistrictPlanInput,
 ): Plan => {
   const { cycleS } = corridor;
   const served = intersectionsOf(state);
   const corridorTimings = new Map(
     corridor.districts
-      .find(({ district }) => district === filed.name)
+      .find(({ district }) => district === config.name)
       ?.intersections.map((one) => [one.id, one]),
   );
   const rescaled = applyPlanChanges(own, { cycleS, offsets: [], splits: [] }, served).intersections;
@@ -152,7 +152,7 @@ export const deriveDistrictPlan = (
   const shiftsS = new Map(
     [...corridorTimings].map(([one, { offsetS }]) => [one, offsetS - (ownOffsets.get(one) ?? 0)]),
   );
-  const neighbours = indexNeighbours(filed.links);
+  const neighbours = indexNeighbours(config.links);
   // Breadth-first search: iterating a Map also visits the entries added during iteration.
   for (const [intersectionId, shiftS] of shiftsS) {
     for (const next of neighbours.get(intersectionId) ?? []) {
@@ -180,7 +180,7 @@ interface DistrictPlanInput {
   readonly plan: CorridorPlan;
   /** The plan that the district would use without the corridor. */
   readonly own: Plan;
-  readonly filed: DistrictConfig;
+  readonly config: DistrictConfig;
   readonly state: State;
   readonly aheadMs: number;
 }

@@ -59,7 +59,7 @@ export class CorridorMember {
     this.#options = options;
     const { corridor, district, connection } = options;
     this.#localTime = createLocalTimeConverter(district.timeZone);
-    this.#actor = createActor(corridorMachine, { input: { corridor, filed: district } });
+    this.#actor = createActor(corridorMachine, { input: { corridor, config: district } });
     const subject = subjectsOf(toSubjectToken(district.name)).corridor(corridor);
     this.#actor.on('corridor.tell', ({ message }) => {
       if (!connection.isClosed()) connection.publish(subject, encodeJson(message));

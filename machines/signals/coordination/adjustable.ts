@@ -9,7 +9,7 @@ import {
 } from '../../../protocol/district/inner-stop-lines.ts';
 import { followsPlan } from '../../../protocol/district/queries.ts';
 import type { ExclusionReason } from '../../../protocol/retiming-exclusion.ts';
-import { findCycleGreens, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { findCycleGreens, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import { computeGreenWindows, computeStageWindows } from './green-windows.ts';
 
 /** The green per cycle that vehicles may lose when stages replace green intervals. */
@@ -41,10 +41,13 @@ const doStagesMatchCycleGreens = (intersection: Intersection, timing: SignalTimi
   const { greens = {} } = findCycleGreens(intersection, timing) ?? {};
   const stages = computeStageWindows(intersection, timing.splits);
   return intersection.groups.every(({ id, kind }) => {
-    const filedS = (greens[id] ?? []).reduce((sum, { fromS, untilS }) => sum + untilS - fromS, 0);
+    const existingS = (greens[id] ?? []).reduce(
+      (sum, { fromS, untilS }) => sum + untilS - fromS,
+      0,
+    );
     const windows = computeGreenWindows(stages, id, timing.cycleS);
-    if (filedS > 0 && windows.length === 0) return false;
+    if (existingS > 0 && windows.length === 0) return false;
     const stagedS = windows.reduce((sum, { lengthS }) => sum + lengthS, 0);
-    return kind === 'pedestrian' || stagedS >= filedS - GREEN_LOSS_S_MAX;
+    return kind === 'pedestrian' || stagedS >= existingS - GREEN_LOSS_S_MAX;
   });
 };

@@ -18,7 +18,7 @@ import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
 import { isSelectionOf } from '../../district/commands/plan-ids.ts';
 import type { PlanSources } from '../../district/commands/plan-sources.ts';
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
-import { filedTimingOf } from '../signal-control/plans/filed-timing.ts';
+import { existingTimingOf } from '../signal-control/plans/existing-timing.ts';
 import { buildPlan } from './plan-builder.ts';
 import { applyPlanChanges } from './plan-changes.ts';
 
@@ -65,7 +65,7 @@ const findSubstitute = (
 ): IntersectionPlan[] => {
   const { id } = intersection;
   const active = planOf(state);
-  const program = filedTimingOf(intersection);
+  const program = existingTimingOf(intersection);
   const members = state.members.filter((member) => member.intersection?.id === id);
   const computed = buildPlan({ ...state, members }, plan.id);
   const candidates: Plan[] = [

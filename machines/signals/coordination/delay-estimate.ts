@@ -20,13 +20,13 @@ import type { Plan } from '../../../protocol/district/plan.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import type { Flows, LaneGroup } from '../intersection-model/lane-groups.ts';
-import { listTimings, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { listTimings, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import {
   computeGreenShare,
   computeOverflowDelayS,
   type Discharge,
   dischargeQueue,
-  findFiledShare,
+  findExistingShare,
   type ServedLanes,
   serveLanes,
 } from './lane-service.ts';
@@ -83,7 +83,7 @@ export interface DelayModel {
 export const createDelayModel = (
   state: State,
   measured: MeasuredFlows,
-  { filed, stopS }: { readonly filed: Timings; readonly stopS: number },
+  { existing, stopS }: { readonly existing: Timings; readonly stopS: number },
 ): DelayModel => {
   const sites = findSites(state, measured);
   const services = new Map<SignalTiming['splits'], Service[]>();
@@ -91,14 +91,14 @@ export const createDelayModel = (
     const cached = services.get(timing.splits);
     if (cached) return cached;
     const { intersection, flows } = site;
-    const reference = filed.get(intersection.id) ?? timing;
-    const filedLanes =
+    const reference = existing.get(intersection.id) ?? timing;
+    const existingLanes =
       reference.splits === timing.splits ? [] : serve(site, reference).map((one) => one.laneGroup);
     const found = serveLanes(intersection, timing, flows).map((laneGroup) => {
       const { capacity } = laneGroup;
       const overflowS = computeOverflowDelayS(laneGroup, {
         share: computeGreenShare(capacity),
-        filedShare: findFiledShare(laneGroup, filedLanes),
+        existingShare: findExistingShare(laneGroup, existingLanes),
       });
       return { laneGroup, overflowS, isolated: dischargeQueue(capacity, laneGroup.ratio) };
     });
@@ -143,7 +143,7 @@ export const estimateDelayS = (
   measured: MeasuredFlows,
 ): number | null => {
   const timings = indexTimings(plan);
-  const { sites, delayAt } = createDelayModel(state, measured, { filed: timings, stopS: 0 });
+  const { sites, delayAt } = createDelayModel(state, measured, { existing: timings, stopS: 0 });
   const planned = [...sites].filter(([id]) => timings.has(id));
   const vehicles = sumOf(planned.map(([, site]) => countVehicles(site)));
   return vehicles > 0 ? sumOf(planned.map(([id]) => delayAt(id, timings))) / vehicles : null;

@@ -15,7 +15,7 @@ import {
   SATURATION_VPH,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
-import { findCycleGreens, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { findCycleGreens, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import type { DesignFlow } from './flow-history.ts';
 import { computeStageWindows } from './green-windows.ts';
 
@@ -200,7 +200,7 @@ export const computeIncrementalDelayS = (
  */
 interface Shares {
   readonly share: number;
-  readonly filedShare: number;
+  readonly existingShare: number;
 }
 
 /**
@@ -210,7 +210,7 @@ interface Shares {
  */
 export const computeOverflowDelayS = (
   { perHour, ratio, quietRatio, busyRatio }: ServedLanes,
-  { share, filedShare }: Shares,
+  { share, existingShare }: Shares,
 ): number => {
   const delayAt = (flowRatio: number, greenShare: number) => {
     if (greenShare === 1) return 0;
@@ -218,9 +218,9 @@ export const computeOverflowDelayS = (
     return computeIncrementalDelayS(degree, (perHour / ratio) * greenShare);
   };
   const changeAt = (flowRatio: number) =>
-    (flowRatio / ratio) * (delayAt(flowRatio, share) - delayAt(flowRatio, filedShare));
-  const adverseRatio = share > filedShare ? quietRatio : busyRatio;
-  return delayAt(ratio, filedShare) + (changeAt(ratio) + changeAt(adverseRatio)) / 2;
+    (flowRatio / ratio) * (delayAt(flowRatio, share) - delayAt(flowRatio, existingShare));
+  const adverseRatio = share > existingShare ? quietRatio : busyRatio;
+  return delayAt(ratio, existingShare) + (changeAt(ratio) + changeAt(adverseRatio)) / 2;
 };
 
 /** Returns the delay per vehicle with evenly spread arrivals and one green (Webster 1958). */
@@ -230,15 +230,15 @@ export const computeIsolatedDelayS = (
     greenS,
     cycleS,
     stopS,
-    filedShare,
-  }: { greenS: number; cycleS: number; stopS: number; filedShare: number },
+    existingShare,
+  }: { greenS: number; cycleS: number; stopS: number; existingShare: number },
 ): number => {
   const share = clampShare(greenS / cycleS);
   if (share === 1) return 0;
   const stopped = (1 - share) / (1 - Math.min(share, laneGroup.ratio));
   return (
     stopped * (0.5 * cycleS * (1 - share) + stopS) +
-    computeOverflowDelayS(laneGroup, { share, filedShare })
+    computeOverflowDelayS(laneGroup, { share, existingShare })
   );
 };
 
@@ -287,9 +287,12 @@ export const dischargeQueue = (
 /**
  * Returns the share of green that a lane group has among the lane groups of the existing timing.
  */
-export const findFiledShare = (laneGroup: ServedLanes, filed: readonly ServedLanes[]): number =>
+export const findExistingShare = (
+  laneGroup: ServedLanes,
+  existing: readonly ServedLanes[],
+): number =>
   computeGreenShare(
-    (filed.find(({ groups }) => groups[0] === laneGroup.groups[0]) ?? laneGroup).capacity,
+    (existing.find(({ groups }) => groups[0] === laneGroup.groups[0]) ?? laneGroup).capacity,
   );
 
 /**

@@ -20,7 +20,7 @@ import { findStageTraps, opposingPairsOf } from '../../../protocol/district/sign
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { ALL_RED } from '../intersection-model/transition.ts';
-import { PLAN_CYCLE_S } from '../signal-control/plans/filed-timing.ts';
+import { PLAN_CYCLE_S } from '../signal-control/plans/existing-timing.ts';
 import { type Corridor, findCorridors } from './corridors.ts';
 import {
   CYCLE_MAX_S,

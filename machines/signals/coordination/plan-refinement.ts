@@ -19,12 +19,12 @@ import { intersectionsOf } from '../../district/replicated-state/apply-command.t
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import {
   assemblePlan,
-  filedTimingOf,
+  existingTimingOf,
   isSameTiming,
-  keepsFiledActuation,
+  keepsExistingActuation,
   type SignalTiming,
   wrapOffsetS,
-} from '../signal-control/plans/filed-timing.ts';
+} from '../signal-control/plans/existing-timing.ts';
 import { findObstacle } from './adjustable.ts';
 import {
   countVehicles,
@@ -49,7 +49,7 @@ const EARLY_CYCLE_CHANGE_MAX = 0.25;
 /**
  * How much of its existing share of the spare time a stage keeps, for traffic that is yet to come.
  */
-const FILED_SHARE_MIN = { early: 0.8, later: 0.6 };
+const EXISTING_SHARE_MIN = { early: 0.8, later: 0.6 };
 /** The shifts of an offset to try, as shares of the cycle. */
 const OFFSET_SHIFTS = [-0.15, -0.07, 0.07, 0.15];
 /** A change must save this share of an intersection's delay, and this much per vehicle. */
@@ -77,21 +77,21 @@ interface RefinementOptions {
 export const refinePlan = (state: State, plan: Plan, options: RefinementOptions): Plan | null => {
   // The id of the new plan decides whether its intersections stretch their green intervals.
   const before = indexTimings({ ...plan, id: options.id });
-  const [filed, measured] = [new Map(before), new Map<string, Flows>()];
+  const [existing, measured] = [new Map(before), new Map<string, Flows>()];
   const configured = options.configured && indexTimings({ ...options.configured, id: options.id });
   for (const intersection of intersectionsOf(state)) {
     const { id } = intersection;
     const [timing, flows] = [before.get(id), options.measured.get(id)];
     // The model cannot judge actuated control, whose greens also form no regular platoons.
-    if (!timing || !flows || keepsFiledActuation(intersection, plan)) continue;
-    filed.set(id, configured?.get(id) ?? filedTimingOf(intersection) ?? timing);
+    if (!timing || !flows || keepsExistingActuation(intersection, plan)) continue;
+    existing.set(id, configured?.get(id) ?? existingTimingOf(intersection) ?? timing);
     measured.set(id, allowForHiddenDemand(intersection, timing, flows));
   }
-  const model = createDelayModel(state, measured, { filed, stopS: STOP_S });
+  const model = createDelayModel(state, measured, { existing, stopS: STOP_S });
   const batches = batchRegions(findRegions(model, before));
   const batch = batches[mod(Math.floor(options.nowS / REVIEW_INTERVAL_S), batches.length)] ?? [];
   const after = batch.reduce(
-    (timings, region) => refineRegion({ ...options, model, filed, region, before: timings }),
+    (timings, region) => refineRegion({ ...options, model, existing, region, before: timings }),
     before,
   );
   return after === before ? null : assemblePlan(options.id, [...after.values()]);
@@ -139,7 +139,7 @@ const batchRegions = (regions: readonly Site[][]): Site[][][] => {
 interface Search extends RefinementOptions {
   readonly model: DelayModel;
   readonly region: readonly Site[];
-  readonly filed: Timings;
+  readonly existing: Timings;
   readonly before: Timings;
 }
 
@@ -156,7 +156,7 @@ const refineRegion = (search: Search): Timings => {
     CYCLES_S.find((one) => one >= cycleS * (1 + CYCLE_STEP_MIN)),
   ].flatMap((one) => (one === undefined || keepsCycles ? [] : one));
   const trials = [
-    ...(keepsCycles ? [] : [restoreFiledTimings(search)]),
+    ...(keepsCycles ? [] : [restoreExistingTimings(search)]),
     ...[cycleS, ...otherCyclesS].map((one) => retimeRegion(search, one)),
   ];
   const hurdles = new Map(
@@ -186,10 +186,10 @@ const computeDelayAround = (model: DelayModel, sites: readonly Site[], timings: 
     0,
   );
 
-const restoreFiledTimings = ({ region, filed, before }: Search): Trial => {
+const restoreExistingTimings = ({ region, existing, before }: Search): Trial => {
   const trial = new Map(before);
   for (const id of region.map(idOf)) {
-    const [timing, current] = [filed.get(id), before.get(id)];
+    const [timing, current] = [existing.get(id), before.get(id)];
     if (timing && current && !isSameTiming(timing, current)) trial.set(id, timing);
   }
   return trial;
@@ -210,12 +210,17 @@ const retimeRegion = (search: Search, cycleS: number): Trial => {
     const timing = before.get(idOf(site));
     const { maxWaitS = DEFAULT_MAX_WAIT_S } = site.intersection;
     if (!timing || cycleS > Math.max(timing.cycleS, maxWaitS)) continue;
-    const filed = search.filed.get(timing.id) ?? timing;
+    const existing = search.existing.get(timing.id) ?? timing;
     const isEarly = !wellMeasured.has(timing.id);
-    const isFar = Math.abs(cycleS / filed.cycleS - 1) > EARLY_CYCLE_CHANGE_MAX;
+    const isFar = Math.abs(cycleS / existing.cycleS - 1) > EARLY_CYCLE_CHANGE_MAX;
     if (isEarly && isFar && cycleS !== timing.cycleS) continue;
-    const filedShareMin = isEarly ? FILED_SHARE_MIN.early : FILED_SHARE_MIN.later;
-    const splits = searchSplits(site, timing, { cycleS, stopS: STOP_S, filed, filedShareMin });
+    const existingShareMin = isEarly ? EXISTING_SHARE_MIN.early : EXISTING_SHARE_MIN.later;
+    const splits = searchSplits(site, timing, {
+      cycleS,
+      stopS: STOP_S,
+      existing,
+      existingShareMin,
+    });
     const halfS = timing.cycleS / 2;
     const lagS = mod(timing.offsetS - reference.offsetS + halfS, timing.cycleS) - halfS;
     const offsetS = wrapOffsetS(startS + lagS, cycleS);

@@ -5,7 +5,7 @@
  * A plan that an operator selected stays active until the operator returns to automatic selection.
  * Otherwise the plan that is due runs, wherever it can (`configured-plans.ts`). If none is due,
  * the leader starts with the default plan of its district file, or else with the existing
- * programs (`signal-control/plans/filed-timing.ts`). Other intersections get a computed timing. It
+ * programs (`signal-control/plans/existing-timing.ts`). Other intersections get a computed timing. It
  * switches to another plan once measured flows promise clearly less delay. A district with existing
  * programs gets there in small steps (`plan-refinement.ts`). One without gets a whole new plan.
  *
@@ -40,10 +40,10 @@ import type { PlanSources } from '../../district/commands/plan-sources.ts';
 import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import {
   assemblePlan,
-  filedTimingOf,
-  keepsFiledActuation,
+  existingTimingOf,
+  keepsExistingActuation,
   listTimings,
-} from '../signal-control/plans/filed-timing.ts';
+} from '../signal-control/plans/existing-timing.ts';
 import { findObstacle } from './adjustable.ts';
 import { findDefaultPlan, findDuePlan, isSupported } from './configured-plans.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
@@ -167,7 +167,7 @@ const selectInitialPlan = (planning: PlanningState): Plan => {
   const untimed = filed.find(({ hours }) => !hours);
   return (
     withSuffix(findDefaultPlan(planning), planning) ??
-    withFiledTimings(planning, buildPlan(state, `t${term}.${count}`, new Map(), untimed))
+    withExistingTimings(planning, buildPlan(state, `t${term}.${count}`, new Map(), untimed))
   );
 };
 
@@ -175,11 +175,11 @@ const selectInitialPlan = (planning: PlanningState): Plan => {
  * Gives each intersection of a computed plan its existing timing, if it has one. An intersection
  * with actuated coordination keeps its entry, which comes from a configured plan.
  */
-const withFiledTimings = ({ state, needsCommonCycle }: PlanningState, computed: Plan): Plan => {
-  const filed = new Map(intersectionsOf(state).map((one) => [one.id, filedTimingOf(one)]));
-  if (![...filed.values()].some(Boolean)) return computed;
+const withExistingTimings = ({ state, needsCommonCycle }: PlanningState, computed: Plan): Plan => {
+  const existing = new Map(intersectionsOf(state).map((one) => [one.id, existingTimingOf(one)]));
+  if (![...existing.values()].some(Boolean)) return computed;
   const timings = listTimings(computed).map(
-    (one) => (!one.coordinated && filed.get(one.id)) || one,
+    (one) => (!one.coordinated && existing.get(one.id)) || one,
   );
   const plan = assemblePlan(computed.id, timings);
   const hasOwnCycles = plan.intersections.some(({ cycleS }) => cycleS !== undefined);
@@ -212,7 +212,7 @@ export const selectDesiredPlan = (planning: PlanningState): Plan => {
   return isSamePlan(current, selectInitialPlan(planning)) ? current : selectNextPlan(planning);
 };
 
-const hasExistingTimings = (state: State): boolean => intersectionsOf(state).some(filedTimingOf);
+const hasExistingTimings = (state: State): boolean => intersectionsOf(state).some(existingTimingOf);
 
 const canStretch = (state: State): boolean => isCommonFeature(state, 'stretchedTimetables');
 
@@ -245,7 +245,7 @@ export const listRetimingExclusions = (planning: PlanningState): RetimingExclusi
     if (planObstacle) return planObstacle;
     // A whole new plan also times the intersections without measurements.
     if (!isRefined) return measured.size > 0 ? undefined : 'noMeasurements';
-    if (keepsFiledActuation(intersection, plan)) return 'actuatedProgram';
+    if (keepsExistingActuation(intersection, plan)) return 'actuatedProgram';
     const obstacle = timing && findObstacle(intersection, timing);
     return obstacle ?? (measured.has(intersection.id) ? undefined : 'noMeasurements');
   };

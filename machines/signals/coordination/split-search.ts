@@ -8,7 +8,7 @@
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { filedTimingOf, type SignalTiming } from '../signal-control/plans/filed-timing.ts';
+import { existingTimingOf, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import { computeSplitCutsS } from '../signal-control/plans/stretched-program.ts';
 import { asRetimed, isStretchable } from './adjustable.ts';
 import type { TargetSplit } from './cycle-and-splits.ts';
@@ -17,7 +17,7 @@ import { computeStageWindows } from './green-windows.ts';
 import {
   computeGreenShare,
   computeIsolatedDelayS,
-  findFiledShare,
+  findExistingShare,
   serveLanes,
 } from './lane-service.ts';
 import { fitToCycle } from './minimum-splits.ts';
@@ -33,9 +33,9 @@ interface SplitSearchOptions {
   readonly cycleS: number;
   /** The time that a vehicle loses by stopping, in addition to its wait. */
   readonly stopS: number;
-  readonly filed: SignalTiming;
+  readonly existing: SignalTiming;
   /** How much of its existing share of the time above the minimum splits a stage keeps. */
-  readonly filedShareMin: number;
+  readonly existingShareMin: number;
 }
 
 /** Returns the splits that may change, each with its minimum. */
@@ -49,9 +49,12 @@ const listAdjustableSplits = (intersection: Intersection, timing: SignalTiming):
   if (!isStretchable(intersection, timing)) return targets;
   const cutsS = computeSplitCutsS(intersection, SLACK_S);
   return targets.flatMap((target, k) => {
-    const [filed, cutS] = [filedTimingOf(intersection)?.splits[k], cutsS.get(target.stage)];
-    if (!filed || cutS === undefined) return [];
-    return { ...target, minS: Math.max(target.minS, Math.min(target.splitS, filed.splitS - cutS)) };
+    const [existing, cutS] = [existingTimingOf(intersection)?.splits[k], cutsS.get(target.stage)];
+    if (!existing || cutS === undefined) return [];
+    return {
+      ...target,
+      minS: Math.max(target.minS, Math.min(target.splitS, existing.splitS - cutS)),
+    };
   });
 };
 
@@ -59,7 +62,7 @@ const listAdjustableSplits = (intersection: Intersection, timing: SignalTiming):
 export const searchSplits = (
   { intersection, flows }: Site,
   timing: SignalTiming,
-  { cycleS, stopS, filed, filedShareMin }: SplitSearchOptions,
+  { cycleS, stopS, existing, existingShareMin }: SplitSearchOptions,
 ): SignalTiming['splits'] | undefined => {
   const targets = listAdjustableSplits(intersection, timing);
   if (targets.length === 0) return cycleS === timing.cycleS ? timing.splits : undefined;
@@ -72,23 +75,23 @@ export const searchSplits = (
     return asRetimed({ ...timing, cycleS, splits });
   };
   const start = fitToCycle(targets, availableS);
-  const filedSplits = fitToCycle(
+  const existingSplits = fitToCycle(
     targets.map((target) => {
-      const filedS = filed.splits.find(({ stage }) => stage === target.stage)?.splitS ?? 0;
-      return { ...target, splitS: Math.max(target.minS, filedS) };
+      const existingS = existing.splits.find(({ stage }) => stage === target.stage)?.splitS ?? 0;
+      return { ...target, splitS: Math.max(target.minS, existingS) };
     }),
     availableS,
   );
   const floorsS = targets.map(({ minS }, k) =>
     Math.max(
-      minS + filedShareMin * ((filedSplits[k]?.splitS ?? 0) - minS),
+      minS + existingShareMin * ((existingSplits[k]?.splitS ?? 0) - minS),
       (start[k]?.splitS ?? 0) * (1 - SPLIT_CUT_MAX),
     ),
   );
-  const filedLanes = serveLanes(intersection, filed, flows);
+  const existingLanes = serveLanes(intersection, existing, flows);
   const laneGroups = serveLanes(intersection, withSplits(start), flows).map((laneGroup) => ({
     laneGroup,
-    filedShare: findFiledShare(laneGroup, filedLanes),
+    existingShare: findExistingShare(laneGroup, existingLanes),
     greenS: cycleS * computeGreenShare(laneGroup.capacity),
     weights: start.map(({ stage }) =>
       laneGroup.blockedStages.includes(stage) ? 0 : (laneGroup.greenWeights.get(stage) ?? 0),
@@ -97,10 +100,10 @@ export const searchSplits = (
   const addedS = start.map(() => 0);
   // The change in delay if one stage alone gained `changeS`.
   const computeEffect = (stage: number, changeS: number) =>
-    laneGroups.reduce((sum, { laneGroup, filedShare, greenS, weights }) => {
+    laneGroups.reduce((sum, { laneGroup, existingShare, greenS, weights }) => {
       const nowS = weights.reduce((all, weight, k) => all + weight * (addedS[k] ?? 0), greenS);
       const delayWith = (moreS: number) =>
-        computeIsolatedDelayS(laneGroup, { greenS: nowS + moreS, cycleS, stopS, filedShare });
+        computeIsolatedDelayS(laneGroup, { greenS: nowS + moreS, cycleS, stopS, existingShare });
       const weight = weights[stage] ?? 0;
       return weight === 0
         ? sum

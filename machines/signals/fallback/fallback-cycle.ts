@@ -28,11 +28,11 @@ import { buildTimelines } from '../intersection-model/timelines.ts';
 import { findCycle, nextWindowGreen } from '../signal-control/actuated/actuated-coordination.ts';
 import {
   assemblePlan,
-  filedTimingOf,
+  existingTimingOf,
   listTimings,
   plannedProgramOf,
   type SignalTiming,
-} from '../signal-control/plans/filed-timing.ts';
+} from '../signal-control/plans/existing-timing.ts';
 import { ownProgramOf } from '../signal-control/plans/own-program.ts';
 import { decideNext, firstGreen } from '../signal-control/plans/stage-choice.ts';
 import { type ControllerState, cycleMsOf, findPlan } from '../signal-control/stages/splits.ts';
@@ -104,11 +104,11 @@ const listSources = (intersection: Intersection, plan: Plan | null): Source[] =>
   const planned = plan && listTimings(plan).find(({ id }) => id === intersection.id);
   const plannedProgram = plannedProgramOf(intersection, plan);
   const program = plannedProgram ?? ownProgramOf(intersection);
-  const filed = filedTimingOf(intersection);
+  const existing = existingTimingOf(intersection);
   return [
     ...(planned && !plannedProgram ? listStretched(planned) : []),
     ...(program ? [{ plan: null, program }] : []),
-    ...(filed ? listStretched(filed) : []),
+    ...(existing ? listStretched(existing) : []),
     { plan: null },
   ];
 };

@@ -22,7 +22,7 @@ import { type TimingTable, timingTableOf } from './timing-table.ts';
 export interface EndingOptions {
   readonly atMs: number;
   /** True if the change follows the configured sequence, which keeps its accepted yellow traps. */
-  readonly keepsFiledTraps?: boolean;
+  readonly keepsAcceptedTraps?: boolean;
   /** Wanted greens that must be interrupted in any case. */
   readonly interrupted?: readonly string[];
 }
@@ -30,12 +30,12 @@ export interface EndingOptions {
 /** Returns the pairs [turn, oncoming] that a stage change must not trap. */
 export const guardedPairsOf = (
   { opposing, acceptedTraps }: TimingTable,
-  { keepsFiledTraps }: EndingOptions,
-) => (keepsFiledTraps ? opposing.filter((pair) => !acceptedTraps.includes(pair)) : opposing);
+  { keepsAcceptedTraps }: EndingOptions,
+) => (keepsAcceptedTraps ? opposing.filter((pair) => !acceptedTraps.includes(pair)) : opposing);
 
 /** The same for the circular greens of five-section heads, as pairs [through, oncoming]. */
-export const guardedCircularOf = (table: TimingTable, { keepsFiledTraps }: EndingOptions) =>
-  keepsFiledTraps ? table.unacceptedCircular : table.circular;
+export const guardedCircularOf = (table: TimingTable, { keepsAcceptedTraps }: EndingOptions) =>
+  keepsAcceptedTraps ? table.unacceptedCircular : table.circular;
 
 /** Returns the signal groups whose open green ends in a change to `wanted`. */
 export const findEndingGroups = (

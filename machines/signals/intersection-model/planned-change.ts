@@ -39,7 +39,7 @@ const computePlannedChange = (
   to: Stage,
 ): PlannedChange => {
   const before = createGreenTimes(intersection, from, 2 * LONG_AGO_MS);
-  const options = { atMs: LONG_AGO_MS, startMs: 0, keepsFiledTraps: true };
+  const options = { atMs: LONG_AGO_MS, startMs: 0, keepsAcceptedTraps: true };
   const { times, ending } = transition(intersection, before, to, options);
   const exitsMs = new Map([...ending].map((id) => [id, 0 - (times[id]?.[0]?.untilMs ?? 0)]));
   const entriesMs = new Map(

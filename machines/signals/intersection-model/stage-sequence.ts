@@ -44,7 +44,7 @@ const longestMs = (groups: readonly GroupTiming[], msOf: (group: GroupTiming) =>
   Math.max(0, ...groups.map(msOf));
 
 /** True if `to` directly follows `from` in the intersection's list of stages. */
-export const isFiledChange = ({ stages }: Intersection, from: Stage, to: Stage): boolean => {
+export const isConfiguredChange = ({ stages }: Intersection, from: Stage, to: Stage): boolean => {
   const index = stages.findIndex(({ id }) => id === from.id);
   return index >= 0 && stages[(index + 1) % stages.length]?.id === to.id;
 };
@@ -57,12 +57,12 @@ export interface Change {
    * True if the change keeps the accepted yellow traps, as a plan does. Default: true if `to`
    * directly follows `from` in the intersection's list of stages.
    */
-  readonly keepsFiledTraps?: boolean;
+  readonly keepsAcceptedTraps?: boolean;
 }
 
-const optionsOf = (intersection: Intersection, { from, to, keepsFiledTraps }: Change) => ({
+const optionsOf = (intersection: Intersection, { from, to, keepsAcceptedTraps }: Change) => ({
   atMs: 0,
-  keepsFiledTraps: keepsFiledTraps ?? isFiledChange(intersection, from, to),
+  keepsAcceptedTraps: keepsAcceptedTraps ?? isConfiguredChange(intersection, from, to),
 });
 
 /** Returns the signal groups that stay green through a stage change without interruption. */

@@ -80,7 +80,7 @@ const EXTENSION_DEADLINE_MS = 500;
  */
 const PREEMPTION_HOLD_MS = 10_000;
 /** The timing of a stage outside the cycle: its greens end together, without any yellow trap. */
-const HELD_TIMING: StageTiming = { advancesMs: new Map(), keepsFiledTraps: false };
+const HELD_TIMING: StageTiming = { advancesMs: new Map(), keepsAcceptedTraps: false };
 
 /** A preemption that requires a green at the intersection. */
 export interface PreemptionRequest {
@@ -157,7 +157,7 @@ export const computeNextGrant = (
 
 const regularTimingOf = (intersection: Intersection, cycle: Cycle): StageTiming => ({
   advancesMs: computeAdvancesMs(intersection, cycle),
-  keepsFiledTraps: true,
+  keepsAcceptedTraps: true,
 });
 
 const findStage = (intersection: Intersection, id: string): Stage | undefined =>
@@ -380,7 +380,14 @@ const grantNextStage = (
     const hasTransitPriority = transit && served.includes(transit.group);
     const by = { ...(plan && { plan: plan.id }), ...(hasTransitPriority && { call: transit.id }) };
     const advancesMs = computeAdvancesMs(intersection, cycle);
-    return grantStage(input, { stage, endMs, fromMs, by, advancesMs, keepsFiledTraps: isRegular });
+    return grantStage(input, {
+      stage,
+      endMs,
+      fromMs,
+      by,
+      advancesMs,
+      keepsAcceptedTraps: isRegular,
+    });
   }
   return undefined;
 };

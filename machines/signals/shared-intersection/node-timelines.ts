@@ -105,7 +105,7 @@ export const buildNodeTimelines = (
   const inputs = new Map(
     walking.map((one) => [one.group.id, afterLeadingIntervals(intersection, one, walking)]),
   );
-  const pairs = guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsFiledTraps: true });
+  const pairs = guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsAcceptedTraps: true });
   // End the oncoming green with the turn. If its minimum green prevents that, hold the turn.
   for (const remedy of ['endOncoming', 'holdTurn'] as const) {
     for (const [turnId, oncomingId] of pairs) {

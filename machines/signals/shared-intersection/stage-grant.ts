@@ -55,7 +55,7 @@ export interface StageTiming {
   /** How long before the planned end of the stage each green ends. Empty for a preemption. */
   readonly advancesMs: ReadonlyMap<string, number>;
   /** True if the stage is part of the regular sequence, which keeps its accepted yellow traps. */
-  readonly keepsFiledTraps: boolean;
+  readonly keepsAcceptedTraps: boolean;
 }
 
 export interface StageRequest extends StageTiming {
@@ -70,8 +70,8 @@ export interface StageRequest extends StageTiming {
   readonly by?: Pick<RightOfWay['last'], 'plan' | 'call'>;
 }
 
-const guardedPairs = ({ intersection }: GrantInput, { keepsFiledTraps }: StageTiming) =>
-  guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsFiledTraps });
+const guardedPairs = ({ intersection }: GrantInput, { keepsAcceptedTraps }: StageTiming) =>
+  guardedPairsOf(timingTableOf(intersection), { atMs: 0, keepsAcceptedTraps });
 
 /** Returns the stage with only the given signal groups. */
 export const restrictStage = (stage: Stage, isKept: (group: string) => boolean): Stage => ({
@@ -123,7 +123,7 @@ const withoutTrappingGreens = (
 /** Returns the signal groups whose lease is extended into the requested stage. */
 const findContinuingGroups = (input: GrantInput, request: StageRequest, atMs: number) => {
   const { intersection, view, right } = input;
-  const { stage, call, keepsFiledTraps } = request;
+  const { stage, call, keepsAcceptedTraps } = request;
   const lit = intersection.groups.flatMap((group) => {
     const lease = findLatestLease(input, group.id);
     if (!lease || !isExtendable(input, lease, group)) return [];
@@ -135,7 +135,7 @@ const findContinuingGroups = (input: GrantInput, request: StageRequest, atMs: nu
     return isCurrent ? [lease] : [];
   });
   const times = toGreenTimes(input, new Set(lit.map(({ group }) => group)));
-  const ending = findEndingGroups(intersection, times, stage, { atMs, keepsFiledTraps });
+  const ending = findEndingGroups(intersection, times, stage, { atMs, keepsAcceptedTraps });
   // A lease cannot change between protected and permissive green.
   const continuing = lit
     .filter(({ group, permissive }) =>

@@ -5,7 +5,7 @@ import { isShared } from '../../../protocol/district/queries.ts';
 import { findEstimateDefect } from './adaptive/estimate-quality.ts';
 import { type ForecastCheck, isInFallback } from './adaptive/forecast-check.ts';
 import { findRequestedStage } from './adaptive/stage-request.ts';
-import { keepsFiledActuation, plannedProgramOf } from './plans/filed-timing.ts';
+import { keepsExistingActuation, plannedProgramOf } from './plans/existing-timing.ts';
 import { ownProgramOf } from './plans/own-program.ts';
 import { activePreemption } from './stages/preemption-calls.ts';
 import { canServe } from './stages/preemption-stage.ts';
@@ -36,7 +36,7 @@ export const assessConditions = (situation: Situation, at: number): Conditions =
     hasPlan: findPlan(situation) !== undefined,
     isSynced: situation.offsetMs !== null,
     keepsTimetable: !!plannedProgramOf(intersection, plan),
-    keepsActuation: keepsFiledActuation(intersection, plan),
+    keepsActuation: keepsExistingActuation(intersection, plan),
     ...(findPlan(situation)?.free && { runsFree: true }),
   };
 };

@@ -149,7 +149,7 @@ export const modeMachine = setup({
   },
   actions: {
     setTiming: assign((_, greens: GreenTiming) => ({ greens })),
-    /** Without cycle time, a plan's splits still apply. A fallback runs the program as filed. */
+    /** Without cycle time, a plan's splits still apply. A fallback runs the program unchanged. */
     keepPlannedProgram: assign(({ context, event }) => ({
       greens: { ...context.greens, followsPlannedProgram: !isUnreliable(event) },
     })),

@@ -16,7 +16,7 @@ import type { TrafficEstimate } from '../vehicle-detection/lanes/traffic-estimat
 import type { ForecastCheck } from './adaptive/forecast-check.ts';
 import type { ModeDecision } from './mode.ts';
 import type { Conditions } from './mode-conditions.ts';
-import { plannedProgramOf } from './plans/filed-timing.ts';
+import { plannedProgramOf } from './plans/existing-timing.ts';
 import { ownProgramOf } from './plans/own-program.ts';
 import type { Call, CallEvent } from './stages/preemption-calls.ts';
 import { type ControllerState, planFromProgram } from './stages/splits.ts';

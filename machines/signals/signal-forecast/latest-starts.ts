@@ -31,8 +31,9 @@ export const computeLatestStarts = (
   const latest = new Map<string, number>();
   for (const [k, { group, atMs }] of findDeadlines(input, last.times, at).entries()) {
     // Such a wait lapses when the vehicle leaves, or when a doubted detector proves to work.
-    const filed = groups.get(group)?.group;
-    if (input.expected && filed && (filed.skipWhenEmpty || skipsWhileTrusted(filed))) continue;
+    const configured = groups.get(group)?.group;
+    if (input.expected && configured && (configured.skipWhenEmpty || skipsWhileTrusted(configured)))
+      continue;
     // If the limit can no longer be kept, for example after a preemption, the groups are served in
     // the order of their deadlines, or in another order that is less late.
     const queuedMs = isLate

@@ -218,7 +218,7 @@ describe.skipIf(!hasScenarios).each<[Scenario, number]>([
 
 describe('greenwave import of several Synchro files', () => {
   const morning = fileURLToPath(new URL('../../formats/synchro/main-street.csv', import.meta.url));
-  const filed = readFileSync(morning, 'utf8');
+  const original = readFileSync(morning, 'utf8');
   const writePlanFile = (name: string, text: string) => {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
@@ -227,7 +227,7 @@ describe('greenwave import of several Synchro files', () => {
   const plansIn = (text: string) => (JSON.parse(text) as DistrictFile).plans ?? [];
 
   test('creates one plan per file, named after the file', async () => {
-    const evening = filed
+    const evening = original
       .replaceAll(/(Cycle Length,\d),90/g, '$1,100')
       .replace('Offset,2,40', 'Offset,2,55')
       .replace('Start,2,40,10\nEnd,2,10,40', 'Start,2,55,15\nEnd,2,15,55');
@@ -240,7 +240,7 @@ describe('greenwave import of several Synchro files', () => {
   });
 
   test('numbers the plans of files with the same name', async () => {
-    const { text } = await run(morning, writePlanFile('main-street.csv', filed));
+    const { text } = await run(morning, writePlanFile('main-street.csv', original));
     expect(plansIn(text).map(({ id }) => id)).toEqual(['main-street1', 'main-street2']);
   });
 
@@ -252,9 +252,9 @@ describe('greenwave import of several Synchro files', () => {
   };
 
   test('names the plans after their directories, and schedules them in a time zone', async () => {
-    const night = filed.replaceAll(/(Control Type,\d),3/g, '$1,2');
+    const night = original.replaceAll(/(Control Type,\d),3/g, '$1,2');
     const { text, stderr } = await runPeriods(
-      { 'AM/UTDF.csv': filed, 'PM/UTDF.csv': filed, 'late night.csv': night },
+      { 'AM/UTDF.csv': original, 'PM/UTDF.csv': original, 'late night.csv': night },
       {
         timeZone: 'America/Phoenix',
         timetable: ['daily 06:00 AM', 'daily 15:00 PM', 'daily 19:00 AM', 'daily 22:00 late night'],
@@ -274,13 +274,16 @@ describe('greenwave import of several Synchro files', () => {
       'starts daily 06:00 (as the default plan) and daily 22:00',
     ],
   ])('says when the first plan runs by default, with the timetable %j', async (timetable, text) => {
-    const { stderr } = await runPeriods({ 'night.csv': filed, 'day.csv': filed }, { timetable });
+    const { stderr } = await runPeriods(
+      { 'night.csv': original, 'day.csv': original },
+      { timetable },
+    );
     expect(stderr).toContain(`plan night: cycle 90 s, 2 of 2 intersections; ${text}\n`);
     expect(stderr).toContain('plan day: cycle 90 s, 2 of 2 intersections; not scheduled yet');
   });
 
   test('says why a plan of the timetable cannot be imported', async () => {
-    const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
+    const swapped = original.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
     const options = { ...writePlanFile('PM.csv', swapped), signals: ['2'] };
     expect(await importError(morning, { ...options, timetable: ['daily 15:00 PM'] })).toMatch(
       /starts the plan PM, which cannot be imported.*\n.*at 2: their phases serve different movements/,
@@ -290,13 +293,13 @@ describe('greenwave import of several Synchro files', () => {
   });
 
   test('lets a pretimed signal follow its only plan if that is scheduled', async () => {
-    const pretimed = filed.replace('Control Type,1,3', 'Control Type,1,0');
+    const pretimed = original.replace('Control Type,1,3', 'Control Type,1,0');
     const { text } = await runPeriods({ 'day.csv': pretimed }, { timetable: ['daily 06:00 day'] });
     expect((JSON.parse(text) as DistrictFile).intersections[0]?.control).toBe('coordinated');
   });
 
   test('imports the chosen signals, whatever the defects of the others', async () => {
-    const damaged = filed
+    const damaged = original
       .replace('Yellow,1,3,', 'Yellow,1,#REF!,')
       .replace('Speed,3,,,40', 'Speed,3,,,fast');
     const texts = { 'AM.csv': damaged, 'PM.csv': damaged };
@@ -316,7 +319,7 @@ describe('greenwave import of several Synchro files', () => {
   });
 
   test('says what runs if a later file has other lanes', async () => {
-    const reversed = filed.replace('Lanes,2,0,1,0,0,1,0,1,2', 'Lanes,2,0,1,0,0,1,0,1,3');
+    const reversed = original.replace('Lanes,2,0,1,0,0,1,0,1,2', 'Lanes,2,0,1,0,0,1,0,1,3');
     const { stderr } = await run(morning, writePlanFile('PM.csv', reversed));
     expect(stderr).toContain(
       '2: plan PM differs in Lanes; it runs with the streets of main-street',
@@ -326,14 +329,14 @@ describe('greenwave import of several Synchro files', () => {
   test('accepts a plan whose file omits a turning movement', async () => {
     const { stderr } = await run(
       morning,
-      writePlanFile('PM.csv', filed.replace('Dest Node,2,3,', 'Dest Node,2,,')),
+      writePlanFile('PM.csv', original.replace('Dest Node,2,3,', 'Dest Node,2,,')),
     );
     expect(stderr).toContain('plan PM: cycle 90 s, 2 of 2 intersections');
     expect(stderr).toContain('plan PM lacks NBL, which still gets green as in main-street');
   });
 
   test('keeps the first plan’s timing where the phases serve different movements', async () => {
-    const swapped = filed.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
+    const swapped = original.replace('Phase1,2,,2,,,2,,,1,,,1', 'Phase1,2,,1,,,1,,,2,,,2');
     const { stderr } = await run(morning, writePlanFile('PM.csv', swapped));
     expect(stderr).toContain(
       "timing plan PM: uses the first plan's timing at 2: their phases serve different movements",
@@ -344,7 +347,7 @@ describe('greenwave import of several Synchro files', () => {
     [
       'PM.csv',
       'PM.csv: the file has defects:\n  node 1 has no BRP in [Phases]\n  node 2 has no BRP',
-      filed.replace(/^BRP.*$/gm, ''),
+      original.replace(/^BRP.*$/gm, ''),
     ],
     ['Timing.csv', 'export all tables into one UTDF file', 'Timing Plans\nPLANID,INTID,S1,CL\n'],
     [

@@ -26,19 +26,19 @@ const MINUTE_MS = 60_000;
 const clock = { minute: 480, days: { today: ['mon'], yesterday: ['sun'] } };
 
 /** Creates a district without nodes, in which every adopted plan is committed immediately. */
-const createStubDistrict = (filed: DistrictOnStreet) => {
-  const members = filed.intersections.map((intersection) => ({
+const createStubDistrict = (config: DistrictOnStreet) => {
+  const members = config.intersections.map((intersection) => ({
     node: intersection.node ?? '',
     store: 's',
     links: [],
     intersection,
   }));
   let state: State = { voters: [], members };
-  state = { ...state, plan: { ...computeOwnPlan(filed, { state, ...clock }), id: 'own.t1.1' } };
+  state = { ...state, plan: { ...computeOwnPlan(config, { state, ...clock }), id: 'own.t1.1' } };
   const adopted: Plan[] = [];
   const refused: string[] = [];
   const sent: CorridorMessage[] = [];
-  const gateway = createActor(corridorMachine, { input: { corridor: 'main', filed } });
+  const gateway = createActor(corridorMachine, { input: { corridor: 'main', config } });
   const put = (plan: Plan) => {
     state = { ...state, plan };
   };
@@ -50,7 +50,7 @@ const createStubDistrict = (filed: DistrictOnStreet) => {
   gateway.on('corridor.tell', ({ message }) => sent.push(message));
   gateway.start();
   return {
-    filed,
+    config,
     gateway,
     adopted,
     refused,
@@ -63,8 +63,8 @@ const createStubDistrict = (filed: DistrictOnStreet) => {
 
 type District = ReturnType<typeof createStubDistrict>;
 
-const createPair = (filed = splitStreet(['east', 'west'])) => {
-  const districts = filed.map(createStubDistrict) as [District, District];
+const createPair = (config = splitStreet(['east', 'west'])) => {
+  const districts = config.map(createStubDistrict) as [District, District];
   const [east, west] = districts;
   let atMs = BEGIN_MS;
   const poll = (district: District, aheadMs: number) => {
@@ -104,8 +104,8 @@ test('both districts adopt the same cycle length, and every split meets its mini
   expect(east.adopted).toHaveLength(1);
   expect(west.adopted.map(({ id }) => id)).toEqual(east.adopted.map(({ id }) => id));
   expect(west.plan()?.cycleS).toBe(east.plan()?.cycleS);
-  for (const { filed, plan } of [east, west]) {
-    expect(checkPlan(plan() as Plan, filed.intersections)).toEqual([]);
+  for (const { config, plan } of [east, west]) {
+    expect(checkPlan(plan() as Plan, config.intersections)).toEqual([]);
   }
 });
 
@@ -119,11 +119,11 @@ test('two districts may use the same id for intersections that are not on a bord
     intersections: west.intersections.map((one) => ({ ...one, id: named(one.id) })),
     links: west.links.map((link) => ({ ...link, from: named(link.from), to: named(link.to) })),
   };
-  const [asFiled, other] = [createPair(), createPair([east, renamed])];
-  asFiled.pass(4);
+  const [original, other] = [createPair(), createPair([east, renamed])];
+  original.pass(4);
   other.pass(4);
   expect(other.west.adopted).toHaveLength(1);
-  expect(offsetsOf(other.west.plan()).sort()).toEqual(offsetsOf(asFiled.west.plan()).sort());
+  expect(offsetsOf(other.west.plan()).sort()).toEqual(offsetsOf(original.west.plan()).sort());
 });
 
 describe('a corridor plan', () => {
@@ -234,15 +234,17 @@ test('an intersection next to the corridor keeps its offset relative to its neig
 });
 
 test('a district that runs free imposes no cycle on the corridor', () => {
-  const { filed, state } = createStubDistrict(splitStreet(['east', 'west'])[0] as DistrictOnStreet);
-  const own = computeOwnPlan(filed, { state: state(), ...clock });
-  const others = (filed.borders ?? []).map(({ district }) => district);
+  const { config, state } = createStubDistrict(
+    splitStreet(['east', 'west'])[0] as DistrictOnStreet,
+  );
+  const own = computeOwnPlan(config, { state: state(), ...clock });
+  const others = (config.borders ?? []).map(({ district }) => district);
   const intersections = own.intersections.map((one) => ({ ...one, free: true }));
-  const partOf = (plan: Plan) => computeCorridorPart(filed, plan, { state: state(), others });
+  const partOf = (plan: Plan) => computeCorridorPart(config, plan, { state: state(), others });
   const night = partOf({ ...own, cycleS: 200, intersections });
   expect(
     planCorridor([
-      [filed.name, partOf(own)],
+      [config.name, partOf(own)],
       ['night', night],
     ]).cycleS,
   ).toBe(own.cycleS);

@@ -109,7 +109,7 @@ export const splitStreet = (names: readonly string[]): DistrictOnStreet[] => {
 };
 
 interface Member {
-  readonly filed: DistrictOnStreet;
+  readonly config: DistrictOnStreet;
   readonly city: Simulation;
   readonly gateway: Actor<typeof corridorMachine>;
   /**
@@ -140,16 +140,16 @@ export class SimulatedStreet {
   readonly refused: string[] = [];
 
   constructor(names: readonly string[], { seed = 1, boundMs = 50 } = {}) {
-    this.members = splitStreet(names).map((filed, k) => {
+    this.members = splitStreet(names).map((config, k) => {
       const city = createSimulation({
         seed: seed + k,
-        district: filed,
+        district: config,
         shown: (seen) => this.#recordLamps(seen),
         clocks: { offsetMsMax: 1e6, driftPpmMax: 50 },
       });
-      const gateway = createActor(corridorMachine, { input: { corridor: 'main', filed } });
+      const gateway = createActor(corridorMachine, { input: { corridor: 'main', config } });
       const member: Member = {
-        filed,
+        config,
         city,
         gateway,
         boundMs,
@@ -159,7 +159,7 @@ export class SimulatedStreet {
       gateway.on('corridor.tell', ({ message }) => this.#messages.push(encodeJson(message)));
       gateway.on('corridor.refuse', ({ problems }) => this.refused.push(...problems));
       gateway.on('corridor.adopt', ({ plan }) => {
-        this.adopted.push(`${filed.name} ${plan.id}`);
+        this.adopted.push(`${config.name} ${plan.id}`);
         const [node] = city.running();
         if (node !== undefined) city.place(node).propose({ kind: 'plan.adopt', plan });
       });
@@ -170,7 +170,7 @@ export class SimulatedStreet {
   }
 
   member(name: string): Member {
-    const found = this.members.find(({ filed }) => filed.name === name);
+    const found = this.members.find(({ config }) => config.name === name);
     if (!found) throw new Error(`unknown district ${name}`);
     return found;
   }
@@ -209,9 +209,9 @@ export class SimulatedStreet {
   /**
    * Returns the corridor's description, with the most recent completed green of each intersection.
    */
-  seen(names: readonly string[] = this.members.map(({ filed }) => filed.name)): Street {
+  seen(names: readonly string[] = this.members.map(({ config }) => config.name)): Street {
     const cycleS = this.planOf(names[0] ?? '')?.cycleS ?? Number.NaN;
-    const intersections = names.flatMap((name) => this.member(name).filed.intersections);
+    const intersections = names.flatMap((name) => this.member(name).config.intersections);
     const firstM = intersections[0]?.position[0] ?? 0;
     return {
       cycleS,

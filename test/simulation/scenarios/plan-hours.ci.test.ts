@@ -24,8 +24,8 @@ test('a time-of-day plan is active only during its hours, even across a leader c
     ...rest,
     splits: splits.map((split, k) => (k === 0 ? { ...split, splitS: split.splitS + 7 } : split)),
   }));
-  const filed = { ...plan, cycleS: plan.cycleS + 7, intersections: longer, hours };
-  const city = createSimulation({ seed: 3, district: { ...district, plans: [filed] } });
+  const configured = { ...plan, cycleS: plan.cycleS + 7, intersections: longer, hours };
+  const city = createSimulation({ seed: 3, district: { ...district, plans: [configured] } });
   const followed = () =>
     district.intersections.map(({ node = '' }) => {
       const phases = city.place(node).stateOf('phases')?.context;

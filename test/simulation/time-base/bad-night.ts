@@ -202,7 +202,7 @@ const runNight = async (seed: number, timeZone: string, changeMs: number, verdic
   const district = { ...town, expect: count, plans, timing: slowTiming() };
   const clocks = { offsetMsMax: 1e8, driftPpmMax: DRIFT_PPM };
   const { simulation, ends } = createStreet({ seed, district, startWallMs, clocks });
-  const filed: Schedule = { ...hours, within: 'rush', outside: undefined };
+  const configured: Schedule = { ...hours, within: 'rush', outside: undefined };
   const schedules = new Map<string, Schedule>();
   const hosts: Host[] = [];
   const addHost = (id: string) => {
@@ -215,13 +215,13 @@ const runNight = async (seed: number, timeZone: string, changeMs: number, verdic
       movedMs: nowMs,
       ledSinceMs: nowMs,
       ledBy: '',
-      schedule: filed,
+      schedule: configured,
       scheduleIndex: 0,
       rescheduledMs: 0,
       excusedMs: 0,
     };
     const receive = (index: number, timetable: Timetable | undefined) => {
-      const schedule = schedules.get(canonicalJson(timetable ?? null)) ?? filed;
+      const schedule = schedules.get(canonicalJson(timetable ?? null)) ?? configured;
       if (index <= host.scheduleIndex) return;
       if (schedule !== host.schedule) host.rescheduledMs = simulation.now();
       Object.assign(host, { schedule, scheduleIndex: index });

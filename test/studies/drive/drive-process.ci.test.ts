@@ -52,8 +52,8 @@ describe.skipIf(!canRun)('a 2 × 2 grid of traffic lights', () => {
   test('runs as two districts, each with its own leader and plan', async () => {
     const scenario = await readScenario(config);
     const settings = { redClearance: 0, minGreen: 5, forecasts: true } as const;
-    const filed = importScenarioDistrict(scenario, { ...settings, control: 'coordinated' });
-    const parts = splitCity(filed.district, 2).districts.map((part) =>
+    const original = importScenarioDistrict(scenario, { ...settings, control: 'coordinated' });
+    const parts = splitCity(original.district, 2).districts.map((part) =>
       validateScenarioDistrict(part, scenario),
     );
     expect(parts).toHaveLength(2);

@@ -70,16 +70,16 @@ describe.skipIf(!canRun)('greenwave bench-traffic', () => {
       undefined,
     ]);
     expect(lines[3]).toMatchObject({ seed: 2, sense: single.sense, meanDelayS: single.meanDelayS });
-    const [filed, adaptive] = lines[4].means;
+    const [existing, adaptive] = lines[4].means;
     expect(adaptive.changePercent).toBeCloseTo(
-      100 * (adaptive.meanDelayS / filed.meanDelayS - 1),
+      100 * (adaptive.meanDelayS / existing.meanDelayS - 1),
       0,
     );
     expect(lines[4].means).toHaveLength(2);
     expect(lines[1].meanDelayS).toBe(single.existingDelayS);
     const { baseline, changePercent } = lines[4].sumoActuated;
     expect(baseline).toMatchObject({ control: 'sumo-actuated', n: 2 });
-    expect(baseline.meanDelayS).not.toBe(filed.meanDelayS);
+    expect(baseline.meanDelayS).not.toBe(existing.meanDelayS);
     expect(changePercent).toBeCloseTo(100 * (adaptive.meanDelayS / baseline.meanDelayS - 1), 0);
   });
 

@@ -4,7 +4,7 @@ import { readSumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
 import { alignOffsets, findLightPairs } from '../../../studies/retime-sumo/band-offsets.ts';
 import { calibrate } from '../../../studies/retime-sumo/calibration.ts';
-import { listFiledLights } from '../../../studies/retime-sumo/filed-lights.ts';
+import { listExistingLights } from '../../../studies/retime-sumo/existing-lights.ts';
 import { ModelSearch } from '../../../studies/retime-sumo/model-search.ts';
 import { OverloadGuard } from '../../../studies/retime-sumo/overload-guard.ts';
 import { estimatePedestrianDelays } from '../../../studies/retime-sumo/pedestrian-delay.ts';
@@ -20,7 +20,7 @@ const checkpoint = async () => {};
 /** `flows` maps each route to the time between its vehicles. */
 const build = async (xml: string, flows: Record<string, number>) => {
   const roads = await readSumoNetwork([xml]);
-  const lights = listFiledLights(roads);
+  const lights = listExistingLights(roads);
   const trips = Object.entries(flows).flatMap(([route, periodS]) =>
     Array.from({ length: END_S / periodS }, (_, k) => ({
       departS: k * periodS,
@@ -38,7 +38,7 @@ const build = async (xml: string, flows: Record<string, number>) => {
   );
   const model = new QueueModel(network, lights, { beginS: 0, endS: END_S });
   const delayOf = (timing: Timing) => model.estimate(timing).totalS / trips.length;
-  return { model, lights, delayOf, filed: lights.map(({ filed }) => filed) };
+  return { model, lights, delayOf, existing: lights.map(({ existing }) => existing) };
 };
 
 const CROSSROADS = buildNetwork({
@@ -49,29 +49,29 @@ const CROSSROADS = buildNetwork({
 const [MAIN, SIDE] = ['W-in-C E-out-0', 'N-in-C S-out-1'];
 
 test('the delay of regular arrivals is Webster’s uniform delay, plus the loss of stopping', async () => {
-  const { delayOf, filed } = await build(CROSSROADS, { [MAIN]: 7 });
+  const { delayOf, existing } = await build(CROSSROADS, { [MAIN]: 7 });
   const uniformS = 36 ** 2 / (2 * 66 * (1 - 1.9 / 7));
-  expect(delayOf(filed)).toBeGreaterThan(uniformS);
-  expect(delayOf(filed)).toBeLessThan(uniformS + 6);
+  expect(delayOf(existing)).toBeGreaterThan(uniformS);
+  expect(delayOf(existing)).toBeLessThan(uniformS + 6);
 });
 
 test('vehicles that a full lane keeps out of the network count as delayed', async () => {
-  const { delayOf, filed } = await build(CROSSROADS, { [MAIN]: 2 });
+  const { delayOf, existing } = await build(CROSSROADS, { [MAIN]: 2 });
   // Half of the demand is served, so the mean vehicle waits for a quarter of the period.
-  expect(delayOf(filed) / (END_S / 4)).toBeCloseTo(1, 0);
+  expect(delayOf(existing) / (END_S / 4)).toBeCloseTo(1, 0);
 });
 
 test('calibration lengthens the headway of a movement that has more delay in SUMO', async () => {
-  const { model, filed } = await build(CROSSROADS, { [MAIN]: 5, [SIDE]: 5 });
-  await calibrate(model, [{ timing: filed, delaysS: [90, undefined] }], checkpoint);
+  const { model, existing } = await build(CROSSROADS, { [MAIN]: 5, [SIDE]: 5 });
+  await calibrate(model, [{ timing: existing, delaysS: [90, undefined] }], checkpoint);
   expect(model.headwayFactors[0]).toBeGreaterThan(1.1);
   expect(model.headwayFactors[1]).toBe(1);
 });
 
 test('the search favours the busy street, within the limits of the cycle', async () => {
-  const { model, lights, delayOf, filed } = await build(CROSSROADS, { [MAIN]: 4, [SIDE]: 30 });
+  const { model, lights, delayOf, existing } = await build(CROSSROADS, { [MAIN]: 4, [SIDE]: 30 });
   const options = { cycles: { minS: 40, maxS: 60 }, random: createRandom(1, 'test'), checkpoint };
-  const [best = filed] = await new ModelSearch({
+  const [best = existing] = await new ModelSearch({
     model,
     lights,
     guard: new OverloadGuard(model, lights, model.period, []),
@@ -81,13 +81,13 @@ test('the search favours the busy street, within the limits of the cycle', async
   const { durationsS = [] } = best[0] ?? {};
   expect(durationsS[0]).toBeGreaterThan(3 * (durationsS[2] ?? 0));
   expect(cycleOf({ durationsS })).toSatisfy((cycleS: number) => cycleS >= 40 && cycleS <= 60);
-  expect(delayOf(best)).toBeLessThan(delayOf(filed) / 3);
+  expect(delayOf(best)).toBeLessThan(delayOf(existing) / 3);
 });
 
 test('pedestrians wait for half of the red that they meet', async () => {
-  const { lights, filed } = await build(twoLights, { 'in we1 we2 out': 60 });
+  const { lights, existing } = await build(twoLights, { 'in we1 we2 out': 60 });
   // The only crossing has 10 s of walk in a cycle of 46 s.
-  expect(estimatePedestrianDelays(lights, filed, 10)).toEqual([0, 10 * (36 ** 2 / 92)]);
+  expect(estimatePedestrianDelays(lights, existing, 10)).toEqual([0, 10 * (36 ** 2 / 92)]);
 });
 
 test('the bandwidth search gives a one-way platoon the best offset', async () => {
@@ -106,9 +106,9 @@ test('the bandwidth search gives a one-way platoon the best offset', async () =>
 });
 
 test('a timing is penalised if it overloads a movement that the existing timing serves', async () => {
-  const { model, lights, filed } = await build(CROSSROADS, { [MAIN]: 6, [SIDE]: 12 });
+  const { model, lights, existing } = await build(CROSSROADS, { [MAIN]: 6, [SIDE]: 12 });
   const guard = new OverloadGuard(model, lights, model.period, []);
-  expect(guard.listLoads(filed)[0]).toBeCloseTo(600 / ((1900 * 30) / 66), 1);
+  expect(guard.listLoads(existing)[0]).toBeCloseTo(600 / ((1900 * 30) / 66), 1);
   const penaltyOf = (sideS: number) =>
     guard.computePenaltiesS([{ durationsS: [60 - sideS, 3, sideS, 3], offsetS: 0 }])[0];
   expect(penaltyOf(14)).toBe(0);
@@ -125,20 +125,20 @@ const serveEvery = (headwayS: number) =>
   }));
 
 test('a run is rejected if a queue no longer clears, unless it did not clear before', async () => {
-  const { model, lights, filed } = await build(CROSSROADS, { [MAIN]: 6 });
+  const { model, lights, existing } = await build(CROSSROADS, { [MAIN]: 6 });
   const isRejected = (beforeS: number, afterS: number) =>
     new OverloadGuard(model, lights, model.period, serveEvery(beforeS)).checkRun(
-      filed,
+      existing,
       serveEvery(afterS),
     );
   expect([isRejected(6, 6), isRejected(6, 7), isRejected(7, 8)]).toEqual([false, true, false]);
 });
 
 test('after an overload, the search aims below the existing ratio, which stays acceptable', async () => {
-  const { model, lights, filed } = await build(CROSSROADS, { [MAIN]: 6 });
+  const { model, lights, existing } = await build(CROSSROADS, { [MAIN]: 6 });
   const guard = new OverloadGuard(model, lights, model.period, serveEvery(6));
-  expect(guard.checkRun(filed, serveEvery(7))).toBe(true);
-  expect(guard.computePenaltiesS(filed)[0]).toBeGreaterThan(0);
+  expect(guard.checkRun(existing, serveEvery(7))).toBe(true);
+  expect(guard.computePenaltiesS(existing)[0]).toBeGreaterThan(0);
   expect(guard.computePenaltiesS([{ durationsS: [40, 3, 20, 3], offsetS: 0 }])).toEqual([0]);
-  expect(guard.checkRun(filed, serveEvery(6))).toBe(false);
+  expect(guard.checkRun(existing, serveEvery(6))).toBe(false);
 });

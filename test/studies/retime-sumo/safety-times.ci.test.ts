@@ -18,10 +18,13 @@ import { withDefaults } from '../../../protocol/district/resolved-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { formatBaselinePrograms } from '../../../studies/drive/simulator/baseline-programs.ts';
 import { findUnkeptTimes } from '../../../studies/drive/unkept-times.ts';
-import { type FiledLight, listFiledLights } from '../../../studies/retime-sumo/filed-lights.ts';
+import {
+  type ExistingLight,
+  listExistingLights,
+} from '../../../studies/retime-sumo/existing-lights.ts';
 import {
   buildRetimedDistrict,
-  importFiledDistrict,
+  importExistingDistrict,
 } from '../../../studies/retime-sumo/retimed-district.ts';
 import { splitOf } from '../../../studies/retime-sumo/ring-timing.ts';
 import { cycleOf, type LightTiming } from '../../../studies/retime-sumo/timing.ts';
@@ -32,17 +35,17 @@ import { buildNetwork } from '../../formats/sumo/import/network-sketch.ts';
 /** Gives every light its shortest cycle, and returns the first with its sheet. */
 const shorten = async (xml: string) => {
   const scenario = { file: 'town.sumocfg', roads: await readSumoNetwork([xml]) };
-  const lights = listFiledLights(scenario.roads);
+  const lights = listExistingLights(scenario.roads);
   const timings = lights.map(({ minimumsS }) => ({ durationsS: minimumsS, offsetS: 0 }));
   const district = buildRetimedDistrict(
-    importFiledDistrict(scenario, lights, timings),
+    importExistingDistrict(scenario, lights, timings),
     lights,
     timings,
   );
   const retimed = {
-    light: lights[0] as FiledLight,
+    light: lights[0] as ExistingLight,
     timing: timings[0] as LightTiming,
-    before: importFiledDistrict(scenario, lights).intersections[0] as Intersection,
+    before: importExistingDistrict(scenario, lights).intersections[0] as Intersection,
     after: district.intersections[0] as Intersection,
   };
   return {
@@ -82,13 +85,13 @@ describe('an exported Synchro controller', () => {
         light: { rings },
       },
     ] = [await exportAs('static'), await exportAs('NEMA')];
-    expect(cycleOf(timing)).toBeLessThan(cycleOf(light.filed));
+    expect(cycleOf(timing)).toBeLessThan(cycleOf(light.existing));
     expect(phases.some(({ walkS }) => walkS > 0)).toBe(true);
     for (const [k, { minGreenS, walkS, flashingDontWalkS }] of phases.entries()) {
       const link = rings?.program.phases[k]?.state.indexOf('G') ?? -1;
       const greenS = (one: LightTiming) => findShortestGreenS(light.toSumo(one).phases, link);
       expect(greenS(timing)).toBeGreaterThanOrEqual(
-        Math.min(greenS(light.filed), Math.max(minGreenS, walkS + flashingDontWalkS)),
+        Math.min(greenS(light.existing), Math.max(minGreenS, walkS + flashingDontWalkS)),
       );
     }
   });
@@ -111,7 +114,7 @@ describe('an exported Synchro controller', () => {
   test('keeps them as a dual-ring program, whose rings add up under any timing', async () => {
     const { light, sheet } = await exportAs('NEMA');
     expect(sheet).toMatch(/^1,phase 2,split,.*ring 1/m);
-    expect(light.toSumo({ ...light.filed })).toEqual(light.rings?.program);
+    expect(light.toSumo({ ...light.existing })).toEqual(light.rings?.program);
     const property = fc.property(fc.infiniteStream(fc.nat(15)), (extraS) => {
       const durationsS = light.minimumsS.map((s, k) =>
         light.adjustable.includes(k) ? s + extraS.next().value : s,
@@ -147,12 +150,12 @@ describe('a stated crossing that no vehicle green covers', () => {
     const xml = withParam(network, 'crossing:3:west', '7 18');
     const { light, timing } = await shorten(xml);
     expect(timing.durationsS[3]).toBe(keptS);
-    expect(cycleOf(timing)).toBeLessThan(cycleOf(light.filed));
+    expect(cycleOf(timing)).toBeLessThan(cycleOf(light.existing));
 
     const options = { name: 'town', redClearanceS: 0 };
     const { district, warnings } = importNetwork(await readSumoNetwork([xml]), options);
     expect(district.intersections).toMatchObject([
-      { control: 'fixed', programs: [{ timetable: { cycleS: cycleOf(light.filed) } }] },
+      { control: 'fixed', programs: [{ timetable: { cycleS: cycleOf(light.existing) } }] },
     ]);
     expect(warnings[0]?.message).toMatch(
       keptS < 25

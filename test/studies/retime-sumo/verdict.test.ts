@@ -15,19 +15,19 @@ const toRuns = (delaysS: number[], fields: Partial<JudgedRun> = {}): JudgedRun[]
     ...fields,
   }));
 
-const FILED = toRuns([50, 60, 70, 80, 90]);
+const EXISTING = toRuns([50, 60, 70, 80, 90]);
 const LOWER = [48, 57, 68, 77, 88];
 
 test('a small gain on every seed counts, although the seeds differ by more', () => {
-  expect(findObjection(FILED, toRuns(LOWER))).toBeUndefined();
+  expect(findObjection(EXISTING, toRuns(LOWER))).toBeUndefined();
 });
 
 test.each([
   ['a lower mean that may be chance', toRuns([40, 65, 60, 85, 85]), 'does not clearly lower'],
-  ['the same delay', FILED, 'does not clearly lower'],
+  ['the same delay', EXISTING, 'does not clearly lower'],
   ['a larger loss for pedestrians', toRuns(LOWER, { meanPeopleDelayS: 25 }), 'pedestrians'],
   ['more teleports', toRuns(LOWER, { teleports: 3 }), 'teleported'],
   ['more collisions', toRuns(LOWER, { collisions: 1 }), 'collisions'],
 ])('a candidate with %s is rejected', (_, runs, objection) => {
-  expect(findObjection(FILED, runs)).toContain(objection);
+  expect(findObjection(EXISTING, runs)).toContain(objection);
 });

@@ -6,7 +6,7 @@ import { readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { buildLaneGroups } from '../../../studies/retime-synchro/analysis/lane-groups.ts';
 import { externalData } from '../../external-data.ts';
-import { compareGreens } from './filed-greens.ts';
+import { compareGreens } from './existing-greens.ts';
 import { analyse, street } from './street-fixture.ts';
 
 const hasData = existsSync(externalData('field/capacity'));
@@ -106,7 +106,9 @@ describe.skipIf(!hasData)('with reference data', () => {
       const phases = files.flatMap((file) => compareGreens(read(file)));
       const [share] = ['coordinated', 'actuated'].map((control) => {
         const own = phases.filter((one) => one.control === control);
-        const close = own.filter(({ meanGreenS, filedS }) => Math.abs(meanGreenS - filedS) <= 3);
+        const close = own.filter(
+          ({ meanGreenS, existingS }) => Math.abs(meanGreenS - existingS) <= 3,
+        );
         console.log(`${files}, greens of ${control} signals: ${close.length} of ${own.length}`);
         return close.length / own.length;
       });

@@ -114,14 +114,14 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
 
   test('runs the plan of the counted hour, in step from the first second', async () => {
     const imported = importDistrict();
-    const [filed] = imported.plans ?? [];
-    const [part] = filed?.intersections ?? [];
-    if (!filed || !part) throw new Error('the import has no plan');
-    const am = { ...filed, id: 'am', intersections: [{ ...part, offsetS: 20 }] };
+    const [configured] = imported.plans ?? [];
+    const [part] = configured?.intersections ?? [];
+    if (!configured || !part) throw new Error('the import has no plan');
+    const am = { ...configured, id: 'am', intersections: [{ ...part, offsetS: 20 }] };
     const district: DistrictFile = {
       ...imported,
       intersections: imported.intersections.map((one) => ({ ...one, control: 'coordinated' })),
-      plans: [filed, { ...am, hours: { from: '06:00', to: '10:00', days: ['tue'] } }],
+      plans: [configured, { ...am, hours: { from: '06:00', to: '10:00', days: ['tue'] } }],
     };
     const options = { districtFile: write(district), sensing: 'loops', endS: 30 } as const;
     const { plan, recording } = await drive(await prepareDrive(file, options, () => {}));
@@ -135,12 +135,12 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
 
   test('runs free under a named plan, which is no fallback', async () => {
     const imported = importDistrict();
-    const [filed] = imported.plans ?? [];
-    if (!filed) throw new Error('the import has no plan');
-    const intersections = filed.intersections.map((part) => ({ ...part, free: true }));
+    const [configured] = imported.plans ?? [];
+    if (!configured) throw new Error('the import has no plan');
+    const intersections = configured.intersections.map((part) => ({ ...part, free: true }));
     const districtFile = write({
       ...imported,
-      plans: [filed, { ...filed, id: 'night', intersections }],
+      plans: [configured, { ...configured, id: 'night', intersections }],
     });
     const modes = new Set<string | undefined>();
     const options = { districtFile, plan: 'night', control: 'coordinated', endS: 30 } as const;

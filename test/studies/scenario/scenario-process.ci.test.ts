@@ -4,7 +4,7 @@ import { importNetwork } from '../../../formats/sumo/import/import-network.ts';
 import { findShortestGreenS } from '../../../formats/sumo/programs/phase-runs.ts';
 import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
-import { listFiledLights } from '../../../studies/retime-sumo/filed-lights.ts';
+import { listExistingLights } from '../../../studies/retime-sumo/existing-lights.ts';
 import { inTemporaryFolder, runWithTrips } from '../../../studies/retime-sumo/plain-run.ts';
 import { buildScenario, writeScenario } from '../../../studies/scenario/scenario.ts';
 import { verifyInSumo } from '../../../studies/scenario/verification.ts';
@@ -76,7 +76,7 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
       const [intersection] = importNetwork(roads, { name: 'main' }).district.intersections;
       const arrow = intersection?.groups.find(({ id }) => id.includes('E-l'));
       expect(arrow?.minGreenS).toBe(greenS);
-      const [light] = listFiledLights(roads);
+      const [light] = listExistingLights(roads);
       const { phases = [] } = light?.toFixedTime({ durationsS: light.minimumsS, offsetS: 0 }) ?? {};
       expect(light?.keptBecause).toBeUndefined();
       expect(findShortestGreenS(phases, arrow?.movements?.[0]?.link ?? -1)).toBeGreaterThanOrEqual(

@@ -9,7 +9,7 @@ import {
   type StudyFigures,
   type StudyRun,
 } from '../../../studies/comparison/study-run.ts';
-import { readFiledControllers } from '../../synchro/utdf-reader.ts';
+import { readUtdfControllers } from '../../synchro/utdf-reader.ts';
 import { digestRunCode, digestScenario } from '../control/digests.ts';
 import type { Corridor } from '../control/networks.ts';
 import { prepareDistrict, prepareScenario } from '../control/scenarios.ts';
@@ -34,7 +34,7 @@ const [FREE_CONTROL, MINIMUM_RECALL] = ['2', '1'];
 
 /** Lets every controller of a UTDF file run free, with minimum recall on its reference phases. */
 const toFreeTiming = (text: string): string => {
-  const controllers = new Map(readFiledControllers(text).map((one) => [one.id, one]));
+  const controllers = new Map(readUtdfControllers(text).map((one) => [one.id, one]));
   let header: readonly string[] = [];
   const rewrite = (cells: string[]): string[] => {
     const [record, id = ''] = cells;

@@ -206,7 +206,7 @@ const applyChoice = (
     changeStage(state.intersection, green, stage, {
       atMs: ms,
       calls,
-      keepsFiledTraps: true,
+      keepsAcceptedTraps: true,
       arrows: cycle.arrows,
       ...(startMs !== undefined && { startMs }),
     }).next;

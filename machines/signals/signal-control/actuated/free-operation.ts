@@ -11,15 +11,18 @@ import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import { type ControllerState, findPlan } from '../stages/splits.ts';
 import { type Cycle, planWindowsOf } from './plan-windows.ts';
 
-const cache = new WeakMap<IntersectionPlan, readonly [filed: Intersection, free: Intersection]>();
+const cache = new WeakMap<
+  IntersectionPlan,
+  readonly [configured: Intersection, free: Intersection]
+>();
 
 /** Returns the intersection with the maximum greens and the stage order that actuated control uses. */
 export const applyFreeTiming = (state: ControllerState): Intersection => {
   const { intersection, sensorMode } = state;
   const planned = sensorMode === 'actuated' ? findPlan(state) : undefined;
   if (!planned?.free) return intersection;
-  const [filed, cached] = cache.get(planned) ?? [];
-  if (cached && filed === intersection) return cached;
+  const [configured, cached] = cache.get(planned) ?? [];
+  if (cached && configured === intersection) return cached;
   const free = buildFreeIntersection(intersection, planned);
   cache.set(planned, [intersection, free]);
   return free;

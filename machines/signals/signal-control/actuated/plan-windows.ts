@@ -101,7 +101,7 @@ const buildSlots = (intersection: Intersection, { splits }: IntersectionPlan): S
   let untilMs = 0;
   const slots = found.map(({ stage: from, splitMs }, k) => {
     const to = found[(k + 1) % found.length]?.stage ?? from;
-    const changeMs = changeDurationMs(intersection, { from, to, keepsFiledTraps: true });
+    const changeMs = changeDurationMs(intersection, { from, to, keepsAcceptedTraps: true });
     untilMs += splitMs;
     return { stage: from, fromMs: untilMs - splitMs, untilMs, changeMs };
   });

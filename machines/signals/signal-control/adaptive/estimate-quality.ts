@@ -1,6 +1,6 @@
 /** Judges whether a traffic estimate is good enough for adaptive control to beat the program. */
 import type { Intersection } from '../../../../protocol/district/district.ts';
-import { filedCapacitiesOf } from '../../vehicle-detection/flows/filed-capacity.ts';
+import { programCapacitiesOf } from '../../vehicle-detection/flows/program-capacity.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 
 /**
@@ -15,7 +15,7 @@ export const findEstimateDefect = (
   if (!isUnreliable) return undefined;
   if (!detection) return 'lowDetectionRate';
   const program = intersection.programs?.[0];
-  if (!program || filedCapacitiesOf(intersection).length === 0) return undefined;
+  if (!program || programCapacitiesOf(intersection).length === 0) return undefined;
   if (program.actuated && detection.level !== 'complete') return undefined;
   if (detection.isSilent) return 'noDetections';
   return detection.isOverloaded ? undefined : 'lowDetectionRate';

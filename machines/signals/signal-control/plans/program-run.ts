@@ -170,7 +170,7 @@ const enterStep = (
     changeStage(intersection, from, stage, {
       atMs: from.untilMs,
       calls: greenGroupsOf(stage),
-      keepsFiledTraps: false,
+      keepsAcceptedTraps: false,
     }).next;
   const green = current ? change(current) : startStage(intersection, stage, fromMs);
   // The program's next change assumes that every signal group is green, also a turn that was held.

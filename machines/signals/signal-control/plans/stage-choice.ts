@@ -39,7 +39,7 @@ import {
   withoutUncalled,
 } from '../stages/stage-change.ts';
 import { computeLatenessMs, timeUrgentChange } from '../stages/waiting-limit.ts';
-import { plannedProgramOf } from './filed-timing.ts';
+import { plannedProgramOf } from './existing-timing.ts';
 import { nextProgramGreen, startProgramAt } from './program-run.ts';
 import { adjustForPriority, halfSlackMs } from './transit-priority.ts';
 
@@ -226,7 +226,7 @@ const nextGreenInSequence = (controller: ControllerState, fromMs: number): Green
         atMs: fromMs,
         startMs: fromMs + plannedChangeOf(intersection, current.stage, stage).changesMs,
         calls: state.walks,
-        keepsFiledTraps: splits[last]?.stage.id === current.stage.id,
+        keepsAcceptedTraps: splits[last]?.stage.id === current.stage.id,
       }).next
     : startStage(intersection, stage, fromMs);
   return withPlannedEnd(state, { splits, index }, green);
@@ -268,7 +268,7 @@ const plannedEndMs = (state: ControllerState, position: Position, green: Started
   const { splitMs, greenMs = DEFAULT_GREEN_MS } = position.splits[position.index] as Split;
   if (splitMs !== null) return fromMs + coordinatedGreenMs(state, { ...position, startMs: fromMs });
   const to = followingStageOf(state, position);
-  const earliest = { atMs: fromMs, marginMs: TIMER_MARGIN_MS, keepsFiledTraps: true };
+  const earliest = { atMs: fromMs, marginMs: TIMER_MARGIN_MS, keepsAcceptedTraps: true };
   return Math.max(
     fromMs + Math.max(STAGE_MS_MIN, Math.min(greenMs, maxGreenMs(intersection, stage))),
     changeStage(intersection, green, to, earliest).next.fromMs -

@@ -1,6 +1,6 @@
 /**
  * Fits an intersection's existing program to other splits, without losing the leads and lags that
- * its green intervals give single signal groups. Pure helper functions for `filed-timing.ts`.
+ * its green intervals give single signal groups. Pure helper functions for `existing-timing.ts`.
  *
  * Each stage has one *stretch interval*: the longest part of it in which no signal changes and no
  * clearance runs. That interval alone takes up the change of the stage's split. All other intervals
@@ -112,21 +112,21 @@ export const computeSplitCutsS = (
 };
 
 /**
- * Returns the existing program with `splits` in place of its own splits `filed`, or undefined if
+ * Returns the existing program with `splits` in place of its own splits `existing`, or undefined if
  * the stages differ or the green intervals would break a timing rule.
  */
 export const stretchProgram = (
   intersection: Intersection,
-  { filed, splits }: Readonly<Record<'filed' | 'splits', Splits>>,
+  { existing, splits }: Readonly<Record<'existing' | 'splits', Splits>>,
 ): Program | undefined => {
   const [program] = intersection.programs ?? [];
-  const stretches = listStretches(intersection, filed, splits);
-  const filedCycleS = roundToMs(sumOf(filed.map(({ splitS }) => splitS)));
-  if (!stretches || program?.timetable?.cycleS !== filedCycleS) return undefined;
+  const stretches = listStretches(intersection, existing, splits);
+  const existingCycleS = roundToMs(sumOf(existing.map(({ splitS }) => splitS)));
+  if (!stretches || program?.timetable?.cycleS !== existingCycleS) return undefined;
   const moveS = (atS: number) => {
     const shiftsS = stretches.map(
       (one) =>
-        one.changeS * (countPasses(one, atS, filedCycleS) - countPasses(one, 0, filedCycleS)),
+        one.changeS * (countPasses(one, atS, existingCycleS) - countPasses(one, 0, existingCycleS)),
     );
     return roundToMs(atS + sumOf(shiftsS));
   };
@@ -139,14 +139,14 @@ export const stretchProgram = (
 
 const listStretches = (
   intersection: Intersection,
-  filed: Splits,
+  existing: Splits,
   splits: Splits,
 ): Stretch[] | undefined => {
   const intervals = listStretchIntervals(intersection);
-  if (intervals.length === 0 || splits.length !== filed.length) return undefined;
+  if (intervals.length === 0 || splits.length !== existing.length) return undefined;
   const stretches: Stretch[] = [];
   for (const [k, { stage, splitS }] of splits.entries()) {
-    const before = filed[k];
+    const before = existing[k];
     if (before?.stage !== stage) return undefined;
     const changeS = roundToMs(splitS - before.splitS);
     if (changeS === 0) continue;

@@ -90,7 +90,12 @@ export const firstCallGreen = (state: ControllerState, call: Call, fromMs: numbe
 const changeToCall = (state: ControllerState, from: Green, call: Call, atMs: number) => {
   const { intersection, current } = state;
   const times = cancelChangesAfter(intersection, from.times, atMs);
-  const options = { atMs, marginMs: TIMER_MARGIN_MS, keepsFiledTraps: false, calls: [call.group] };
+  const options = {
+    atMs,
+    marginMs: TIMER_MARGIN_MS,
+    keepsAcceptedTraps: false,
+    calls: [call.group],
+  };
   const startMs = ({ next }: { next: StartedGreen }) =>
     lastGreenOf(next.times, call.group)?.fromMs ?? next.fromMs;
   const { next, beginMs } = findServingStages(state, call)

@@ -237,7 +237,7 @@ const plannedChanges = new WeakMap<Stage, PlannedChange>();
 export const plannedChangeOf = (intersection: Intersection, from: Stage, to: Stage) => {
   const cached = plannedChanges.get(from);
   if (cached?.intersection === intersection && cached.to === to) return cached;
-  const change = { from, to, keepsFiledTraps: true };
+  const change = { from, to, keepsAcceptedTraps: true };
   const changesMs = changeDurationMs(intersection, change);
   const shortestMs = shortestGreenMs(intersection, change);
   const planned: PlannedChange = { intersection, to, changesMs, shortestMs };

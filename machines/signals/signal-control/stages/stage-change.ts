@@ -5,7 +5,7 @@
 import type { Intersection, Stage } from '../../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
 import { createGreenTimes } from '../../intersection-model/green-times.ts';
-import { type Green, isFiledChange } from '../../intersection-model/stage-sequence.ts';
+import { type Green, isConfiguredChange } from '../../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import { type TransitionOptions, transition } from '../../intersection-model/transition.ts';
 import { withoutGroups, withoutServedWalks } from '../../intersection-model/walks.ts';
@@ -49,7 +49,7 @@ export const changeStage = (
 ): StageChange => {
   const wanted = withoutServedWalks(intersection, from, { to: stage, calls });
   const { times, startMs, beginMs } = transition(intersection, from.times, wanted, {
-    keepsFiledTraps: isFiledChange(intersection, from.stage, stage),
+    keepsAcceptedTraps: isConfiguredChange(intersection, from.stage, stage),
     ...options,
   });
   // A change that only ends a walk starts nothing, but may still have to wait for its minimum.

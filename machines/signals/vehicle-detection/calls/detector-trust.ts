@@ -101,7 +101,7 @@ const coversLanes = (
   const sensed = [...new Set(sensors.flatMap(({ lanes }) => lanes))];
   const missing = listLanes([group]).filter((name) => !sensed.some((one) => namesLane(name, one)));
   if (missing.length === 0) return sensed.length > 0;
-  const filed = listLanes(groups);
-  const renamed = sensed.filter((lane) => !filed.some((name) => namesLane(name, lane)));
+  const configured = listLanes(groups);
+  const renamed = sensed.filter((lane) => !configured.some((name) => namesLane(name, lane)));
   return renamed.length >= missing.length;
 };

@@ -9,7 +9,7 @@
  */
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { isOpposedTurn } from '../../intersection-model/turn-index.ts';
-import { groupCapacityOf } from './filed-capacity.ts';
+import { groupCapacityOf } from './program-capacity.ts';
 import type { Stream, UnseenFlow } from './stream.ts';
 
 export interface SensedStream extends Stream {
@@ -61,10 +61,10 @@ export const presumeFlows = (
 export const restrictToArrow = (intersection: Intersection, flow: UnseenFlow): UnseenFlow => {
   const { stream, perS } = flow;
   const turn = stream.groups.find((group) => isOpposedTurn(intersection, group));
-  const filed = turn === undefined ? undefined : groupCapacityOf(intersection, turn);
-  if (!filed?.protectedShare) return flow;
+  const capacity = turn === undefined ? undefined : groupCapacityOf(intersection, turn);
+  if (!capacity?.protectedShare) return flow;
   return {
-    stream: { ...stream, groups: [filed.group], permissiveWeight: 0 },
-    perS: (perS * filed.protectedShare) / filed.displayedShare,
+    stream: { ...stream, groups: [capacity.group], permissiveWeight: 0 },
+    perS: (perS * capacity.protectedShare) / capacity.displayedShare,
   };
 };

@@ -16,8 +16,8 @@ import {
   SILENT_COUNT,
   UNDERCOUNT_SHARE,
 } from '../../intersection-model/tuning.ts';
-import { groupCapacityOf } from '../flows/filed-capacity.ts';
 import type { SensedStream } from '../flows/presumed-flows.ts';
+import { groupCapacityOf } from '../flows/program-capacity.ts';
 import type { Diagnosis } from '../readings/sensor-diagnostics.ts';
 import { detectsArrivals, zoneLengthOf } from '../readings/sensor-range.ts';
 import { groupByLane } from './lane-track.ts';

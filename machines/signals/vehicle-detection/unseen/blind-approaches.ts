@@ -10,8 +10,8 @@ import {
   CONCURRENT_FACTOR,
   SUSPECT_AFTER_S,
 } from '../../intersection-model/tuning.ts';
-import { type FiledCapacity, filedCapacitiesOf } from '../flows/filed-capacity.ts';
 import type { SensedStream } from '../flows/presumed-flows.ts';
+import { type ProgramCapacity, programCapacitiesOf } from '../flows/program-capacity.ts';
 import type { UnseenFlow } from '../flows/stream.ts';
 import { type GreenUtilisation, greenUtilisationOf } from '../lanes/green-utilisation.ts';
 import { type EstimatorState, flowOf, type TrafficEstimate } from '../lanes/traffic-estimate.ts';
@@ -39,7 +39,7 @@ export const updateApproachActivity = (
     lanes.some(
       ({ lane, vehicles }) => own.includes(lane) && vehicles.some(({ waitedS }) => waitedS === 0),
     );
-  const added = filedCapacitiesOf(intersection)
+  const added = programCapacitiesOf(intersection)
     .filter((one) => !active.includes(one.approach) && hasMovingVehicle(one.lanes))
     .map(({ approach }) => approach);
   return {
@@ -70,9 +70,9 @@ export const listCameraStreams = (
   { elapsedS, active }: ApproachActivity,
   { estimator, utilisation, recalled }: Measurements,
 ): SensedStream[] => {
-  const all = filedCapacitiesOf(intersection);
+  const all = programCapacitiesOf(intersection);
   const groupsOf = (approach: string) => all.filter((one) => one.approach === approach);
-  const classifySensor = ({ approach }: FiledCapacity): SensedStream['sensor'] => {
+  const classifySensor = ({ approach }: ProgramCapacity): SensedStream['sensor'] => {
     if (groupsOf(approach).every(({ group }) => recalled.includes(group))) return 'failed';
     return elapsedS >= SUSPECT_AFTER_S && !active.includes(approach) ? 'silent' : 'working';
   };
@@ -104,7 +104,7 @@ export const reportSilentApproaches = (
   { flows, recalled }: { flows: readonly UnseenFlow[]; recalled: readonly string[] },
 ): ApproachActivity => {
   if (activity.elapsedS < REPORT_AFTER.silentS) return activity;
-  const silent = filedCapacitiesOf(intersection)
+  const silent = programCapacitiesOf(intersection)
     .filter(
       ({ group }) => unseenFlowOf(flows, group) * REPORT_AFTER.silentS >= REPORT_AFTER.vehicles,
     )
@@ -126,7 +126,7 @@ export const listSilenceEvents = (
       sensor,
       fault: 'noActivity' as const,
       reason: 'no vehicle has been detected on this approach, although others are busy',
-      groups: filedCapacitiesOf(intersection)
+      groups: programCapacitiesOf(intersection)
         .filter(({ approach }) => approach === sensor)
         .map(({ group }) => group),
     })),

@@ -15,8 +15,8 @@ import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { OVERLOADED_S, UNSEEN_ARROW_AFTER_S } from '../../intersection-model/tuning.ts';
-import { filedCapacitiesOf, hasOverflowingQueue } from '../flows/filed-capacity.ts';
 import { presumeFlows, restrictToArrow } from '../flows/presumed-flows.ts';
+import { hasOverflowingQueue, programCapacitiesOf } from '../flows/program-capacity.ts';
 import type { GreenUtilisation } from '../lanes/green-utilisation.ts';
 import {
   initialLoopActivity,
@@ -212,4 +212,4 @@ export const describeDetection = ({
 
 /** Without a program, nothing says how much traffic to expect, so silence is no cause for doubt. */
 const hasProgram = (intersection: Intersection): boolean =>
-  intersection.programs?.[0] !== undefined && filedCapacitiesOf(intersection).length > 0;
+  intersection.programs?.[0] !== undefined && programCapacitiesOf(intersection).length > 0;

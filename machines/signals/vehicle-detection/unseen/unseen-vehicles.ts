@@ -19,7 +19,7 @@ import {
   UNSEEN_QUEUE_MAX,
   VEHICLE_SPACE_M,
 } from '../../intersection-model/tuning.ts';
-import { filedCapacitiesOf } from '../flows/filed-capacity.ts';
+import { programCapacitiesOf } from '../flows/program-capacity.ts';
 import type { Stream, UnseenFlow } from '../flows/stream.ts';
 import {
   type EstimatorState,
@@ -51,7 +51,7 @@ export const estimateMissedFlows = (
   estimator: EstimatorState,
   { rate, stepS }: { rate: number; stepS: number },
 ): UnseenFlow[] => {
-  const capacities = filedCapacitiesOf(intersection);
+  const capacities = programCapacitiesOf(intersection);
   const observedS = estimator.steps * stepS;
   const blend = (seenPerS: number, priorPerS: number) =>
     (seenPerS * observedS + PRIOR_VEHICLES) / (rate * observedS + PRIOR_VEHICLES / priorPerS);

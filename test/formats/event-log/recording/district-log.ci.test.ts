@@ -52,16 +52,20 @@ const arrivals: Arrival[] = [];
 const groupByLane = new Map<string, string>();
 
 const run = async () => {
-  const filed = readDistrict(shippedDistrict);
+  const configured = readDistrict(shippedDistrict);
   const control = 'actuated' as const;
-  const intersections = filed.intersections.map((one) => ({ ...one, control }));
-  const { links, plans } = filed;
+  const intersections = configured.intersections.map((one) => ({ ...one, control }));
+  const { links, plans } = configured;
   const { approaching } = buildRoadNetwork({ intersections, links });
   const withLanes = intersections.map((one) => ({
     ...one,
     lanes: (approaching.get(one.id) ?? []).map(({ name: id }) => ({ id, speedMps: 14 })),
   }));
-  district = { ...filed, intersections, numbered: { intersections: withLanes, plans: [...plans] } };
+  district = {
+    ...configured,
+    intersections,
+    numbered: { intersections: withLanes, plans: [...plans] },
+  };
   const journal = createJournalEvents(district, numbersOf(district));
   const logged: LogEvent[] = [];
   const shown = new Map<string, Lamps>();

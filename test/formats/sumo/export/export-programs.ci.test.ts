@@ -139,7 +139,7 @@ describe('Synchro timing', () => {
 
 test('exporting an imported district reproduces the network’s programs', async () => {
   const network = await readSumoNetwork([streets]);
-  const { district } = await importText(streets, { asFiled: true });
+  const { district } = await importText(streets, { keepsExistingTimes: true });
   const { programs, warnings } = exportPrograms(district.intersections, network);
   expect(warnings).toEqual([]);
   expect(programs.map(({ light, offsetS, phases }) => ({ light, offsetS, phases }))).toEqual(
@@ -169,7 +169,7 @@ test.runIf(hasScenarios).each(SCENARIOS)(
   'no conflicting links are green together in %s',
   async (name) => {
     const text = readFileSync(scenarioFile(name), 'utf8');
-    const { district } = await importText(text, { asFiled: true });
+    const { district } = await importText(text, { keepsExistingTimes: true });
     const { programs } = exportPrograms(district.intersections, await readSumoNetwork([text]));
     expect(programs.length).toBeGreaterThan(0);
     expect(findAllConflicts(text, programs)).toEqual([]);

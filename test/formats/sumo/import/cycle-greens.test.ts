@@ -15,7 +15,7 @@ type Phase = readonly [seconds: number, state: string, more?: string];
  */
 const importEast = async (
   list: readonly Phase[],
-  overrides: TimingOverrides = { asFiled: true },
+  overrides: TimingOverrides = { keepsExistingTimes: true },
   type = 'static',
 ) => {
   const phases = list.map(
@@ -88,7 +88,7 @@ describe('the timetable of a program', () => {
           [9, 'rrrGr'],
           [3, 'rrryr'],
         ],
-        { asFiled: true },
+        { keepsExistingTimes: true },
         type,
       );
       expect(lit(0).minGreenS).toBe(minGreenS);
@@ -134,7 +134,7 @@ describe('the timetable of a program', () => {
     ];
     const file = await importEast(list);
     expect(file.lit(0)).toMatchObject({ amberS: 5, greens: [{ untilS: 20 }] });
-    const shorter = await importEast(list, { asFiled: true, amberS: 2 });
+    const shorter = await importEast(list, { keepsExistingTimes: true, amberS: 2 });
     expect(shorter.lit(0)).toMatchObject({ amberS: 2, greens: [{ fromS: 0, untilS: 20 }] });
     const longer = await importEast(list, { amberS: 6 });
     expect(longer.lit(0)).toMatchObject({ amberS: 6, greens: [{ fromS: 0, untilS: 19 }] });
@@ -156,7 +156,7 @@ describe('the timetable of a program', () => {
           'becomes longer; --as-filed keeps the program’s clearance',
       ]);
     }
-    expect((await importEast(list, { asFiled: true })).timetable?.cycleS).toBe(32);
+    expect((await importEast(list, { keepsExistingTimes: true })).timetable?.cycleS).toBe(32);
   });
 
   test('ends a pedestrian green early enough for pedestrians to finish crossing', async () => {

@@ -48,11 +48,11 @@ describe.each([
     };
   };
   /** Returns the ends of both turns in the change from the through stage to the overlap. */
-  const listEndsMs = (intersection: Intersection, keepsFiledTraps: boolean) => {
+  const listEndsMs = (intersection: Intersection, keepsAcceptedTraps: boolean) => {
     const [from, ...others] = intersection.stages;
     const to = others.find(({ green }) => green.includes(oncoming)) as Stage;
     const before = createGreenTimes(intersection, from, -60_000);
-    const { times, ending } = transition(intersection, before, to, { atMs: 0, keepsFiledTraps });
+    const { times, ending } = transition(intersection, before, to, { atMs: 0, keepsAcceptedTraps });
     return pair.map((id) => (ending.has(id) ? times[id]?.[0]?.untilMs : 'continues'));
   };
   const listUnstated = (intersection: Intersection) =>

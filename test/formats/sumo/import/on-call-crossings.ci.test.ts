@@ -7,7 +7,7 @@ import { readSumoNetwork } from '../../../../formats/sumo/network/sumo-network.t
 import { formatProgramFile } from '../../../../formats/sumo/programs/program-file.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { importScenarioDistrict } from '../../../../studies/drive/scenario-district.ts';
-import { importFiledDistrict } from '../../../../studies/retime-sumo/retimed-district.ts';
+import { importExistingDistrict } from '../../../../studies/retime-sumo/retimed-district.ts';
 import { runSignals } from '../../../machines/signals/signal-control/dual-ring.ts';
 import { buildNetwork } from './network-sketch.ts';
 
@@ -89,7 +89,7 @@ test('a crossing that fits keeps a walk in the timetable, and its mark in an exp
 
 test.each([8, 25])('a retiming ignores the mark beside a green of %i s', async (greenS) => {
   const importWith = async (key: string) =>
-    importFiledDistrict({ file: 'town.sumocfg', roads: await readRoads(key, greenS) });
+    importExistingDistrict({ file: 'town.sumocfg', roads: await readRoads(key, greenS) });
   expect(await importWith('crossingOnCall')).toEqual(await importWith('crossing'));
 });
 

@@ -43,7 +43,7 @@ test.each([
 });
 
 test('a program whose times are to be kept is refused with a remedy', async () => {
-  await expect(importText(build(PLACEHOLDERS), { asFiled: true })).rejects.toThrow(
+  await expect(importText(build(PLACEHOLDERS), { keepsExistingTimes: true })).rejects.toThrow(
     'has a cycle of 20006 s; shorten the phases',
   );
 });

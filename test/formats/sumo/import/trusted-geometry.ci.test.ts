@@ -7,7 +7,7 @@ import type { Group, Intersection } from '../../../../protocol/district/district
 import { intergreenS } from '../../../../protocol/district/signal-rules.ts';
 import { DRIVE_DEFAULTS } from '../../../../studies/drive/drive-options.ts';
 import { importScenarioDistrict } from '../../../../studies/drive/scenario-district.ts';
-import { listFiledLights } from '../../../../studies/retime-sumo/filed-lights.ts';
+import { listExistingLights } from '../../../../studies/retime-sumo/existing-lights.ts';
 import { importText } from '../read-fixture.ts';
 import { buildJoinedNetwork, type JoinedSketch, ONE_WAY, TWO_WAY } from './joined-sketch.ts';
 import { buildNetwork } from './network-sketch.ts';
@@ -73,24 +73,24 @@ describe('a two-way street', () => {
   const xml = buildJoinedNetwork(TWO_WAY);
 
   test('loses its assumed conflicts, and nothing else changes but the stages for adaptive control', async () => {
-    const [filed, trusted] = [await importLight(xml), await importTrusted(xml)];
-    const toIds = (pairs: number[][]) => pairs.map((pair) => pair.map(filed.idOf));
+    const [original, trusted] = [await importLight(xml), await importTrusted(xml)];
+    const toIds = (pairs: number[][]) => pairs.map((pair) => pair.map(original.idOf));
     const inJunctions = [
       [0, 1],
       [1, 2],
       [3, 4],
       [4, 5],
     ];
-    expect(filed.light.conflicts).toHaveLength(7);
-    expect(filed.intergreenS(0, 4)).toBe(40);
-    expect(filed.light).not.toHaveProperty('unreviewed');
+    expect(original.light.conflicts).toHaveLength(7);
+    expect(original.intergreenS(0, 4)).toBe(40);
+    expect(original.light).not.toHaveProperty('unreviewed');
     expect(trusted.light).toEqual({
-      ...filed.light,
+      ...original.light,
       unreviewed: true,
       conflicts: toIds(inJunctions),
       intergreensS: {},
       adaptiveStages: expect.arrayContaining([
-        expect.objectContaining({ green: expect.arrayContaining([1, 4].map(filed.idOf)) }),
+        expect.objectContaining({ green: expect.arrayContaining([1, 4].map(original.idOf)) }),
       ]),
     });
   });
@@ -143,28 +143,28 @@ describe('a two-way street', () => {
       lanes: { UB: 'allow="pedestrian"', BV: 'allow="pedestrian"' },
     } as const;
     const network = buildJoinedNetwork(crossing);
-    const [filed, trusted] = [await importLight(network), await importTrusted(network)];
-    const listRules = ({ conflicts, intergreenS }: typeof filed) =>
+    const [original, trusted] = [await importLight(network), await importTrusted(network)];
+    const listRules = ({ conflicts, intergreenS }: typeof original) =>
       [0, 1, 2, 3, 4, 5].map((link) => [
         conflicts(link, 6),
         intergreenS(link, 6),
         intergreenS(6, link),
       ]);
-    expect([filed.intergreenS(0, 6), trusted.conflicts(0, 4)]).toEqual([40, false]);
-    expect(listRules(trusted)).toEqual(listRules(filed));
+    expect([original.intergreenS(0, 6), trusted.conflicts(0, 4)]).toEqual([40, false]);
+    expect(listRules(trusted)).toEqual(listRules(original));
     expect(trusted.light.pedestrianPriority).toBe(true);
     expect(trusted.light.groups.at(-1)).toEqual({
-      ...filed.light.groups.at(-1),
+      ...original.light.groups.at(-1),
       restInWalk: false,
     });
-    expect(trusted.changes.join()).toMatch(`do not rest in walk: ${filed.idOf(6)}`);
+    expect(trusted.changes.join()).toMatch(`do not rest in walk: ${original.idOf(6)}`);
   });
 
   test('keeps everything if the program states a crossing that the network lacks', async () => {
     const network = withParam(xml, 'crossing:6:north', '7 10');
-    const [filed, trusted] = [await importLight(network), await importTrusted(network)];
-    expect(filed.light.control).toBeUndefined();
-    expect(trusted.light).toEqual(filed.light);
+    const [original, trusted] = [await importLight(network), await importTrusted(network)];
+    expect(original.light.control).toBeUndefined();
+    expect(trusted.light).toEqual(original.light);
   });
 
   test.each(['tram', 'bicycle'])('proves nothing for the signal of a %s lane', async (vehicle) => {
@@ -219,15 +219,15 @@ describe('a one-way street', () => {
     ['200 m at 7 m/s', build(200), 37],
     ['60 m at a limit of 2 m/s', build(60, (xml) => xml.replaceAll('13.89', '2')), 40],
   ])('keeps its conflicts, with the time to clear %s', async (_, xml, seconds) => {
-    const [filed, trusted] = [await importLight(xml), await importTrusted(xml)];
-    expect(trusted.light.conflicts).toEqual(filed.light.conflicts);
-    expect([filed.intergreenS(0, 3), trusted.intergreenS(0, 3)]).toEqual([40, seconds]);
-    const message = `${filed.idOf(0)} to ${filed.idOf(3)} is ${seconds} s instead of the inferred 40 s`;
+    const [original, trusted] = [await importLight(xml), await importTrusted(xml)];
+    expect(trusted.light.conflicts).toEqual(original.light.conflicts);
+    expect([original.intergreenS(0, 3), trusted.intergreenS(0, 3)]).toEqual([40, seconds]);
+    const message = `${original.idOf(0)} to ${original.idOf(3)} is ${seconds} s instead of the inferred 40 s`;
     expect(trusted.changes.join().includes(message)).toBe(seconds < 40);
   });
 
   test('has the same intergreens as in a retiming', async () => {
-    const [retimed] = listFiledLights(await readSumoNetwork([build(60)]));
+    const [retimed] = listExistingLights(await readSumoNetwork([build(60)]));
     expect((await importTrusted(build(60))).light.intergreensS).toEqual(
       retimed?.rules.intergreensS,
     );
@@ -394,12 +394,12 @@ const DECEPTIONS: readonly (readonly [string, string])[] = [
 
 describe('without a proof', () => {
   test.each(DECEPTIONS)('neither the import nor a retiming changes %s', async (_, xml) => {
-    const [filed, trusted] = [await importLight(xml), await importTrusted(xml)];
-    const timesS = Object.values(filed.light.intergreensS ?? {}).flatMap(Object.values);
+    const [original, trusted] = [await importLight(xml), await importTrusted(xml)];
+    const timesS = Object.values(original.light.intergreensS ?? {}).flatMap(Object.values);
     expect(Math.max(...timesS)).toBeGreaterThan(25);
-    expect(trusted.light).toEqual(filed.light);
+    expect(trusted.light).toEqual(original.light);
     expect(trusted.changes).toEqual([]);
-    const [retimed] = listFiledLights(await readSumoNetwork([xml]));
+    const [retimed] = listExistingLights(await readSumoNetwork([xml]));
     expect(retimed?.rules.intergreensS).toEqual(retimed?.imported.description.intergreensS);
   });
 
@@ -414,7 +414,7 @@ describe('without a proof', () => {
       foes: ['0-1'],
       program: '30 GrG, 3 yrG, 26 rrG, 3 rry, 30 rGr, 3 ryr, 26 rrr',
     }).replaceAll(/<edge id=".-in-(.)"/g, '$& from="x" to="$1"');
-    const [retimed] = listFiledLights(await readSumoNetwork([xml]));
+    const [retimed] = listExistingLights(await readSumoNetwork([xml]));
     expect(retimed?.rules.intergreensS?.['W-s']).toEqual({ 'E-s': 32 });
     expect((await importTrusted(xml)).intergreenS(0, 1)).toBe(32);
   });

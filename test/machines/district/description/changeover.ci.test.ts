@@ -154,7 +154,7 @@ test.each([
   ['removed at a shared intersection', withCrossing(SHARED.before), SHARED.before],
 ])('a signal group is %s only under an order', async (_, from, to) => {
   const district = await startDistrict(from);
-  const cabinets = [...district.hosts.values()].filter(({ filed }) => filed.id === 'x1');
+  const cabinets = [...district.hosts.values()].filter(({ configured }) => configured.id === 'x1');
   const agreed = () =>
     descriptionOf(district.host('n3').state ?? { voters: [], members: [] }, 'x1');
   for (const host of cabinets) host.copyFile(districtWith(to));

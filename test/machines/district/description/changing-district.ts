@@ -105,7 +105,7 @@ export class ChangingDistrict {
 
   /** Records the lamps of all cabinets of an intersection together. */
   record({ id }: Intersection, cause: { byOrder: boolean; isCut: boolean }): void {
-    const cabinets = [...this.hosts.values()].filter((host) => host.filed.id === id);
+    const cabinets = [...this.hosts.values()].filter((host) => host.configured.id === id);
     const lamps = Object.assign({}, ...cabinets.map((host) => host.lamps));
     const unpowered = cabinets.flatMap((host) => (host.isPowered ? [] : Object.keys(host.lamps)));
     this.observations.push({ t: this.clock.now(), intersection: id, lamps, unpowered, ...cause });
@@ -141,10 +141,10 @@ class Host {
     // A replacement board must get another store id.
     const stream = `${id}${district.clock.now() || ''}`;
     this.#disk = new Disk({ clock: district.clock, random: createRandom(district.seed, stream) });
-    this.lamps = this.#selectOwn(this.filed, () => 'dark');
+    this.lamps = this.#selectOwn(this.configured, () => 'dark');
   }
 
-  get filed(): Intersection {
+  get configured(): Intersection {
     return intersectionOf(this.file, this.id) as Intersection;
   }
 
@@ -182,12 +182,12 @@ class Host {
     this.lamps = this.#selectOwn(this.driver.intersection, () => 'dark');
     this.driver = undefined;
     this.isPowered = false;
-    this.district.record(this.filed, { byOrder: false, isCut: true });
+    this.district.record(this.configured, { byOrder: false, isCut: true });
   }
 
   startDriver(): void {
     const loop = new EventLoop(this.#clock);
-    const intersection = this.filed;
+    const intersection = this.configured;
     this.#driverLoop = loop;
     this.isPowered = true;
     this.driver = createDriver({
@@ -277,7 +277,7 @@ class Host {
       const source: DescriptionSource = {
         last: () => this.#last,
         remember: () => {},
-        readFile: async () => this.filed,
+        readFile: async () => this.configured,
       };
       let needsReload = false;
       const reportComparison = (result: { needsReload: boolean }) => {

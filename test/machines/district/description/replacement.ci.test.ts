@@ -55,7 +55,7 @@ const replaceBoard = async (
   condition(district, board.id);
   board.powerOn();
   await district.pass(25_000);
-  const greens = (sinceMs = fromMs) => countGreens(district.lampsOf(board.filed.id, sinceMs));
+  const greens = (sinceMs = fromMs) => countGreens(district.lampsOf(board.configured.id, sinceMs));
   return { district, board, greens, fromMs };
 };
 

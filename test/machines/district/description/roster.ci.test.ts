@@ -89,7 +89,7 @@ describe('retiring', () => {
         expect: count,
       });
       const host = leader();
-      await retire(host.filed.id);
+      await retire(host.configured.id);
       expect(state().voters).toHaveLength(count === 4 ? 3 : 1);
       await district.pass(20_000);
       const fromMs = district.clock.now();
@@ -104,7 +104,7 @@ describe('retiring', () => {
       host.powerOff();
       await district.pass(10_000);
       expect([leader().alarms, district.failures]).toEqual([[], []]);
-      expect(countGreens(district.lampsOf(host.filed.id, fromMs))).toBe(0);
+      expect(countGreens(district.lampsOf(host.configured.id, fromMs))).toBe(0);
     },
   );
 

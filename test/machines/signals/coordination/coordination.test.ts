@@ -34,8 +34,8 @@ const planOf = (count: number): Plan =>
   });
 
 /** Starts the coordination machine on node n1. Each helper returns the plans that n1 proposes. */
-const startNode = (...filed: ConfiguredPlan[]) => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed });
+const startNode = (...configured: ConfiguredPlan[]) => {
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: configured });
   let index = 0;
   return {
     runner,
@@ -88,17 +88,20 @@ describe('a plan is proposed', () => {
   });
 
   test('from the district file if that plan covers all current intersections, and is computed otherwise', () => {
-    const filed = { ...planOf(2), id: 'rush-hour' };
-    const { commit, elect, pass } = startNode(filed);
+    const configured = { ...planOf(2), id: 'rush-hour' };
+    const { commit, elect, pass } = startNode(configured);
     commit(admit(1));
     elect('n1');
     const [part] = commit(opened);
-    expect(part).toMatchObject({ cycleS: filed.cycleS, id: 'rush-hour.t1.1' });
-    expect(part?.intersections).toEqual(filed.intersections.slice(0, 1));
+    expect(part).toMatchObject({ cycleS: configured.cycleS, id: 'rush-hour.t1.1' });
+    expect(part?.intersections).toEqual(configured.intersections.slice(0, 1));
     commit({ kind: 'plan.adopt', plan: part as Plan });
     commit(admit(2));
     const [whole] = pass(timing.retryMs);
-    expect(whole).toMatchObject({ cycleS: filed.cycleS, intersections: filed.intersections });
+    expect(whole).toMatchObject({
+      cycleS: configured.cycleS,
+      intersections: configured.intersections,
+    });
     expect(whole?.id).toContain('rush-hour');
     commit({ kind: 'plan.adopt', plan: whole as Plan });
     commit(admit(3));
@@ -109,8 +112,8 @@ describe('a plan is proposed', () => {
 
   test('that is valid even if the configured plan is invalid', () => {
     const valid = planOf(2);
-    const filed = { ...valid, cycleS: valid.cycleS + 1 };
-    const { commit, elect } = startNode(filed);
+    const configured = { ...valid, cycleS: valid.cycleS + 1 };
+    const { commit, elect } = startNode(configured);
     commit(admit(1));
     commit(admit(2));
     elect('n1');
@@ -170,11 +173,11 @@ const longer = ({ id, cycleS, intersections }: Plan): Plan => ({
 });
 
 describe('an operator plan', () => {
-  const filed = { ...planOf(1), id: 'usual' };
-  const own = { ...longer(filed), id: 'own' };
+  const configured = { ...planOf(1), id: 'usual' };
+  const own = { ...longer(configured), id: 'own' };
   /** Starts a leader whose active plan is the given operator plan. */
   const startLeader = (plan: Plan) => {
-    const district = startNode(filed);
+    const district = startNode(configured);
     district.commit(admit(1));
     district.elect('n1');
     const [usual] = district.commit(opened);
@@ -187,34 +190,37 @@ describe('an operator plan', () => {
   test('is replaced by the plan that the leader selects as soon as it is released', () => {
     const { commit, pass } = startLeader(own);
     const [chosen] = commit({ kind: 'plan.adopt', plan: markPlanReleased(own) });
-    expect(chosen).toMatchObject({ cycleS: filed.cycleS, id: expect.stringMatching(/^usual\.t1/) });
+    expect(chosen).toMatchObject({
+      cycleS: configured.cycleS,
+      id: expect.stringMatching(/^usual\.t1/),
+    });
     commit({ kind: 'plan.adopt', plan: chosen as Plan });
     expect(pass(600_000)).toEqual([]);
   });
 
   test('stays active after its release if the leader would select the same plan', () => {
-    const { commit, pass } = startLeader({ ...filed, id: 'same' });
+    const { commit, pass } = startLeader({ ...configured, id: 'same' });
     expect(
-      commit({ kind: 'plan.adopt', plan: markPlanReleased({ ...filed, id: 'same' }) }),
+      commit({ kind: 'plan.adopt', plan: markPlanReleased({ ...configured, id: 'same' }) }),
     ).toEqual([]);
     expect(pass(600_000)).toEqual([]);
   });
 
   test('that was released under a failed leader is replaced by the next leader', () => {
-    const { commit, elect } = startNode(filed);
+    const { commit, elect } = startNode(configured);
     commit(admit(1));
     commit({ kind: 'plan.adopt', plan: markPlanReleased(own) });
     elect('n1', 2);
-    expect(commit(opened, 2)).toMatchObject([{ cycleS: filed.cycleS }]);
+    expect(commit(opened, 2)).toMatchObject([{ cycleS: configured.cycleS }]);
   });
 });
 
 describe('a corridor plan', () => {
-  const filed = { ...planOf(1), id: 'usual' };
-  const shared = { ...longer(filed), id: 'corridor:ring.1' };
+  const configured = { ...planOf(1), id: 'usual' };
+  const shared = { ...longer(configured), id: 'corridor:ring.1' };
   const HALF_AN_HOUR_MS = 1_800_000;
   const startLeader = () => {
-    const district = startNode(filed);
+    const district = startNode(configured);
     district.commit(admit(1));
     district.elect('n1');
     district.commit(opened);
@@ -225,7 +231,7 @@ describe('a corridor plan', () => {
   test('expires after half an hour without renewal, and the leader selects a new plan', () => {
     const { pass } = startLeader();
     expect(pass(HALF_AN_HOUR_MS - 60_000)).toEqual([]);
-    expect(pass(120_000)).toMatchObject([{ cycleS: filed.cycleS, id: 'usual.t1.2' }]);
+    expect(pass(120_000)).toMatchObject([{ cycleS: configured.cycleS, id: 'usual.t1.2' }]);
   });
 
   test('stays active as long as it is renewed', () => {

@@ -58,8 +58,12 @@ const longer = (id: string, moreS: number): Plan => ({
  * Simulates the leader of one intersection for a day, starting at midnight. Disk writes take up to
  * `diskMsMax`. Returns the adopted plans and the active plan after each minute.
  */
-const simulateDay = (filed: readonly ConfiguredPlan[], random: () => number, diskMsMax = 5000) => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed });
+const simulateDay = (
+  configured: readonly ConfiguredPlan[],
+  random: () => number,
+  diskMsMax = 5000,
+) => {
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: configured });
   const adopted: Plan[] = [];
   const inForce: { minute: number; plan: Plan | undefined }[] = [];
   const writes: { atMs: number; command: Command }[] = [];
@@ -104,16 +108,16 @@ const simulateDay = (filed: readonly ConfiguredPlan[], random: () => number, dis
 };
 
 /** Returns the plan that is scheduled for `minute`. */
-const planDueAt = (filed: readonly ConfiguredPlan[], minute: number): Plan =>
-  filed.find(({ hours }) => hours && isWithin(hours, minute)) ??
-  filed.find(({ hours }) => !hours) ??
+const planDueAt = (configured: readonly ConfiguredPlan[], minute: number): Plan =>
+  configured.find(({ hours }) => hours && isWithin(hours, minute)) ??
+  configured.find(({ hours }) => !hours) ??
   computed;
 
 /**
  * Counts how often the scheduled plan changes during a day. The initial plan counts as one change.
  */
-const countChanges = (filed: readonly ConfiguredPlan[]): number => {
-  const plans = Array.from({ length: DAY }, (_, minute) => planDueAt(filed, minute));
+const countChanges = (configured: readonly ConfiguredPlan[]): number => {
+  const plans = Array.from({ length: DAY }, (_, minute) => planDueAt(configured, minute));
   return plans.filter((plan, k) => !isSamePlan(plans[k - 1], plan)).length;
 };
 
@@ -136,13 +140,14 @@ const anyPlans = (random: () => number): ConfiguredPlan[] =>
 describe('over one day, a leader adopts no more plans than the plan hours require', () => {
   test.each(Array.from({ length: 8 }, (_, k) => k + 1))('with random plans (seed %i)', (seed) => {
     const random = seeded(seed);
-    const filed = anyPlans(random);
-    const { adopted, inForce } = simulateDay(filed, random);
-    expect(adopted.length).toBeLessThanOrEqual(countChanges(filed));
+    const configured = anyPlans(random);
+    const { adopted, inForce } = simulateDay(configured, random);
+    expect(adopted.length).toBeLessThanOrEqual(countChanges(configured));
     for (const { minute, plan } of inForce.slice(1)) {
-      expect(isSamePlan(plan, planDueAt(filed, minute)), `${clockTime(minute)} ${plan?.id}`).toBe(
-        true,
-      );
+      expect(
+        isSamePlan(plan, planDueAt(configured, minute)),
+        `${clockTime(minute)} ${plan?.id}`,
+      ).toBe(true);
     }
   });
 

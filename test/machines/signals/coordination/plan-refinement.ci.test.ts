@@ -13,10 +13,10 @@ import {
   selectNextPlan,
 } from '../../../../machines/signals/coordination/plan-selection.ts';
 import {
-  filedTimingOf,
+  existingTimingOf,
   findCycleGreens,
   listTimings,
-} from '../../../../machines/signals/signal-control/plans/filed-timing.ts';
+} from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
 import { findUnsupported, NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Member } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
@@ -31,7 +31,7 @@ import {
 } from '../signal-control/two-stage-intersection.ts';
 
 /** Two equal splits. The timetable ends `a` two seconds earlier than its stage would. */
-const filed = (id: string, cycleS = 90, offsetS = 0, more: { actuated?: true } = {}) => {
+const withProgram = (id: string, cycleS = 90, offsetS = 0, more: { actuated?: true } = {}) => {
   const splitS = cycleS / 2;
   const steps = ['A', 'B'].map((stage) => ({ stage, greenS: splitS - 5, splitS }));
   const greens = {
@@ -101,7 +101,7 @@ const cyclesOf = (plans: readonly Plan[]) =>
   plans.map((plan) => timingsOf(plan).map(({ cycleS }) => cycleS));
 
 describe('the first plan', () => {
-  const mixed = [filed('x', 90, -25), filed('y', 60, 10), filed('z', 90)];
+  const mixed = [withProgram('x', 90, -25), withProgram('y', 60, 10), withProgram('z', 90)];
 
   test('has the cycle, splits and offset of each program', () => {
     expect(selectNextPlan(planningOf(mixed))).toMatchObject({
@@ -129,24 +129,25 @@ describe('the first plan', () => {
 
 describe('measured traffic', () => {
   test('shortens the cycle of a quiet intersection, and leaves a well-timed one alone', () => {
-    const busy = filed('y');
-    const plans = runLeader(planningOf([filed('x'), busy]), 60, (id) =>
+    const busy = withProgram('y');
+    const plans = runLeader(planningOf([withProgram('x'), busy]), 60, (id) =>
       id === 'x' ? [100, 100] : [650, 650],
     );
     const [quiet, other] = timingsOf(plans.at(-1));
     expect(quiet?.cycleS).toBeLessThanOrEqual(60);
-    expect(other).toEqual({ ...filedTimingOf(busy), stretchesCycleGreens: true });
+    expect(other).toEqual({ ...existingTimingOf(busy), stretchesCycleGreens: true });
   });
 
   test('moves the cycle by only one step in the first twenty minutes', () => {
-    expect(cyclesOf(runLeader(planningOf([filed('x')]), 18, () => [100, 100]))).toEqual([
+    expect(cyclesOf(runLeader(planningOf([withProgram('x')]), 18, () => [100, 100]))).toEqual([
       [90],
       [72],
     ]);
   });
 
   test('gives green to the busier street, and then stops changing the plan', () => {
-    const run = (minutes: number) => runLeader(planningOf([filed('x')]), minutes, () => [800, 150]);
+    const run = (minutes: number) =>
+      runLeader(planningOf([withProgram('x')]), minutes, () => [800, 150]);
     const [a, b] = timingsOf(run(60).at(-1))[0]?.splits ?? [];
     expect(a?.splitS).toBeGreaterThan(1.4 * (b?.splitS ?? Number.NaN));
     expect(run(120)).toHaveLength(run(60).length);
@@ -155,14 +156,14 @@ describe('measured traffic', () => {
   test('does not chase bursts that alternate between the streets', () => {
     const bursts = (_: string, minute: number): Volumes =>
       Math.floor(minute / 5) % 2 ? [700, 450] : [450, 700];
-    const plans = runLeader(planningOf([filed('x')]), 120, bursts);
-    expect(plans).toHaveLength(runLeader(planningOf([filed('x')]), 30, bursts).length);
+    const plans = runLeader(planningOf([withProgram('x')]), 120, bursts);
+    expect(plans).toHaveLength(runLeader(planningOf([withProgram('x')]), 30, bursts).length);
     const [a, b] = timingsOf(plans.at(-1))[0]?.splits ?? [];
     expect(Math.abs((a?.splitS ?? 0) - (b?.splitS ?? Number.NaN))).toBeLessThanOrEqual(4);
   });
 
   test('returns green to a street whose traffic has grown', () => {
-    const plans = runLeader(planningOf([filed('x')]), 54, (_, minute) =>
+    const plans = runLeader(planningOf([withProgram('x')]), 54, (_, minute) =>
       minute <= 36 ? [600, 60] : [600, 600],
     );
     const shares = plans
@@ -178,7 +179,7 @@ describe('measured traffic', () => {
       { stage: 'B', splitS: 18 },
     ];
     const plan = { id: 'day', cycleS: 48, intersections: [{ id: 'x', offsetS: 0, splits }] };
-    const planning = { ...planningOf([filed('x', 120)]), filed: [plan] };
+    const planning = { ...planningOf([withProgram('x', 120)]), filed: [plan] };
     expect(runLeader(planning, 60, () => [600, 250])).toMatchObject([{ id: 'day.t1.1' }]);
   });
 
@@ -186,7 +187,9 @@ describe('measured traffic', () => {
     const links = [
       { from: 'x', to: 'y', lengthM: 280, speedMps: 14, fromGroups: ['a'], toGroups: ['a'] },
     ];
-    const plans = runLeader(planningOf([filed('x'), filed('y')], { links }), 60, () => [600, 400]);
+    const plans = runLeader(planningOf([withProgram('x'), withProgram('y')], { links }), 60, () => [
+      600, 400,
+    ]);
     const [x, y] = timingsOf(plans.at(-1));
     const cycleS = x?.cycleS ?? 0;
     expect(y?.cycleS).toBe(cycleS);
@@ -196,9 +199,9 @@ describe('measured traffic', () => {
 
   test('steps beyond a cycle of 120 s only under overload, and within the waiting limit', () => {
     const lastCycleS = (volumes: Volumes, more = {}) =>
-      cyclesOf(runLeader(planningOf([{ ...filed('x', 120), ...more }]), 60, () => volumes)).at(
-        -1,
-      )?.[0];
+      cyclesOf(
+        runLeader(planningOf([{ ...withProgram('x', 120), ...more }]), 60, () => volumes),
+      ).at(-1)?.[0];
     expect(lastCycleS([1400, 300])).toBe(150);
     expect(lastCycleS([1400, 300], { maxWaitS: 140 })).toBe(135);
     expect(lastCycleS([900, 300])).toBeLessThanOrEqual(120);
@@ -206,7 +209,7 @@ describe('measured traffic', () => {
 });
 
 test('an overload that hides its demand lengthens the cycle, and a busy signal keeps it', () => {
-  const planning = planningOf([filed('x')]);
+  const planning = planningOf([withProgram('x')]);
   // The greens of `a` and `b` can serve 740 and 780 vehicles per hour, and no sensor counts more.
   const firstCycleS = (volumes: Volumes) =>
     cyclesOf(runLeader(planning, 12, () => volumes)).at(-1)?.[0];
@@ -221,7 +224,7 @@ const withLead = (id: string): Intersection => {
     b: [{ fromS: 45, untilS: 79 }],
     c: [{ fromS: 84, untilS: 130 }],
   };
-  const base = filed(id);
+  const base = withProgram(id);
   return {
     ...base,
     groups: [...base.groups, { ...(base.groups[0] as Group), id: 'c' }],
@@ -257,7 +260,7 @@ test('a program whose greens all equal their minimum keeps its timetable', () =>
 const EARLIER_FEATURES = NODE_FEATURES.filter((feature) => feature !== 'stretchedTimetables');
 
 describe('a timetable that stages cannot express', () => {
-  const both = [withLead('x'), filed('y')];
+  const both = [withLead('x'), withProgram('y')];
   const volumes = (): Volumes => [900, 150];
 
   test('is retimed, and keeps its lead', () => {
@@ -274,14 +277,14 @@ describe('a timetable that stages cannot express', () => {
     const plan = runLeader(planningOf(both, { features: EARLIER_FEATURES }), 60, volumes).at(-1);
     const [x, y] = timingsOf(plan);
     expect(plan?.id).toBe('measured.t1.1');
-    expect(x).toEqual(filedTimingOf(withLead('x')));
+    expect(x).toEqual(existingTimingOf(withLead('x')));
     expect(y?.splits[0]?.splitS).toBeGreaterThan(0.6 * (y?.cycleS ?? Number.NaN));
   });
 
   test('returns to its existing timing when such a member joins', () => {
     const retimed = runLeader(planningOf(both), 60, volumes).at(-1);
     const plan = findBetterPlan(planningOf(both, { features: EARLIER_FEATURES }), retimed);
-    expect(timingsOf(plan ?? undefined)).toEqual(both.map(filedTimingOf));
+    expect(timingsOf(plan ?? undefined)).toEqual(both.map(existingTimingOf));
   });
 });
 
@@ -291,7 +294,7 @@ describe('the leader leaves an intersection alone, and says why', () => {
     movements: [{ link, from: `e${link}_0`, to: `e${link + 1}_0` }],
   }));
   const withArms = (...junctions: string[]): Intersection => ({
-    ...filed('x'),
+    ...withProgram('x'),
     groups: crossroads.groups.map((group, k) => {
       const [one, other] = k === 0 ? 'WE' : 'NS';
       const movements = junctions.flatMap((at) => [
@@ -305,7 +308,7 @@ describe('the leader leaves an intersection alone, and says why', () => {
     ...program,
     steps: program.steps.map((step) => ({ ...step, splitS: 44 })),
   }));
-  const planning = planningOf([filed('x')]);
+  const planning = planningOf([withProgram('x')]);
   const first = selectNextPlan(planning);
   const coordinated = first.intersections.map((one) => ({ ...one, coordinated: ['a'] }));
   const allDay = { ...first, id: 'day', hours: { from: '00:00', to: '23:59' } };
@@ -317,11 +320,11 @@ describe('the leader leaves an intersection alone, and says why', () => {
   };
 
   test.each<[string, Parameters<typeof review>]>([
-    ['actuatedProgram', [planningOf([filed('x', 90, 0, { actuated: true })])]],
-    ['innerStopLines', [planningOf([{ ...filed('x'), groups: inRow }])]],
+    ['actuatedProgram', [planningOf([withProgram('x', 90, 0, { actuated: true })])]],
+    ['innerStopLines', [planningOf([{ ...withProgram('x'), groups: inRow }])]],
     ['innerStopLines', [planningOf([withArms('x', 'y')])]],
     ['earlierRelease', [planningOf([withArms('x')], { features: EARLIER_FEATURES })]],
-    ['controlMode', [planningOf([{ ...filed('x'), control: 'fixed' }])]],
+    ['controlMode', [planningOf([{ ...withProgram('x'), control: 'fixed' }])]],
     ['earlierRelease', [planningOf([withLead('x')], { features: EARLIER_FEATURES })]],
     ['unstretchableTimetable', [planningOf([{ ...withLead('x'), programs: unequal ?? [] }])]],
     ['operatorPlan', [planning, { ...first, id: 'mine' }]],
@@ -335,7 +338,7 @@ describe('the leader leaves an intersection alone, and says why', () => {
     });
   });
 
-  test.each([filed('x'), withArms('x')])('but names none that it retimes', (intersection) => {
+  test.each([withProgram('x'), withArms('x')])('but names none that it retimes', (intersection) => {
     expect(review(planningOf([intersection]))).toEqual({
       exclusions: [],
       better: expect.objectContaining({ cycleS: 72 }),
@@ -352,7 +355,7 @@ describe('a coordinated intersection', () => {
     const green = greensOf(runner).findLast(({ stage }) => stage === 'A');
     return { ...green, fromMs: (green?.fromMs ?? 0) % 90_000 };
   };
-  const intersection = filed('x', 90, 20);
+  const intersection = withProgram('x', 90, 20);
   const plan = selectNextPlan(planningOf([intersection]));
 
   test('runs its timetable while the plan has its existing timing', () => {
@@ -402,7 +405,7 @@ describe('a coordinated intersection', () => {
   });
 
   test('runs actuated control while the plan leaves it on an actuated program', () => {
-    const runner = ready(filed('x', 90, 20, { actuated: true }));
+    const runner = ready(withProgram('x', 90, 20, { actuated: true }));
     runner.send(time(0));
     runner.send(adopt(plan));
     for (let second = 0; second < 120; second += 1) {
@@ -430,7 +433,7 @@ describe('a coordinated intersection', () => {
 describe('a stage whose walk leads its vehicles by 5 s', () => {
   /** Returns the splits of that stage in every plan, if the walk and clearance last 30 s. */
   const listSplitsS = (walkS: number) => {
-    const base = filed('x', 72);
+    const base = withProgram('x', 72);
     const walk: Group = {
       id: 'walk',
       kind: 'pedestrian',

@@ -59,8 +59,8 @@ const plansIn = (emitted: readonly Emitted[]): Plan[] =>
  * Starts node n1 as the leader of a district with two intersections and the active plan `plan`. Its
  * proposals are committed immediately.
  */
-const startLeader = (plan: Plan | undefined, ...filed: ConfiguredPlan[]) => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed });
+const startLeader = (plan: Plan | undefined, ...configured: ConfiguredPlan[]) => {
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: configured });
   let index = 1;
   const proposed: Plan[] = [];
   const handle = (emitted: readonly Emitted[]) => {
@@ -154,17 +154,17 @@ describe('measured traffic', () => {
   });
 
   test('replaces the configured plan, which is only the initial plan', () => {
-    const { hours: _, ...filed } = hourly('rush', '00:00', '01:00');
-    const leader = startLeader(undefined, filed);
+    const { hours: _, ...configured } = hourly('rush', '00:00', '01:00');
+    const leader = startLeader(undefined, configured);
     leader.pass(2 * timing.retryMs);
     leader.measure(6, 1100, 60);
     expect(leader.proposed.map(({ id }) => id)).toEqual(['rush.t2.1', 'measured.t2.2']);
   });
 
   test('does not replace a plan with actuated coordination', () => {
-    const { hours: _, ...filed } = hourly('rush', '00:00', '01:00');
-    const intersections = filed.intersections.map((one) => ({ ...one, coordinated: ['a'] }));
-    const leader = startLeader(undefined, { ...filed, intersections });
+    const { hours: _, ...configured } = hourly('rush', '00:00', '01:00');
+    const intersections = configured.intersections.map((one) => ({ ...one, coordinated: ['a'] }));
+    const leader = startLeader(undefined, { ...configured, intersections });
     leader.pass(2 * timing.retryMs);
     leader.measure(6, 1100, 60);
     expect(leader.proposed.map(({ id }) => id)).toEqual(['rush.t2.1']);

@@ -44,8 +44,8 @@ const admit = (one: Member): Command => ({ kind: 'district.admit', ...one });
 const dismiss = (node: string): Command => ({ kind: 'district.dismiss', node });
 
 /** Starts node n1 in a district with three intersections and the active plan `activePlan`. */
-const district = (activePlan: Plan, ...filed: ConfiguredPlan[]) => {
-  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed });
+const district = (activePlan: Plan, ...configured: ConfiguredPlan[]) => {
+  const runner = new MachineRunner(coordinationMachine, { id: 'n1', timing, filed: configured });
   const adopted: Plan[] = [];
   let index = 1;
   let term = 1;

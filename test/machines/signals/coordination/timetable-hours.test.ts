@@ -21,7 +21,7 @@ const plan = (id: string, hours?: ConfiguredPlan['hours']): ConfiguredPlan => ({
   intersections: [],
   ...(hours && { hours }),
 });
-const filed = [
+const configured = [
   plan('always'),
   plan('rush', { from: '07:00', to: '09:00' }),
   plan('night', { from: '22:00', to: '05:00', days: ['mon', 'holiday'] }),
@@ -77,7 +77,7 @@ const referencePlanAt = (
 
 describe('an operator timetable', () => {
   test('selects the plan of the most recent switch at every minute of the week', () => {
-    const plans = resolveSchedule({ plans: filed }, workdays);
+    const plans = resolveSchedule({ plans: configured }, workdays);
     const wrong: string[] = [];
     for (let k = 0; k < 7 * 1440; k += 1) {
       const [day, minute] = [Math.floor(k / 1440), k % 1440];
@@ -89,7 +89,7 @@ describe('an operator timetable', () => {
   });
 
   test('keeps the hours from the district file on holidays', () => {
-    const plans = resolveSchedule({ plans: filed }, workdays);
+    const plans = resolveSchedule({ plans: configured }, workdays);
     expect(dueAt(plans, 1400, 'holiday', 'mon')).toBe('night');
     expect(dueAt(plans, 450, 'holiday', 'mon')).toBeUndefined();
   });

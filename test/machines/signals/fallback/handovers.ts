@@ -7,10 +7,10 @@ import { STRETCHING_NAME } from '../../../../machines/district/commands/plan-ids
 import { fallbackCycleOf } from '../../../../machines/signals/fallback/fallback-cycle.ts';
 import {
   assemblePlan,
-  filedTimingOf,
+  existingTimingOf,
   plannedProgramOf,
   type SignalTiming,
-} from '../../../../machines/signals/signal-control/plans/filed-timing.ts';
+} from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
 import { assert } from '../../../../protocol/assert.ts';
 import { isGreen, isOutOfService, type Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { Control, Intersection } from '../../../../protocol/district/district.ts';
@@ -63,13 +63,13 @@ const withStretchedPlan = (source: District): District => {
   const first = source.intersections[0] as Intersection;
   // With a group on call, a plan would run stage by stage.
   const intersection = { ...first, groups: first.groups.map(({ onCall: _, ...group }) => group) };
-  const filed = filedTimingOf(intersection) as SignalTiming;
-  const longestS = Math.max(...filed.splits.map(({ splitS }) => splitS));
-  const longest = filed.splits.find(({ splitS }) => splitS === longestS);
-  const splits = filed.splits.map((one) =>
+  const existing = existingTimingOf(intersection) as SignalTiming;
+  const longestS = Math.max(...existing.splits.map(({ splitS }) => splitS));
+  const longest = existing.splits.find(({ splitS }) => splitS === longestS);
+  const splits = existing.splits.map((one) =>
     one === longest ? { ...one, splitS: longestS + 15 } : one,
   );
-  const timing = { ...filed, cycleS: filed.cycleS + 15, offsetS: 7, splits };
+  const timing = { ...existing, cycleS: existing.cycleS + 15, offsetS: 7, splits };
   const plan = assemblePlan(`${STRETCHING_NAME}.t1.2`, [timing]);
   assert(plannedProgramOf(intersection, plan), 'the plan must stretch the timetable');
   return { ...source, intersections: [intersection], plans: [plan] };
@@ -162,7 +162,7 @@ export const judgeLamps = (intersection: Intersection, all: readonly LampChange[
       }),
     );
   return [
-    ...findBrokenRules(intersection, all, { toleranceMs: 5, allowsFiledTraps: true }),
+    ...findBrokenRules(intersection, all, { toleranceMs: 5, allowsAcceptedTraps: true }),
     ...changes
       .slice(2)
       .filter(({ lamps }) => Object.values(lamps).some(isOutOfService))

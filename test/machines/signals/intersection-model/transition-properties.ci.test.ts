@@ -235,7 +235,7 @@ describe.each<[string, Scenario]>([
     const failures = findFailures({ ...scenario, isPlanned }, (intersection, steps) => [
       ...findBrokenRules(intersection, showLamps(intersection, steps), {
         toleranceMs: ROUNDING_MS,
-        allowsFiledTraps: false,
+        allowsAcceptedTraps: false,
       }),
       ...steps.flatMap((step) => findWrongLamps(intersection, step)),
     ]);

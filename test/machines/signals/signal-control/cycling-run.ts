@@ -18,7 +18,7 @@ import {
   withoutDeadDetectors,
   withSkippedGroups,
 } from './dying-detectors.ts';
-import { computeFiledWaitS, randomJoinedLight, runMinimumCycles } from './joined-light.ts';
+import { computeConfiguredWaitS, randomJoinedLight, runMinimumCycles } from './joined-light.ts';
 import { between } from './random-intersection.ts';
 import type { Second } from './random-run.ts';
 import { RandomTraffic } from './random-traffic.ts';
@@ -88,7 +88,9 @@ const withProgram = (intersection: Intersection): Intersection => {
 export const drawSite = (seed: number) => {
   const random = seeded(seed);
   const layout = randomJoinedLight(random);
-  const maxWaitS = Math.ceil(Math.max(10, computeFiledWaitS(layout) * (1.05 + 0.25 * random())));
+  const maxWaitS = Math.ceil(
+    Math.max(10, computeConfiguredWaitS(layout) * (1.05 + 0.25 * random())),
+  );
   const limited = { ...layout, maxWaitS, control: CONTROLS[seed % 4] as Control };
   const intersection = random() < 0.3 ? { ...withProgram(limited), maxWaitS } : limited;
   return { random, intersection, plan: drawPlan(random, intersection) };

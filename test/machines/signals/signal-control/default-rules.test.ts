@@ -57,7 +57,7 @@ test.each<[Lamp, boolean, boolean]>([
       { atMs: 0, lamps: { ...red, north: 'green' } },
       { atMs: 20_000, lamps: { ...red, north, south: 'greenPermissive' } },
     ];
-    const options = { toleranceMs: 0, allowsFiledTraps: false };
+    const options = { toleranceMs: 0, allowsAcceptedTraps: false };
     const broken = findBrokenRules(intersection, changes, options);
     expect(broken.includes('no clearance: north to south at 20.00 s')).toBe(isBroken);
   },
@@ -94,8 +94,8 @@ test.each([
   [10, false],
   [13, true],
 ])(
-  'a timetable whose oncoming green starts at %d s, after protection ends at 10 s, runs as filed: %s',
-  (fromS, runsAsFiled) => {
+  'a timetable whose oncoming green starts at %d s, after protection ends at 10 s, runs unchanged: %s',
+  (fromS, runsUnchanged) => {
     const greens = {
       north: [
         { fromS: 0, untilS: 10 },
@@ -111,7 +111,7 @@ test.each([
         timetable: { cycleS: 30, greens },
       },
     ];
-    expect(ownProgramOf({ ...crossroads.intersection, programs }) !== null).toBe(runsAsFiled);
+    expect(ownProgramOf({ ...crossroads.intersection, programs }) !== null).toBe(runsUnchanged);
   },
 );
 

@@ -142,7 +142,7 @@ export const runMinimumCycles = (intersection: Intersection, cycles: number) => 
 };
 
 /** Returns the longest wait of the file's order, from the end of a green to the group's next. */
-export const computeFiledWaitS = (intersection: Intersection): number =>
+export const computeConfiguredWaitS = (intersection: Intersection): number =>
   Math.max(
     ...[...runMinimumCycles(intersection, 5).values()].flatMap((runs) =>
       runs.map(({ fromS }, k) => fromS - (runs[k - 1]?.untilS ?? 0)),

@@ -40,7 +40,7 @@ const findFailures = (seed: number, extra: ExtraStages): string[] => {
     ),
     ...bench.faults,
     ...bench.checker.verdict().unsafe.map(({ message }) => `unsafe: ${message}`),
-    ...findBrokenRules(intersection, bench.changes, { toleranceMs: 3, allowsFiledTraps: false }),
+    ...findBrokenRules(intersection, bench.changes, { toleranceMs: 3, allowsAcceptedTraps: false }),
     ...findPlanDepartures(sheet, record),
     ...(extra === 'phased' ? [] : findTurnsOnRed(sheet, record)),
   ];

@@ -197,9 +197,9 @@ const randomMatrix = (random: Random, { groups, conflicts, yields }: Layout) => 
 const randomOpposingPairs = (random: Random, { groups, yields, stages }: Layout) => {
   const isVehicle = (id: string) => groups.some((one) => one.id === id && one.kind === 'vehicle');
   const opposing = yields.filter((pair) => pair.every(isVehicle) && random() < 0.9);
-  const filed = findStageTraps(opposing, stages);
+  const configured = findStageTraps(opposing, stages);
   return {
     opposing,
-    yellowTraps: opposing.filter((pair) => filed.includes(pair) && random() < 0.3),
+    yellowTraps: opposing.filter((pair) => configured.includes(pair) && random() < 0.3),
   };
 };

@@ -26,7 +26,7 @@ const findFailures = (run: RandomRun): string[] => {
     ...cabinet.checker.verdict().unsafe.map(({ message }) => `unsafe: ${message}`),
     ...findBrokenRules(intersection, cabinet.changes, {
       toleranceMs: hasLateTimers ? LATE_TOLERANCE_MS : ROUNDING_MS,
-      allowsFiledTraps: true,
+      allowsAcceptedTraps: true,
     }),
     ...findMissingService(run),
   ];

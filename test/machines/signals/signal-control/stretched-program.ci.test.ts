@@ -8,9 +8,9 @@ import { expect, test } from 'vitest';
 import { STRETCHING_NAME } from '../../../../machines/district/commands/plan-ids.ts';
 import {
   assemblePlan,
-  filedTimingOf,
+  existingTimingOf,
   type SignalTiming,
-} from '../../../../machines/signals/signal-control/plans/filed-timing.ts';
+} from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
 import { ownProgramOf } from '../../../../machines/signals/signal-control/plans/own-program.ts';
 import { computeSplitCutsS } from '../../../../machines/signals/signal-control/plans/stretched-program.ts';
 import { sumOf } from '../../../../protocol/arithmetic.ts';
@@ -34,7 +34,7 @@ const LATE_TOLERANCE_MS = 1000;
 const TRANSITION_CYCLES = 12;
 
 /** Returns an intersection whose timetable shows each stage once, and its existing timing. */
-const drawSite = (random: Random): { intersection: Intersection; filed: SignalTiming } => {
+const drawSite = (random: Random): { intersection: Intersection; existing: SignalTiming } => {
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
     const base = randomIntersection(random);
     const timetable = randomCycleGreens(random, base);
@@ -50,22 +50,22 @@ const drawSite = (random: Random): { intersection: Intersection; filed: SignalTi
     });
     const programs = [{ ...program, steps }];
     const intersection: Intersection = { ...base, control: 'coordinated', maxWaitS: 600, programs };
-    const filed = filedTimingOf(intersection);
-    if (filed) return { intersection, filed };
+    const existing = existingTimingOf(intersection);
+    if (existing) return { intersection, existing };
   }
   throw new Error('found no intersection with a timetable');
 };
 
 /** Gives each stage its shortest split, or a longer one than it has. */
-const drawTiming = (random: Random, intersection: Intersection, filed: SignalTiming) => {
+const drawTiming = (random: Random, intersection: Intersection, existing: SignalTiming) => {
   const cutsS = computeSplitCutsS(intersection, 1);
   for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
-    const splits = filed.splits.map(({ stage, splitS }) => ({
+    const splits = existing.splits.map(({ stage, splitS }) => ({
       stage,
       splitS: splitS + (random() < 0.5 ? -(cutsS.get(stage) ?? 0) : between(random, 0, 20)),
     }));
     const cycleS = sumOf(splits.map(({ splitS }) => splitS));
-    const timing = { ...filed, cycleS, offsetS: Math.floor(random() * cycleS), splits };
+    const timing = { ...existing, cycleS, offsetS: Math.floor(random() * cycleS), splits };
     if (checkPlan(assemblePlan('p', [timing]), [intersection]).length === 0) return timing;
   }
   throw new Error('found no valid plan');
@@ -88,14 +88,14 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
   'seed %d: stretched timetables break no rule, and give each stage its change of split',
   (seed) => {
     const random = seeded(seed);
-    const { intersection, filed } = drawSite(random);
+    const { intersection, existing } = drawSite(random);
     const bench = startLateBench(intersection, random);
     bench.send({ type: 'timekeeper.synced', offsetMs: 0, boundMs: 0, term: 1, isOwn: false });
     bench.connect();
-    let timing = filed;
+    let timing = existing;
     for (let index = 1; index <= 8; index += 1) {
       bench.advance(120_000 * random());
-      timing = drawTiming(random, intersection, filed);
+      timing = drawTiming(random, intersection, existing);
       const plan = assemblePlan(`${STRETCHING_NAME}.t1.${index}`, [timing]);
       bench.send({
         type: 'replica.committed',
@@ -112,14 +112,14 @@ test.each(Array.from({ length: SEEDS }, (_, seed) => seed))(
       ...bench.checker.verdict().unsafe,
       ...findBrokenRules(intersection, bench.changes, {
         toleranceMs: LATE_TOLERANCE_MS,
-        allowsFiledTraps: true,
+        allowsAcceptedTraps: true,
       }),
     ]).toEqual([]);
     for (const { id } of intersection.groups) {
       const rows = intersection.programs?.[0]?.timetable?.greens[id] ?? [];
       const changesS = intersection.stages.map((stage, k) =>
         greenGroupsOf(stage).includes(id)
-          ? (timing.splits[k]?.splitS ?? 0) - (filed.splits[k]?.splitS ?? 0)
+          ? (timing.splits[k]?.splitS ?? 0) - (existing.splits[k]?.splitS ?? 0)
           : 0,
       );
       const expectedS = sumOf([...rows.map(({ fromS, untilS }) => untilS - fromS), ...changesS]);

@@ -197,7 +197,7 @@ export const runTimingSheet = (seed: number) => {
     detectors: Object.fromEntries(detectors),
     period: { fromMs: START_UP_MS, untilMs: RUN_MS - 30_000 },
   };
-  const options = { toleranceMs: 3, allowsFiledTraps: true };
+  const options = { toleranceMs: 3, allowsAcceptedTraps: true };
   return {
     drawn,
     sheet,

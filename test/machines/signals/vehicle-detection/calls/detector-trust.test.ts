@@ -4,7 +4,7 @@ import {
   initialDetectorTrust,
   updateDetectorTrust,
 } from '../../../../../machines/signals/vehicle-detection/calls/detector-trust.ts';
-import { filedCapacitiesOf } from '../../../../../machines/signals/vehicle-detection/flows/filed-capacity.ts';
+import { programCapacitiesOf } from '../../../../../machines/signals/vehicle-detection/flows/program-capacity.ts';
 import { diagnoseSensors } from '../../../../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import type { Reading, SensorFrame } from '../../../../../protocol/cabinet/sensor-readings.ts';
 import type { Group } from '../../../../../protocol/district/district.ts';
@@ -82,5 +82,5 @@ test('a group is not skipped on recall, or if only some vehicles are seen', () =
 });
 
 test('adaptive control presumes traffic behind the silent sensor of a skipped group', () => {
-  expect(filedCapacitiesOf(build()).map(({ group }) => group)).toContain('left');
+  expect(programCapacitiesOf(build()).map(({ group }) => group)).toContain('left');
 });

@@ -57,7 +57,7 @@ export const wrapOffsetS = (offsetS: number, cycleS: number): number =>
 const cache = new WeakMap<Intersection, SignalTiming | null>();
 
 /** Returns the existing timing, or null if there is no program with splits that a plan can hold. */
-export const filedTimingOf = (intersection: Intersection): SignalTiming | null => {
+export const existingTimingOf = (intersection: Intersection): SignalTiming | null => {
   if (!cache.has(intersection)) cache.set(intersection, convertProgram(intersection));
   return cache.get(intersection) ?? null;
 };
@@ -73,13 +73,13 @@ const convertProgram = (intersection: Intersection): SignalTiming | null => {
   const cycleS = roundToMs([...byStage.values()].reduce((sum, splitS) => sum + splitS, 0));
   if (cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return null;
   const splits = [...byStage].map(([stage, splitS]) => ({ stage, splitS }));
-  const filed = { id, cycleS, offsetS: wrapOffsetS(program.offsetS, cycleS), splits };
+  const existing = { id, cycleS, offsetS: wrapOffsetS(program.offsetS, cycleS), splits };
   const isValid = (timing: SignalTiming) =>
     timing.cycleS <= PLAN_CYCLE_S.max &&
     timing.splits.every(({ splitS }) => splitS > 0) &&
     checkPlan(assemblePlan(id, [timing]), [intersection]).length === 0;
   const lengthen = (keepsCycle: boolean) =>
-    splits.reduce((one) => lengthenShortWindow(intersection, one, { keepsCycle }), filed);
+    splits.reduce((one) => lengthenShortWindow(intersection, one, { keepsCycle }), existing);
   return [true, false].map(lengthen).find(isValid) ?? null;
 };
 
@@ -127,17 +127,17 @@ const stretchedCache = new WeakMap<
  * ignore calls, so an intersection with a signal group on call runs its stages instead.
  */
 const findProgram = (intersection: Intersection, timing: SignalTiming): Program | undefined => {
-  const filed = filedTimingOf(intersection);
-  if (!filed || isShared(intersection) || intersection.groups.some(({ onCall }) => onCall)) {
+  const existing = existingTimingOf(intersection);
+  if (!existing || isShared(intersection) || intersection.groups.some(({ onCall }) => onCall)) {
     return undefined;
   }
-  if (isSameTiming(timing, filed)) return intersection.programs?.[0];
+  if (isSameTiming(timing, existing)) return intersection.programs?.[0];
   if (!timing.stretchesCycleGreens || timing.coordinated) return undefined;
   const { splits, offsetS } = timing;
   if (stretchedCache.get(splits)?.intersection !== intersection) {
     const program = hasInnerStopLines(intersection)
       ? undefined
-      : stretchProgram(intersection, { filed: filed.splits, splits });
+      : stretchProgram(intersection, { existing: existing.splits, splits });
     stretchedCache.set(splits, { intersection, program });
   }
   const stretched = stretchedCache.get(splits)?.program;
@@ -156,7 +156,7 @@ export const findCycleGreens = (
 /** Returns an intersection's timing in a plan, or its existing timing if the plan has none for it. */
 const findTiming = (intersection: Intersection, plan: Plan | null): SignalTiming | null => {
   const planned = plan?.intersections.find(({ id }) => id === intersection.id);
-  return plan && planned ? toTiming(plan, planned) : filedTimingOf(intersection);
+  return plan && planned ? toTiming(plan, planned) : existingTimingOf(intersection);
 };
 
 const plannedCache = new WeakMap<
@@ -176,16 +176,16 @@ export const plannedProgramOf = (
   if (cached?.plan === plan) return cached.program;
   const timing = findTiming(intersection, plan);
   const found = timing && findProgram(intersection, timing);
-  const isFiled = found === intersection.programs?.[0];
+  const isExisting = found === intersection.programs?.[0];
   const program =
-    found && (isFiled ? ownProgramOf(intersection) : compileProgram(intersection, found));
+    found && (isExisting ? ownProgramOf(intersection) : compileProgram(intersection, found));
   plannedCache.set(intersection, { plan, program: program ?? null });
   return program ?? null;
 };
 
 /** True if the plan leaves the intersection on an existing program that is actuated. */
-export const keepsFiledActuation = (intersection: Intersection, plan: Plan | null): boolean => {
+export const keepsExistingActuation = (intersection: Intersection, plan: Plan | null): boolean => {
   if (!intersection.programs?.[0]?.actuated) return false;
-  const [timing, filed] = [findTiming(intersection, plan), filedTimingOf(intersection)];
-  return !!timing && !!filed && isSameTiming(timing, filed);
+  const [timing, existing] = [findTiming(intersection, plan), existingTimingOf(intersection)];
+  return !!timing && !!existing && isSameTiming(timing, existing);
 };

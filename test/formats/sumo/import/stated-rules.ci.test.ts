@@ -33,7 +33,7 @@ describe('signals that the program never shows together', () => {
     program: '30 GrGG, 3 yrGG, 26 rrGG, 30 rGGG, 3 ryGG, 20 rrGG',
   };
 
-  test.each([{}, { asFiled: true }, { redClearanceS: 0 }])(
+  test.each([{}, { keepsExistingTimes: true }, { redClearanceS: 0 }])(
     'conflict if they are at different junctions, and keep the time between them (%o)',
     async (options) => {
       const { conflicts, intergreensS, adaptiveStages, control } = await importSketch(
@@ -298,8 +298,8 @@ describe('stated rules', () => {
   test('the minimum red is 1 s, unless a program that is kept has less', async () => {
     const sketch = { ...CROSSROADS, program: '20 GgGr, 3 yyyr, 10 GGrr, 3 yyrr, 20 rrrG, 3 rrry' };
     expect((await importSketch(sketch)).groups.map(({ minRedS }) => minRedS)).toEqual([1, 1, 1, 1]);
-    const filed = await importSketch(sketch, { asFiled: true });
-    expect(filed.groups.map(({ minRedS }) => minRedS)).toEqual([0.25, 0.25, 1, 1]);
+    const original = await importSketch(sketch, { keepsExistingTimes: true });
+    expect(original.groups.map(({ minRedS }) => minRedS)).toEqual([0.25, 0.25, 1, 1]);
   });
 
   test('the waiting limit is raised only if the program needs it', async () => {
@@ -361,9 +361,9 @@ describe('a lane that is too short for a loop', () => {
 
 test.each([
   [{}, [4.5, undefined]],
-  [{ asFiled: true }, [3, 4.5]],
-  [{ asFiled: true, redClearanceS: 4 }, [3, 4.5]],
-  [{ asFiled: true, amberS: 4 }, [4, undefined]],
+  [{ keepsExistingTimes: true }, [3, 4.5]],
+  [{ keepsExistingTimes: true, redClearanceS: 4 }, [3, 4.5]],
+  [{ keepsExistingTimes: true, amberS: 4 }, [4, undefined]],
 ])(
   'a permissive green does not get the shorter amber of its arrow (%o)',
   async (options, ambersS) => {

@@ -7,7 +7,7 @@ import type { Intersection } from '../../../../protocol/district/district.ts';
 import { computeGreenWeights, HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import { OVERFLOW_FACTOR, STOPPED_MPS, VEHICLE_SPACE_M } from '../../intersection-model/tuning.ts';
 
-export interface FiledCapacity {
+export interface ProgramCapacity {
   readonly group: string;
   readonly approach: string;
   readonly lanes: readonly string[];
@@ -26,26 +26,26 @@ export interface FiledCapacity {
   readonly concurrent: readonly string[];
 }
 
-const cache = new WeakMap<Intersection, readonly FiledCapacity[]>();
+const cache = new WeakMap<Intersection, readonly ProgramCapacity[]>();
 
 /** Returns the capacities of the vehicle groups that have lanes and are served without a call. */
-export const filedCapacitiesOf = (intersection: Intersection): readonly FiledCapacity[] =>
+export const programCapacitiesOf = (intersection: Intersection): readonly ProgramCapacity[] =>
   allCapacitiesOf(intersection).filter(({ lanes }) => lanes.length > 0);
 
 /** Returns the capacity of a vehicle group that is served without a call, even if it lists no lanes. */
 export const groupCapacityOf = (
   intersection: Intersection,
   id: string,
-): FiledCapacity | undefined => allCapacitiesOf(intersection).find(({ group }) => group === id);
+): ProgramCapacity | undefined => allCapacitiesOf(intersection).find(({ group }) => group === id);
 
-const allCapacitiesOf = (intersection: Intersection): readonly FiledCapacity[] => {
+const allCapacitiesOf = (intersection: Intersection): readonly ProgramCapacity[] => {
   const capacities = cache.get(intersection) ?? computeCapacities(intersection);
   cache.set(intersection, capacities);
   return capacities;
 };
 
 /** Without a program, all stages get the same time. */
-const computeCapacities = (intersection: Intersection): FiledCapacity[] => {
+const computeCapacities = (intersection: Intersection): ProgramCapacity[] => {
   const { groups, stages, programs, lanes } = intersection;
   const steps =
     programs?.[0]?.steps ?? stages.map(({ id }) => ({ stage: id, greenS: 1, splitS: 1 }));
@@ -87,7 +87,9 @@ export const hasOverflowingQueue = (
 ): boolean =>
   readings.some((one) => {
     if (one.kind !== 'vehicle' || one.speedMps >= STOPPED_MPS) return false;
-    const serving = filedCapacitiesOf(intersection).filter(({ lanes }) => lanes.includes(one.lane));
+    const serving = programCapacitiesOf(intersection).filter(({ lanes }) =>
+      lanes.includes(one.lane),
+    );
     const clearS = (one.distanceM / VEHICLE_SPACE_M) * HEADWAY_S;
     return serving.length > 0 && serving.every(({ greenS }) => clearS > OVERFLOW_FACTOR * greenS);
   });

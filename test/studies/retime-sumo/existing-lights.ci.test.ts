@@ -2,10 +2,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readSumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
-import { type FiledLight, listFiledLights } from '../../../studies/retime-sumo/filed-lights.ts';
+import {
+  type ExistingLight,
+  listExistingLights,
+} from '../../../studies/retime-sumo/existing-lights.ts';
 import {
   buildRetimedDistrict,
-  importFiledDistrict,
+  importExistingDistrict,
 } from '../../../studies/retime-sumo/retimed-district.ts';
 import { formatRetimedPrograms } from '../../../studies/retime-sumo/retimed-programs.ts';
 import {
@@ -20,11 +23,11 @@ const CROSSROADS = { links: ['W>E s', 'N>S s', 'E>W s'], foes: ['0-1', '1-2'] };
 
 const read = async (program: string, edit = (xml: string) => xml, minGreenS?: number) => {
   const roads = await readSumoNetwork([edit(buildNetwork({ ...CROSSROADS, program }))]);
-  return { roads, light: listFiledLights(roads, minGreenS)[0] as FiledLight };
+  return { roads, light: listExistingLights(roads, minGreenS)[0] as ExistingLight };
 };
 
 /** Lists the phases: an adjustable one as its minimum in brackets, a fixed one as its duration. */
-const describeLimits = ({ minimumsS, adjustable }: FiledLight) =>
+const describeLimits = ({ minimumsS, adjustable }: ExistingLight) =>
   minimumsS.map((s, k) => (adjustable.includes(k) ? `[${s}]` : s)).join(' ');
 
 const PLAIN = '30 GrG, 4 yry, 2 rrr, 20 rGr, 3 ryr, 2 rrr';
@@ -91,7 +94,7 @@ describe('limits', () => {
         .filter(({ from, to }) => from !== to)
         .reduce(
           (one, next) => moveGreen(light, one, next) ?? one,
-          scaleToCycle(light, light.filed, cycleS),
+          scaleToCycle(light, light.existing, cycleS),
         );
       expect(cycleOf(timing)).toBe(Math.max(cycleS, minCycleOf(light)));
       expect([1, 3, 4, 6, 7].map((k) => timing.durationsS[k])).toEqual([3, 3.5, 2, 3, 2]);
@@ -107,7 +110,7 @@ test('the clearance of road works is fixed, although other signals stay green', 
     foes: ['0-1'],
     program: '30 GrG, 3 yrG, 26 rrG, 30 rGG, 3 ryG, 26 rrG',
   });
-  const [light] = listFiledLights(await readSumoNetwork([network]));
+  const [light] = listExistingLights(await readSumoNetwork([network]));
   expect(light?.adjustable).toEqual([0, 3]);
 });
 
@@ -128,7 +131,7 @@ test.each([
     foes: ['0>1', '0-2', '1-2'],
     program: `30 ${turn}Gr, 3 yyr, 20 rrG, 3 rry`,
   });
-  expect(listFiledLights(await readSumoNetwork([network]))[0]?.keptBecause).toEqual(reason);
+  expect(listExistingLights(await readSumoNetwork([network]))[0]?.keptBecause).toEqual(reason);
 });
 
 const readLeftTurn = async (program: string) => {
@@ -137,7 +140,7 @@ const readLeftTurn = async (program: string) => {
     foes: ['0>1', '0-2', '1-2'],
     program,
   });
-  return listFiledLights(await readSumoNetwork([network]))[0] as FiledLight;
+  return listExistingLights(await readSumoNetwork([network]))[0] as ExistingLight;
 };
 
 test.each([1, 2, 3])(
@@ -160,15 +163,15 @@ test('a program is kept if SUMO would refuse it in an additional file', async ()
     foes: ['0>1', '1>0', '0-2', '1-2'],
     program: '30 ggr, 3 yyr, 20 rrG, 3 rry',
   });
-  const [light] = listFiledLights(await readSumoNetwork([network]));
+  const [light] = listExistingLights(await readSumoNetwork([network]));
   expect(light?.keptBecause).toContain('--tls.ignore-internal-junction-jam');
 });
 
 describe('outputs', () => {
   const build = async (durationsS: number[]) => {
     const { roads, light } = await read(PLAIN);
-    const filed = importFiledDistrict({ file: 'town.sumocfg', roads });
-    return buildRetimedDistrict(filed, [light], [{ durationsS, offsetS: 7 }]);
+    const existing = importExistingDistrict({ file: 'town.sumocfg', roads });
+    return buildRetimedDistrict(existing, [light], [{ durationsS, offsetS: 7 }]);
   };
 
   test('the district has the new timing as a program and as a plan', async () => {
@@ -192,8 +195,8 @@ describe('outputs', () => {
 
   test('SUMO gets only changed programs, under an id that the scenario does not use', async () => {
     const { roads, light } = await read(PLAIN, (xml) => xml.replace('ID="a"', 'ID="retimed"'));
-    expect(formatRetimedPrograms(roads, [light], [light.filed])).not.toContain('tlLogic');
-    const shifted = { ...light.filed, offsetS: 9 };
+    expect(formatRetimedPrograms(roads, [light], [light.existing])).not.toContain('tlLogic');
+    const shifted = { ...light.existing, offsetS: 9 };
     expect(formatRetimedPrograms(roads, [light], [shifted])).toContain('programID="retimed-2"');
   });
 });

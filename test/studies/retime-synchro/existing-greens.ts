@@ -7,7 +7,7 @@ import { serveTiming } from '../../../studies/retime-synchro/signal-study.ts';
 
 /** Lists the phases of the signals with counts. */
 export const compareGreens = (text: string) => {
-  const [filed, tables] = [readTables(text), readTables(text.replace(/^ActGreen,.*$/gm, ''))];
+  const [original, tables] = [readTables(text), readTables(text.replace(/^ActGreen,.*$/gm, ''))];
   const warn = () => {};
   return buildNetwork(readControllers(tables), {
     streets: readStreets(tables, warn),
@@ -17,11 +17,11 @@ export const compareGreens = (text: string) => {
     .filter(({ missingCounts }) => !missingCounts)
     .flatMap((signal) => {
       const { id, control } = signal.controller;
-      const row = filed.phases.get(id)?.get('actgreen');
+      const row = original.phases.get(id)?.get('actgreen');
       return serveTiming(signal, signal.controller).running.phases.flatMap(
         ({ number, meanGreenS }) => {
-          const filedS = filed.number(row?.get(`d${number}`));
-          return filedS === undefined ? [] : { id, control, number, meanGreenS, filedS };
+          const existingS = original.number(row?.get(`d${number}`));
+          return existingS === undefined ? [] : { id, control, number, meanGreenS, existingS };
         },
       );
     });

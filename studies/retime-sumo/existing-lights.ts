@@ -28,12 +28,12 @@ import { createRingTiming, type RingTiming, withPhaseTimes } from './ring-timing
 import { applyTiming, type LightTiming, type PhaseLimits, timingOf } from './timing.ts';
 import { findBrokenRule, type TimingRules } from './timing-check.ts';
 
-export interface FiledLight extends PhaseLimits {
+export interface ExistingLight extends PhaseLimits {
   readonly id: string;
   readonly approaches: readonly ApproachZone[];
   /** The phases whose durations a timing lists. They are in execution order, unless it has `rings`. */
   readonly program: SumoProgram;
-  readonly filed: LightTiming;
+  readonly existing: LightTiming;
   /** The signal groups and timing rules of the existing program. */
   readonly rules: TimingRules;
   /** The import of the existing program, with its intergreens as inferred. */
@@ -52,7 +52,7 @@ export interface FiledLight extends PhaseLimits {
 }
 
 /** Returns the lights that Greenwave can import, in the order of the imported intersections. */
-export const listFiledLights = (network: SumoNetwork, minGreenS?: number): FiledLight[] => {
+export const listExistingLights = (network: SumoNetwork, minGreenS?: number): ExistingLight[] => {
   const roads = {
     edges: network.edges,
     lanes: indexLanes(network),
@@ -60,20 +60,20 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
   };
   const search = createRoadSearch(network);
   const zones = findApproachZones(network);
-  const describe = (light: Light) => convertLight(light, roads, { asFiled: true });
-  return extractLights(network).lights.flatMap((extracted): FiledLight | [] => {
+  const describe = (light: Light) => convertLight(light, roads, { keepsExistingTimes: true });
+  return extractLights(network).lights.flatMap((extracted): ExistingLight | [] => {
     const source = network.programs.findLast((one) => one.light === extracted.id) as SumoProgram;
     const rings = source.type === 'NEMA' ? readDualRing(source) : undefined;
     const ringTiming =
       rings && createRingTiming(rings, describe(extracted).description.groups, minGreenS);
     const variables = ringTiming ?? createIntervalTiming(source);
-    const { program, filed, toFixedTime } = variables;
-    const light = rings ? { ...extracted, programs: [toFixedTime(filed)] } : extracted;
+    const { program, existing, toFixedTime } = variables;
+    const light = rings ? { ...extracted, programs: [toFixedTime(existing)] } : extracted;
     const imported = describe(light);
     if (findExceededLimit(imported.description) !== undefined) return [];
     const reason = findReasonToKeep(light, source, imported);
     const rules = rings || reason ? imported.description : relaxIntergreens(imported, search);
-    const convert: FiledLight['convert'] = (timing) => {
+    const convert: ExistingLight['convert'] = (timing) => {
       const { description, cycleGreensProblem } = describe({
         ...light,
         programs: [toFixedTime(timing)],
@@ -102,12 +102,12 @@ export const listFiledLights = (network: SumoNetwork, minGreenS?: number): Filed
       ...base,
       keptBecause,
       adjustable: [],
-      minimumsS: filed.durationsS,
+      minimumsS: existing.durationsS,
     });
     if (reason !== undefined) return keep(reason);
-    const converted = convert(filed);
+    const converted = convert(existing);
     if ('problem' in converted)
-      return keep(describeBrokenRule(converted.problem, imported, toFixedTime(filed)));
+      return keep(describeBrokenRule(converted.problem, imported, toFixedTime(existing)));
     const limits =
       ringTiming ??
       findPhaseLimits({
@@ -136,7 +136,7 @@ const createIntervalTiming = (source: SumoProgram) => {
   const { phases } = withCrossingMinimums(source);
   const program = flattenRings(orderPhases({ ...source, phases }));
   const toSumo = (timing: LightTiming) => applyTiming(program, timing);
-  return { program, filed: timingOf(program), toSumo, toFixedTime: toSumo };
+  return { program, existing: timingOf(program), toSumo, toFixedTime: toSumo };
 };
 
 const findReasonToKeep = (
