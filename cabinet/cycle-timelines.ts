@@ -123,7 +123,7 @@ const computeRedEndMs = (
     const endMs = Math.max(...shown.greenEnds.map(({ atMs }) => atMs));
     return endMs + statedMs - durationsOf(starting).redAmberMs;
   }
-  const asProtected = ({ id }: Group) => ({ group: id, claim: 'protected' as const });
+  const asProtected = ({ id }: Group) => ({ group: id, priority: 'protected' as const });
   const isSeparated = !intergreensS || table.hasConflict(asProtected(group), asProtected(starting));
   return isSeparated ? clearanceEndMs(ended) : Number.NEGATIVE_INFINITY;
 };

@@ -59,8 +59,8 @@ export class Flasher {
     this.cancelStartUpFlash();
     for (const head of this.#heads) {
       const lamp = lamps[head.group.id] ?? 'flashingRed';
-      const claim = lamp === 'flashingRed' ? 'none' : 'cautious';
-      head.shown = { ...createRedState(nowMs), lamp, claim };
+      const priority = lamp === 'flashingRed' ? 'none' : 'cautious';
+      head.shown = { ...createRedState(nowMs), lamp, priority };
     }
   }
 
@@ -110,7 +110,7 @@ export class Flasher {
     const ambers = this.#vehicleHeads.filter((head) => this.#needsAmber(head));
     for (const head of this.#heads) {
       const red = createRedState(nowMs);
-      head.shown = ambers.includes(head) ? { ...red, lamp: 'amber', claim: 'cautious' } : red;
+      head.shown = ambers.includes(head) ? { ...red, lamp: 'amber', priority: 'cautious' } : red;
     }
     this.#exitStep = ambers.length > 0 ? 'amber' : undefined;
     return true;

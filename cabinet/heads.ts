@@ -11,11 +11,11 @@ import { isShared } from '../protocol/district/queries.ts';
 import { Flasher } from './flasher.ts';
 import {
   type ConflictTable,
-  claimOf,
   createConflictTable,
   findFirstConflict,
   isGreen,
   isSteadyGreen,
+  priorityOf,
 } from './rules/conflict-table.ts';
 import { scheduleGreenEnds } from './rules/green-cut.ts';
 import {
@@ -150,11 +150,11 @@ export class SignalHeads {
    * undefined if there is no conflict.
    */
   describeConflict(lamps: Lamps): string | undefined {
-    const claims = Object.entries(lamps).map(([group, lamp]) => {
+    const priorities = Object.entries(lamps).map(([group, lamp]) => {
       const shown = this.#heads.get(group)?.shown;
-      return { group, lamp, claim: shown?.lamp === lamp ? shown.claim : claimOf(lamp) };
+      return { group, lamp, priority: shown?.lamp === lamp ? shown.priority : priorityOf(lamp) };
     });
-    return findFirstConflict(this.table, claims)
+    return findFirstConflict(this.table, priorities)
       ?.map(({ group }) => `${group} ${lamps[group]}`)
       .join(' with ');
   }
@@ -301,7 +301,7 @@ export class SignalHeads {
       head.shown = {
         ...shown,
         lamp: target.lamp,
-        claim: 'yielding',
+        priority: 'yielding',
         sinceMs: nowMs,
         insideUntilMs: nowMs + computeClearanceMs(group),
         greenEnds: addGreenEnd(shown, { atMs: nowMs, dueMs }),
@@ -330,7 +330,7 @@ export class SignalHeads {
     const others = [...this.#heads].map(([id, other]) => {
       const clearanceMs = this.rules.intergreenMs(group.id, id) ?? computeClearanceMs(group);
       const clearMs = Math.min(nowMs, target.fromMs) + clearanceMs;
-      return { group: id, claim: other.shown.claim, target: getTarget(id), clearMs };
+      return { group: id, priority: other.shown.priority, target: getTarget(id), clearMs };
     });
     return hasConflictingStart(this.table, { group: group.id, target }, others);
   }
@@ -377,15 +377,15 @@ export class SignalHeads {
     head.interruptedGreenSinceMs = undefined;
     head.shown = {
       lamp: target.lamp,
-      claim: claimOf(target.lamp),
+      priority: priorityOf(target.lamp),
       sinceMs: nowMs,
       dueMs,
       greenSinceMs: isGreen(lamp) ? shown.greenSinceMs : dueMs,
       greenLitMs: isGreen(target.lamp) && !isGreen(lamp) ? nowMs : shown.greenLitMs,
-      previousClaim: 'none',
+      previousPriority: 'none',
       isAfterAmber: false,
       insideUntilMs:
-        shown.previousClaim === 'protected' ? clearanceEndMs(head) : shown.insideUntilMs,
+        shown.previousPriority === 'protected' ? clearanceEndMs(head) : shown.insideUntilMs,
       greenEnds: shown.greenEnds,
     };
   }
@@ -421,4 +421,4 @@ const computeResumeMs = (head: Head): number =>
 const isGreenOrRedAmber = (lamp: Lamp): boolean => lamp === 'redAmber' || isGreen(lamp);
 
 const amberEndMs = ({ group, shown }: Head): number =>
-  shown.sinceMs + amberMsOf(group, shown.claim);
+  shown.sinceMs + amberMsOf(group, shown.priority);

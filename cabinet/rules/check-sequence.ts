@@ -123,7 +123,7 @@ const validateIntervals = ({ group, intervals }: ExpandedSchedule): string | und
     if (next && !ALLOWED_TRANSITIONS[interval.lamp]?.includes(next.lamp)) {
       return `${next.lamp} ${formatInterval(next)} cannot follow ${interval.lamp} ${formatInterval(interval)}`;
     }
-    const amberMs = amberMsOf(group, interval.claim);
+    const amberMs = amberMsOf(group, interval.priority);
     if (interval.lamp === 'amber' && interval.untilMs - interval.fromMs < amberMs - TOLERANCE_MS) {
       return `amber ${formatInterval(interval)} is shorter than the required ${formatMs(amberMs)}`;
     }
@@ -184,16 +184,16 @@ const findConflict = (
   const isStated = rules.intergreenMs(first, second) !== undefined;
   const redClearanceMs = isStated ? 0 : durationsOf(a.group).redClearanceMs;
   for (const [k, own] of a.intervals.entries()) {
-    if (own.claim === 'none') continue;
-    const hasEnded = a.intervals[k + 1]?.claim === 'none';
+    if (own.priority === 'none') continue;
+    const hasEnded = a.intervals[k + 1]?.priority === 'none';
     const clearMs = own.untilMs + (hasEnded ? redClearanceMs : 0);
     for (const other of b.intervals) {
       const fromMs = Math.max(own.fromMs, other.fromMs, nowMs);
       const untilMs = Math.min(clearMs, other.untilMs);
       if (untilMs - fromMs <= TOLERANCE_MS) continue;
       const pair = [
-        { group: first, claim: own.claim, lamp: own.lamp },
-        { group: second, claim: other.claim, lamp: other.lamp },
+        { group: first, priority: own.priority, lamp: own.lamp },
+        { group: second, priority: other.priority, lamp: other.lamp },
       ] as const;
       if (!table.hasConflict(...pair)) continue;
       return fromMs >= own.untilMs

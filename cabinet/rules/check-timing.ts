@@ -25,15 +25,15 @@ export const findShortIntergreen = (
   if (intergreenMs === undefined) return undefined;
   const scheduledEnds = ending.intervals
     .filter(({ lamp }) => isGreen(lamp))
-    .map(({ claim, untilMs }) => ({ claim, dueMs: untilMs }));
-  for (const { claim, dueMs } of [...ending.shown.greenEnds, ...scheduledEnds]) {
+    .map(({ priority, untilMs }) => ({ priority, dueMs: untilMs }));
+  for (const { priority, dueMs } of [...ending.shown.greenEnds, ...scheduledEnds]) {
     const early = starting.intervals.find((next) => {
       const leadMs = next.lamp === 'redAmber' ? durationsOf(starting.group).redAmberMs : 0;
       const fromMs = Math.max(next.fromMs, nowMs);
       return (
         next.untilMs > Math.max(dueMs, nowMs) &&
         fromMs < dueMs + intergreenMs - leadMs - TOLERANCE_MS &&
-        table.hasConflict({ group: first, claim }, { group: second, claim: next.claim })
+        table.hasConflict({ group: first, priority }, { group: second, priority: next.priority })
       );
     });
     if (!early) continue;
@@ -53,11 +53,11 @@ export const findYellowTrap = (
   for (const { turn, oncoming } of opposing) {
     const [own, other] = [schedules.get(turn), schedules.get(oncoming)];
     if (!own?.isCommanded || !other) continue;
-    for (const { claim, untilMs: endMs } of mergeGreens(own.intervals)) {
+    for (const { priority, untilMs: endMs } of mergeGreens(own.intervals)) {
       const continuing = mergeGreens(other.intervals).find(
         ({ fromMs, untilMs }) => fromMs < endMs && untilMs > endMs + TOLERANCE_MS,
       );
-      if (claim !== 'yielding' || !continuing) continue;
+      if (priority !== 'yielding' || !continuing) continue;
       return (
         `${turn}: yellow trap: the permissive green ends at ${formatMs(endMs)}, but the oncoming ` +
         `${oncoming} is green ${formatInterval(continuing)}`
@@ -96,7 +96,7 @@ export const findLateWalk = (
   return undefined;
 };
 
-/** Returns each continuous green as one interval, with the claim that it has at its end. */
+/** Returns each continuous green as one interval, with the priority that it has at its end. */
 const mergeGreens = (intervals: readonly LampInterval[]): LampInterval[] => {
   const greens: LampInterval[] = [];
   for (const [k, interval] of intervals.entries()) {

@@ -1,6 +1,6 @@
 /**
- * The lamp driver's conflict table. It maps each lamp state to a claim (the priority that the state
- * gives to road users) and defines which claims of two signal groups are mutually exclusive. It
+ * The lamp driver's conflict table. It maps each lamp state to the priority that it gives to road
+ * users, and defines which priorities of two signal groups are mutually exclusive. It
  * deliberately duplicates logic in `protocol`, because a check that shared its table with the code
  * being checked would also share its bugs.
  */
@@ -15,14 +15,14 @@ import { createTimingRules } from './timing-rules.ts';
  * signs determine priority. It applies while a signal flashes amber or is dark, and during the
  * steady amber that follows.
  */
-export type Claim = 'none' | 'cautious' | 'yielding' | 'protected';
+export type Priority = 'none' | 'cautious' | 'yielding' | 'protected';
 
 /**
  * Maps each lamp state to the priority that it gives to road users. Flashing green and amber are
  * special cases: after a permissive green, traffic must still yield, so the priority also depends
  * on the previous lamp state.
  */
-const CLAIMS: Record<Lamp, Claim> = {
+const PRIORITIES: Record<Lamp, Priority> = {
   red: 'none',
   // Traffic is about to start on red-amber, so red-amber is treated like a permissive green in
   // conflict checks.
@@ -40,10 +40,10 @@ const CLAIMS: Record<Lamp, Claim> = {
  * Returns the priority (stop, yield or protected) that a lamp state gives to road users. The result
  * can depend on the priority of the preceding lamp state.
  */
-export const claimOf = (lamp: Lamp, previous: Claim = 'none'): Claim =>
+export const priorityOf = (lamp: Lamp, previous: Priority = 'none'): Priority =>
   (lamp === 'amber' || lamp === 'flashingGreen') && previous === 'yielding'
     ? 'yielding'
-    : CLAIMS[lamp];
+    : PRIORITIES[lamp];
 
 export const isSteadyGreen = (lamp: Lamp): boolean =>
   lamp === 'green' || lamp === 'greenPermissive';
@@ -54,9 +54,9 @@ export const isGreen = (lamp: Lamp): boolean => isSteadyGreen(lamp) || lamp === 
  * A signal group and the traffic priority (stop, yield or protected) that its lamps give to road
  * users at one point in time.
  */
-export interface GroupClaim {
+export interface GroupPriority {
   readonly group: string;
-  readonly claim: Claim;
+  readonly priority: Priority;
   /** The lamp state, if known. Red-amber may overlap an amber if their intergreen is stated. */
   readonly lamp?: Lamp;
 }
@@ -66,7 +66,7 @@ export interface ConflictTable {
    * Returns true if two signal groups would conflict when their lamps give road users these
    * priorities (such as protected or yielding) at the same time.
    */
-  readonly hasConflict: (a: GroupClaim, b: GroupClaim) => boolean;
+  readonly hasConflict: (a: GroupPriority, b: GroupPriority) => boolean;
 }
 
 /**
@@ -78,21 +78,21 @@ export const createConflictTable = (intersection: Intersection): ConflictTable =
   const { intergreenMs } = createTimingRules(intersection);
   const conflicting = indexPairs(conflicts);
   const yieldTargets = indexPairs(yields);
-  const yieldsTo = (a: GroupClaim, b: GroupClaim) =>
+  const yieldsTo = (a: GroupPriority, b: GroupPriority) =>
     yieldTargets.get(a.group)?.has(b.group) === true;
-  const mayOverlap = (ending: GroupClaim, starting: GroupClaim) =>
+  const mayOverlap = (ending: GroupPriority, starting: GroupPriority) =>
     ending.lamp === 'amber' &&
     starting.lamp === 'redAmber' &&
     intergreenMs(ending.group, starting.group) !== undefined;
   return {
     hasConflict(a, b) {
-      if (a.group === b.group || a.claim === 'none' || b.claim === 'none') return false;
-      if (a.claim === 'cautious' && b.claim === 'cautious') return false;
+      if (a.group === b.group || a.priority === 'none' || b.priority === 'none') return false;
+      if (a.priority === 'cautious' && b.priority === 'cautious') return false;
       if (mayOverlap(a, b) || mayOverlap(b, a)) return false;
       const aYields = yieldsTo(a, b);
       const bYields = yieldsTo(b, a);
       if (aYields || bYields) {
-        return !(aYields && a.claim === 'yielding') && !(bYields && b.claim === 'yielding');
+        return !(aYields && a.priority === 'yielding') && !(bYields && b.priority === 'yielding');
       }
       return (
         conflicting.get(a.group)?.has(b.group) === true ||
@@ -114,10 +114,10 @@ const indexPairs = (list: readonly (readonly [string, string])[]) => {
  */
 export const findFirstConflict = (
   table: ConflictTable,
-  claims: readonly GroupClaim[],
-): readonly [GroupClaim, GroupClaim] | undefined => {
-  for (const [k, a] of claims.entries()) {
-    const b = claims.slice(0, k).find((other) => table.hasConflict(a, other));
+  priorities: readonly GroupPriority[],
+): readonly [GroupPriority, GroupPriority] | undefined => {
+  for (const [k, a] of priorities.entries()) {
+    const b = priorities.slice(0, k).find((other) => table.hasConflict(a, other));
     if (b) return [b, a];
   }
   return undefined;

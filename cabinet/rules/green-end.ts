@@ -47,7 +47,7 @@ export const avoidYellowTraps = (
   const safeEnds = new Map(ends);
   const pairs = opposing.filter(({ turn, isCircular }) => {
     const shown = heads.get(turn)?.shown;
-    return shown && isGreen(shown.lamp) && (isCircular || shown.claim === 'yielding');
+    return shown && isGreen(shown.lamp) && (isCircular || shown.priority === 'yielding');
   });
   // An oncoming group can be a permissive turn itself. Each pass resolves one link of such a chain.
   for (let pass = 0; pass < pairs.length; pass += 1) {

@@ -5,7 +5,7 @@
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { type Claim, type ConflictTable, claimOf, isGreen } from './conflict-table.ts';
+import { type ConflictTable, isGreen, type Priority, priorityOf } from './conflict-table.ts';
 import { clearanceEndMs, type ShownGroup } from './head-state.ts';
 import { durationsOf, type TimingRules } from './timing-rules.ts';
 
@@ -47,19 +47,27 @@ const computeClearMs = (
   { table, rules }: StartContext,
 ): number => {
   const { shown } = other;
-  const candidate = { group: group.id, claim: claimOf(lamp), lamp };
-  const conflictsWith = (claim: Claim) =>
-    table.hasConflict(candidate, { group: other.group.id, claim });
-  if (table.hasConflict(candidate, { group: other.group.id, claim: shown.claim, lamp: shown.lamp }))
+  const candidate = { group: group.id, priority: priorityOf(lamp), lamp };
+  const conflictsWith = (priority: Priority) =>
+    table.hasConflict(candidate, { group: other.group.id, priority });
+  if (
+    table.hasConflict(candidate, {
+      group: other.group.id,
+      priority: shown.priority,
+      lamp: shown.lamp,
+    })
+  )
     return BLOCKED;
-  const redClearMs = conflictsWith(shown.previousClaim) ? clearanceEndMs(other) : UNRESTRICTED;
+  const redClearMs = conflictsWith(shown.previousPriority) ? clearanceEndMs(other) : UNRESTRICTED;
   const intergreenMs = rules.intergreenMs(other.group.id, group.id);
   if (intergreenMs === undefined)
     return Math.max(redClearMs, conflictsWith('protected') ? shown.insideUntilMs : UNRESTRICTED);
   const waitMs = intergreenMs - (lamp === 'redAmber' ? durationsOf(group).redAmberMs : 0);
   return Math.max(
     shown.isAfterAmber ? UNRESTRICTED : redClearMs,
-    ...shown.greenEnds.filter(({ claim }) => conflictsWith(claim)).map(({ atMs }) => atMs + waitMs),
+    ...shown.greenEnds
+      .filter(({ priority }) => conflictsWith(priority))
+      .map(({ atMs }) => atMs + waitMs),
   );
 };
 

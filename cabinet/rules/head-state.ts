@@ -6,19 +6,19 @@
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Group } from '../../protocol/district/district.ts';
-import type { Claim } from './conflict-table.ts';
+import type { Priority } from './conflict-table.ts';
 import { durationsOf } from './timing-rules.ts';
 
 /** The end of a green, or of the protected part of a green that continues as permissive. */
 export interface GreenEnd {
-  readonly claim: Claim;
+  readonly priority: Priority;
   readonly atMs: number;
   readonly dueMs: number;
 }
 
 export interface HeadState {
   readonly lamp: Lamp;
-  readonly claim: Claim;
+  readonly priority: Priority;
   /**
    * The time at which the lamp actually changed. Amber and red clearance intervals are measured
    * from this time.
@@ -43,7 +43,7 @@ export interface HeadState {
    * The traffic priority (protected or yielding, for example) that the signal group had before it
    * turned red. This priority determines whether a red clearance is required.
    */
-  readonly previousClaim: Claim;
+  readonly previousPriority: Priority;
   /** True for a red that ended a green, as opposed to a flash or an abandoned red-amber. */
   readonly isAfterAmber: boolean;
   /**
@@ -51,7 +51,7 @@ export interface HeadState {
    * after that green turned permissive or the group restarted during its own red clearance.
    */
   readonly insideUntilMs: number;
-  /** The latest end of green for each claim. Intergreens are measured from these times. */
+  /** The latest end of green for each priority. Intergreens are measured from these times. */
   readonly greenEnds: readonly GreenEnd[];
 }
 
@@ -64,22 +64,22 @@ export interface ShownGroup {
 /** Returns a red that starts now. Without `before`, the head has no history. */
 export const createRedState = (nowMs: number, before?: HeadState): HeadState => ({
   lamp: 'red',
-  claim: 'none',
+  priority: 'none',
   sinceMs: nowMs,
   dueMs: nowMs,
   greenSinceMs: nowMs,
   greenLitMs: before?.greenLitMs ?? Number.NEGATIVE_INFINITY,
-  previousClaim: before?.claim ?? 'none',
+  previousPriority: before?.priority ?? 'none',
   isAfterAmber: before?.lamp === 'amber',
   insideUntilMs: before?.insideUntilMs ?? Number.NEGATIVE_INFINITY,
   greenEnds: before?.greenEnds ?? [],
 });
 
-/** Returns the ends of green of a head, including the end of its current claim. */
+/** Returns the ends of green of a head, including the end of its current priority. */
 export const addGreenEnd = (
-  { claim, greenEnds }: HeadState,
-  times: Omit<GreenEnd, 'claim'>,
-): GreenEnd[] => [...greenEnds.filter((end) => end.claim !== claim), { claim, ...times }];
+  { priority, greenEnds }: HeadState,
+  times: Omit<GreenEnd, 'priority'>,
+): GreenEnd[] => [...greenEnds.filter((end) => end.priority !== priority), { priority, ...times }];
 
 /** Moves the times of a change that was requested at `nowMs` to its completion at `litMs`. */
 export const withSwitchTime = (shown: HeadState, nowMs: number, litMs: number): HeadState => {
@@ -95,4 +95,4 @@ export const withSwitchTime = (shown: HeadState, nowMs: number, litMs: number): 
 
 /** Returns the time at which the red clearance of a red signal group ends. */
 export const clearanceEndMs = ({ group, shown }: ShownGroup): number =>
-  shown.sinceMs + (shown.previousClaim === 'none' ? 0 : durationsOf(group).redClearanceMs);
+  shown.sinceMs + (shown.previousPriority === 'none' ? 0 : durationsOf(group).redClearanceMs);

@@ -7,7 +7,7 @@
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../../protocol/district/district.ts';
-import { type Claim, claimOf, isGreen } from './conflict-table.ts';
+import { isGreen, type Priority, priorityOf } from './conflict-table.ts';
 import type { HeadState } from './head-state.ts';
 import {
   computeEffectiveStartMs,
@@ -29,7 +29,7 @@ export interface GroupSchedule {
 
 export interface LampInterval {
   readonly lamp: Lamp;
-  readonly claim: Claim;
+  readonly priority: Priority;
   readonly fromMs: number;
   readonly untilMs: number;
 }
@@ -53,13 +53,13 @@ export const buildIntervals = (
     const last = intervals.at(-1);
     if (last?.lamp === lamp) intervals[intervals.length - 1] = { ...last, untilMs };
     else if (untilMs > fromMs) {
-      intervals.push({ lamp, claim: claimOf(lamp, last?.claim), fromMs, untilMs });
+      intervals.push({ lamp, priority: priorityOf(lamp, last?.priority), fromMs, untilMs });
     }
   };
   const skippedUntilMs =
-    shown.claim === 'none' ? computeSkippedGreenEndMs(group, timeline, timing) : nowMs;
+    shown.priority === 'none' ? computeSkippedGreenEndMs(group, timeline, timing) : nowMs;
   const target = targetStateAt(timeline, nowMs);
-  const isStarting = shown.claim === 'none' || shown.lamp === 'redAmber';
+  const isStarting = shown.priority === 'none' || shown.lamp === 'redAmber';
   // A late timer may not have ended the current lamp state yet. The sequence is validated as
   // scheduled, because the signal heads complete every amber and clearance from the actual change.
   const current = intervals.at(-1) as LampInterval;
@@ -81,27 +81,27 @@ export const buildIntervals = (
 };
 
 const buildPastIntervals = (shown: HeadState, nowMs: number): LampInterval[] => {
-  const { lamp, claim, dueMs, greenSinceMs, previousClaim } = shown;
+  const { lamp, priority, dueMs, greenSinceMs, previousPriority } = shown;
   if (lamp === 'flashingGreen') {
-    const steady = claim === 'yielding' ? 'greenPermissive' : 'green';
+    const steady = priority === 'yielding' ? 'greenPermissive' : 'green';
     return [
-      { lamp: steady, claim, fromMs: greenSinceMs, untilMs: dueMs },
-      { lamp, claim, fromMs: dueMs, untilMs: nowMs },
+      { lamp: steady, priority, fromMs: greenSinceMs, untilMs: dueMs },
+      { lamp, priority, fromMs: dueMs, untilMs: nowMs },
     ];
   }
   if (isGreen(lamp) || lamp === 'amber' || lamp === 'redAmber') {
-    return [{ lamp, claim, fromMs: isGreen(lamp) ? greenSinceMs : dueMs, untilMs: nowMs }];
+    return [{ lamp, priority, fromMs: isGreen(lamp) ? greenSinceMs : dueMs, untilMs: nowMs }];
   }
   // Flashing needs no clearance check here, because the driver always enforces the start-up all-red
   // interval after flashing.
   const redFromMs = lamp === 'red' ? dueMs : nowMs;
   const previous: LampInterval = {
     lamp: 'amber',
-    claim: lamp === 'red' ? previousClaim : 'none',
+    priority: lamp === 'red' ? previousPriority : 'none',
     fromMs: Number.NEGATIVE_INFINITY,
     untilMs: redFromMs,
   };
-  return [previous, { lamp: 'red', claim: 'none', fromMs: redFromMs, untilMs: nowMs }];
+  return [previous, { lamp: 'red', priority: 'none', fromMs: redFromMs, untilMs: nowMs }];
 };
 
 /**

@@ -11,11 +11,11 @@
 import type { Timeline } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import {
-  type Claim,
   type ConflictTable,
-  claimOf,
   isGreen,
   isSteadyGreen,
+  type Priority,
+  priorityOf,
 } from './conflict-table.ts';
 import type { HeadState } from './head-state.ts';
 import { type TargetState, TOLERANCE_MS, targetStateAt } from './timeline.ts';
@@ -33,7 +33,7 @@ export const MIN_RED_BEFORE_RESUME_MS = 1_000;
  */
 export interface OtherGroup {
   readonly group: string;
-  readonly claim: Claim;
+  readonly priority: Priority;
   readonly target: TargetState;
   /** The time from which this group could start without endangering the protected traffic. */
   readonly clearMs: number;
@@ -49,15 +49,15 @@ export const hasConflictingStart = (
   { group, target }: { readonly group: string; readonly target: TargetState },
   others: readonly OtherGroup[],
 ): boolean => {
-  const conflictsWith = ({ group: other }: OtherGroup, claim: Claim) =>
-    table.hasConflict({ group, claim: 'protected' }, { group: other, claim });
+  const conflictsWith = ({ group: other }: OtherGroup, priority: Priority) =>
+    table.hasConflict({ group, priority: 'protected' }, { group: other, priority });
   return others.some((other) => {
     const { nextGreen, lamp } = other.target;
-    if (conflictsWith(other, other.claim)) return false;
-    if (isSteadyGreen(lamp) && conflictsWith(other, claimOf(lamp))) return true;
+    if (conflictsWith(other, other.priority)) return false;
+    if (isSteadyGreen(lamp) && conflictsWith(other, priorityOf(lamp))) return true;
     const untilMs = Math.min(target.greenUntilMs, other.clearMs - TOLERANCE_MS);
     const startsTooSoon = nextGreen !== undefined && nextGreen.fromMs < untilMs;
-    return startsTooSoon && conflictsWith(other, claimOf(nextGreen.lamp));
+    return startsTooSoon && conflictsWith(other, priorityOf(nextGreen.lamp));
   });
 };
 
@@ -85,10 +85,10 @@ export const computePlannedState = (
   return {
     ...shown,
     lamp,
-    claim: claimOf(lamp, 'yielding'),
+    priority: priorityOf(lamp, 'yielding'),
     sinceMs: fromMs,
     dueMs: fromMs,
     greenSinceMs,
-    previousClaim: 'none',
+    previousPriority: 'none',
   };
 };

@@ -9,7 +9,7 @@
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { circularPairsOf } from '../../protocol/district/shared-faces.ts';
 import { commanderOf } from './command-fence.ts';
-import type { Claim } from './conflict-table.ts';
+import type { Priority } from './conflict-table.ts';
 
 /** A permissive turn whose green must not end while the oncoming green continues. */
 export interface OpposingPair {
@@ -99,9 +99,11 @@ export const durationsOf = (group: Group) => ({
   redAmberMs: (group.redAmberS ?? 0) * 1000,
 });
 
-/** Returns the amber that must follow a green with this claim. */
-export const amberMsOf = ({ amberS, permissiveAmberS = amberS }: Group, claim: Claim): number =>
-  (claim === 'yielding' ? permissiveAmberS : amberS) * 1000;
+/** Returns the amber that must follow a green with this priority. */
+export const amberMsOf = (
+  { amberS, permissiveAmberS = amberS }: Group,
+  priority: Priority,
+): number => (priority === 'yielding' ? permissiveAmberS : amberS) * 1000;
 
 /** Returns the time from the end of a green until every conflicting group may start. */
 const computeLongestClearanceMs = (rules: TimingRules, group: Group): number =>

@@ -8,7 +8,7 @@ import {
   perceiveLamp,
   switchesFor,
 } from '../../cabinet/hardware/bulbs.ts';
-import { claimOf } from '../../cabinet/rules/conflict-table.ts';
+import { priorityOf } from '../../cabinet/rules/conflict-table.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { crossing } from './crossing.ts';
@@ -42,11 +42,11 @@ test.each([
   },
 );
 
-test('the lit bulbs claim the road exactly when the lamp state does, except in the dark half of a flash', () => {
+test('the lit bulbs give priority exactly when the lamp state does, except in the dark half of a flash', () => {
   for (const lamp of LAMPS) {
     const taken = perceiveLamp(bulbsFor(lamp, vehicle, true));
-    if (claimOf(lamp) !== 'none') expect(claimOf(taken)).not.toBe('none');
-    else expect(claimOf(taken)).toBe('none');
+    if (priorityOf(lamp) !== 'none') expect(priorityOf(taken)).not.toBe('none');
+    else expect(priorityOf(taken)).toBe('none');
   }
 });
 

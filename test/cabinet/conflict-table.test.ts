@@ -4,7 +4,11 @@
  * table, and none of them may accept a pair that is marked as unsafe here.
  */
 import { describe, expect, test } from 'vitest';
-import { type Claim, claimOf, createConflictTable } from '../../cabinet/rules/conflict-table.ts';
+import {
+  createConflictTable,
+  type Priority,
+  priorityOf,
+} from '../../cabinet/rules/conflict-table.ts';
 import { isLit, type Lamp } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -96,7 +100,7 @@ describe.each(Object.keys(TABLES))('for two signal groups %s', (relation) => {
 
   test('the lamp driver’s conflict table gives the expected result for a pair of signal groups in either order', () => {
     const { hasConflict } = createConflictTable(intersectionWith(relation));
-    const one = (group: string, lamp: Lamp) => ({ group, claim: claimOf(lamp) });
+    const one = (group: string, lamp: Lamp) => ({ group, priority: priorityOf(lamp) });
     expect(tableOf((a, b) => hasConflict(one('a', a), one('b', b)))).toEqual(expected);
     expect(tableOf((a, b) => hasConflict(one('b', b), one('a', a)))).toEqual(expected);
   });
@@ -117,21 +121,24 @@ describe.each(Object.keys(TABLES))('for two signal groups %s', (relation) => {
 
   test('amber after a permissive green still counts as yielding', () => {
     const { hasConflict } = createConflictTable(intersectionWith(relation));
-    const claims = (lamp: Lamp, before: Claim) => ({ group: 'a', claim: claimOf(lamp, before) });
+    const groupOf = (lamp: Lamp, before: Priority) => ({
+      group: 'a',
+      priority: priorityOf(lamp, before),
+    });
     for (const b of LAMPS) {
-      const other = { group: 'b', claim: claimOf(b) };
-      const permissive = hasConflict({ group: 'a', claim: 'yielding' }, other);
-      expect(hasConflict(claims('amber', 'yielding'), other)).toBe(permissive);
-      expect(hasConflict(claims('amber', 'protected'), other)).toBe(
-        hasConflict(claims('green', 'none'), other),
+      const other = { group: 'b', priority: priorityOf(b) };
+      const permissive = hasConflict({ group: 'a', priority: 'yielding' }, other);
+      expect(hasConflict(groupOf('amber', 'yielding'), other)).toBe(permissive);
+      expect(hasConflict(groupOf('amber', 'protected'), other)).toBe(
+        hasConflict(groupOf('green', 'none'), other),
       );
     }
   });
 });
 
-test('a lamp state counts as lit in plans exactly when it claims the road in the driver', () => {
+test('a lamp state counts as lit in plans exactly when it gives priority in the driver', () => {
   expect(LAMPS.filter((lamp) => isLit(lamp))).toEqual(
-    LAMPS.filter((lamp) => claimOf(lamp) !== 'none'),
+    LAMPS.filter((lamp) => priorityOf(lamp) !== 'none'),
   );
   expect(LAMPS.filter((lamp) => isLit(lamp))).toEqual([
     'redAmber',
@@ -144,7 +151,7 @@ test('a lamp state counts as lit in plans exactly when it claims the road in the
 
 test('a signal group never conflicts with itself', () => {
   const { hasConflict } = createConflictTable(intersectionWith('that conflict'));
-  expect(hasConflict({ group: 'a', claim: 'protected' }, { group: 'a', claim: 'protected' })).toBe(
-    false,
-  );
+  expect(
+    hasConflict({ group: 'a', priority: 'protected' }, { group: 'a', priority: 'protected' }),
+  ).toBe(false);
 });

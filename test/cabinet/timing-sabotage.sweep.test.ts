@@ -60,7 +60,7 @@ test.each<[string, Sabotage, keyof typeof TIMING_CASES, RegExp]>([
   ],
   [
     'does not validate yellow traps',
-    edit('check-timing', "claim !== 'yielding' ||", 'true ||'),
+    edit('check-timing', "priority !== 'yielding' ||", 'true ||'),
     'rejects a yellow trap',
     ACCEPTED,
   ],
