@@ -26,4 +26,5 @@ export const Type = {
   Union: TypeBox.Union,
   Unknown: TypeBox.Unknown,
   Unsafe: TypeBox.Unsafe,
+  With: TypeBox.With,
 };

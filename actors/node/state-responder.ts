@@ -2,8 +2,9 @@
  * Supplies a node's replicated state to an operator command that finds no leader. The state may be
  * old, so it bypasses the command's own replica, which follows only a leader.
  */
+
+import { CHUNK_CHARS_MAX } from '../../protocol/cluster/consensus-messages.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { CHUNK_CHARS_MAX } from '../../protocol/cluster/messages.ts';
 import { readRosterView } from '../observability/roster-view.ts';
 import type { NodeWiring } from './node-wiring.ts';
 

@@ -11,7 +11,7 @@ import {
 } from '../../machines/district/operator/status-subscribers.ts';
 import type { Context as Arrivals } from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { REPORTED_ORDERS_MAX } from '../../protocol/cluster/messages.ts';
+import { REPORTED_ORDERS_MAX } from '../../protocol/cluster/status-messages.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { isWaiting } from '../../protocol/startup-status.ts';
 import type { AlarmRunner } from '../alarm-list/alarm-runner.ts';

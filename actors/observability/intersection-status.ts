@@ -5,8 +5,8 @@
 import type { SensorState } from '../../machines/signals/vehicle-detection/readings/sensor-diagnostics.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { REPORTED_SENSORS_MAX, SENSOR_CHARS_MAX } from '../../protocol/cluster/messages.ts';
 import type { Order } from '../../protocol/cluster/operator-orders.ts';
+import { REPORTED_SENSORS_MAX, SENSOR_CHARS_MAX } from '../../protocol/cluster/status-messages.ts';
 import type { ModeReport } from '../../protocol/control-mode.ts';
 import { INITIAL_REPORT } from '../../protocol/control-mode.ts';
 

@@ -10,7 +10,7 @@
  * message.
  */
 import type { Message, Only } from '../../protocol/cluster/event.ts';
-import { CHALLENGED_MAX, NONCES_MAX } from '../../protocol/cluster/messages.ts';
+import { CHALLENGED_MAX, NONCES_MAX } from '../../protocol/cluster/key-messages.ts';
 import type { Clock } from '../bus/clock.ts';
 import { Pacer } from './pacer.ts';
 

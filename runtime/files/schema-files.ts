@@ -4,24 +4,17 @@ import * as lampLine from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { sensorFrameFields } from '../../protocol/cabinet/sensor-readings.ts';
 import { wiringSchema } from '../../protocol/cabinet/wiring-table.ts';
 import { headerSchema } from '../../protocol/cluster/codec.ts';
-import type { MessageType } from '../../protocol/cluster/event.ts';
-import { messageTable } from '../../protocol/cluster/message-table.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import { districtSchema } from '../../protocol/district/district.ts';
 import { planSchema } from '../../protocol/district/plan.ts';
 import { journalSchema } from '../../protocol/journal/journal.ts';
 import { Type } from '../../protocol/schema.ts';
 
-const describeMessage = (type: MessageType, scope: string): string => {
-  const { from, to, when } = messageTable[type];
-  return `Scope: ${scope}. From ${from} to ${to}. ${when}`;
-};
-
 const messageSchema = Type.Union(
-  Object.entries(messages).map(([type, { payload, scope }]) =>
+  Object.entries(messages).map(([type, { payload, scope, from, to, when }]) =>
     Type.Object(
       { ...headerSchema.properties, type: Type.Literal(type), payload },
-      { title: type, description: describeMessage(type as MessageType, scope) },
+      { title: type, description: `Scope: ${scope}. From ${from} to ${to}. ${when}` },
     ),
   ),
   { title: 'Greenwave message' },

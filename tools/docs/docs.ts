@@ -10,7 +10,7 @@ import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
 import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { concerns } from '../../machines/node.ts';
 import { GREEN_RULES } from '../../machines/signals/signal-control/adaptive/green-rules.ts';
-import { messageTable } from '../../protocol/cluster/message-table.ts';
+import type { MessageDefinition } from '../../protocol/cluster/message-definition.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import {
   cycleGreensSchema,
@@ -67,15 +67,11 @@ const messageTables = (): string =>
     .map(([topic, entries]) => [`### ${topic}`, ...entries.map(messageSection)].join('\n\n'))
     .join('\n\n');
 
-const messageSection = ([type, { payload, scope }]: [
-  string,
-  (typeof messages)[keyof typeof messages],
-]): string => {
-  const { from, to, via, when, fields } = messageTable[type as keyof typeof messageTable];
-  const descriptions: Readonly<Record<string, string>> = fields;
+const messageSection = ([type, definition]: [string, MessageDefinition]): string => {
+  const { scope, from, to, via, when, payload } = definition;
   const rows = fieldsOf(payload).map(
     ({ name, isOptional, schema }) =>
-      `| \`${name}\`${isOptional ? '?' : ''} | ${formatType(schema, name)} | ${descriptions[name] ?? ''} |`,
+      `| \`${name}\`${isOptional ? '?' : ''} | ${formatType(schema, name)} | ${schema.description} |`,
   );
   const head = [
     `#### ${type}`,

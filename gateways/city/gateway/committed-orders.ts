@@ -1,6 +1,7 @@
 /** Adds the gateway's copy of the committed overrides to the node reports that a remote client gets. */
-import { REPORTED_ORDERS_MAX } from '../../../protocol/cluster/messages.ts';
+
 import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import { REPORTED_ORDERS_MAX } from '../../../protocol/cluster/status-messages.ts';
 import type { RelayedMessage } from '../queries.ts';
 
 /**

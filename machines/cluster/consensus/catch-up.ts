@@ -6,9 +6,12 @@
  * the last, and the network actor drops a copy of one that is unacknowledged (`in-flight.ts`).
  */
 
+import {
+  CHUNK_CHARS_MAX,
+  PREPARE_ENTRIES_MAX,
+} from '../../../protocol/cluster/consensus-messages.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { needsRegisters } from '../../../protocol/cluster/log-commands.ts';
-import { CHUNK_CHARS_MAX, PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/messages.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import { describeBacklog } from '../../district/proposals/leader-rules.ts';
 import { entriesAfter, lastIndexOf, termAt } from './log.ts';

@@ -25,7 +25,7 @@
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/messages.ts';
+import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import type { Send } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';

@@ -7,6 +7,10 @@
  */
 
 import { checkCommandFormat } from '../../../protocol/cluster/command-format.ts';
+import {
+  CHUNK_CHARS_MAX,
+  PREPARE_ENTRIES_MAX,
+} from '../../../protocol/cluster/consensus-messages.ts';
 import { validateActiveContract } from '../../../protocol/cluster/contract-commands.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import {
@@ -16,7 +20,6 @@ import {
   VOTERS_MAX,
   type Voter,
 } from '../../../protocol/cluster/log-commands.ts';
-import { CHUNK_CHARS_MAX, PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/messages.ts';
 import type { Origin } from '../../../protocol/cluster/registers.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { digestOf } from '../../../protocol/digest.ts';

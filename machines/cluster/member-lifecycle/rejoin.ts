@@ -19,7 +19,7 @@
 import { assertEvent, assign, emit, setup } from 'xstate';
 import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import { VIEW_MAX } from '../../../protocol/cluster/messages.ts';
+import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';

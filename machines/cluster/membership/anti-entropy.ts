@@ -11,7 +11,7 @@
  * Rejected alternative: sending the whole view on every mismatch.
  */
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { VIEW_MAX } from '../../../protocol/cluster/messages.ts';
+import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { valueAt } from '../../collections/immutable-map.ts';
 import { type Context, isSelf, type Step, sizeOf } from './membership-state.ts';
 import { addToView, checkDeparture, checksumWithout } from './membership-view.ts';

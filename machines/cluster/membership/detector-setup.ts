@@ -2,7 +2,7 @@
 import { assertEvent, assign, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import { VIEW_MAX } from '../../../protocol/cluster/messages.ts';
+import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import {

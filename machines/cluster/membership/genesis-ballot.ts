@@ -4,7 +4,7 @@
  */
 
 import { VOTERS_MAX, type Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { Ballot, Proposal } from '../../../protocol/cluster/messages.ts';
+import type { Ballot, Proposal } from '../../../protocol/cluster/membership-messages.ts';
 
 /** The Paxos acceptor state that a node must persist while the bootstrap is in progress. */
 export interface StoredBallot {

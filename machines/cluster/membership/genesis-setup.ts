@@ -8,7 +8,7 @@ import type {
   Message,
 } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { Ballot, Proposal } from '../../../protocol/cluster/messages.ts';
+import type { Ballot, Proposal } from '../../../protocol/cluster/membership-messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { type Pairs, valueAt, withoutPair, withPair } from '../../collections/immutable-map.ts';

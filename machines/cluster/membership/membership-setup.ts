@@ -5,7 +5,7 @@ import {
   INCARNATION_BUMPS_MAX,
   INCARNATION_STABLE_MS,
 } from '../../../protocol/cluster/incarnation.ts';
-import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/messages.ts';
+import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { contractDigest } from '../../../protocol/district/timing.ts';
 import { valueAt } from '../../collections/immutable-map.ts';
 import {

@@ -3,7 +3,7 @@
  * Pure helper functions for `membership.ts`.
  */
 import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
-import { VIEW_MAX } from '../../../protocol/cluster/messages.ts';
+import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { contractDifferences, contractDigest } from '../../../protocol/district/timing.ts';
 import {
   lookUp,

@@ -17,7 +17,7 @@
  * monitors.
  */
 
-import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../../protocol/cluster/messages.ts';
+import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../../protocol/cluster/membership-messages.ts';
 
 /** Number of peers that monitor each node when there are more than `ALL_TO_ALL_MAX` live nodes. */
 export const MONITORS = 4;

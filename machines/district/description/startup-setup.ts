@@ -2,7 +2,7 @@
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { VIEW_MAX } from '../../../protocol/cluster/messages.ts';
+import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
 import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';

@@ -16,7 +16,7 @@ import {
   isSameBallot,
 } from '../../../machines/cluster/membership/genesis-ballot.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Ballot } from '../../../protocol/cluster/messages.ts';
+import type { Ballot } from '../../../protocol/cluster/membership-messages.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';

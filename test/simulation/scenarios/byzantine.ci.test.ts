@@ -6,7 +6,10 @@
  */
 import { expect, test } from 'vitest';
 import { TERM_STEP_MAX } from '../../../actors/wire/counter-bound.ts';
-import { CHUNK_CHARS_MAX, SNAPSHOT_CHARS_MAX } from '../../../protocol/cluster/messages.ts';
+import {
+  CHUNK_CHARS_MAX,
+  SNAPSHOT_CHARS_MAX,
+} from '../../../protocol/cluster/consensus-messages.ts';
 import { findConvergenceProblem } from '../../../simulation/scenarios/convergence.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import {

@@ -3,8 +3,8 @@
  * preemptions that it passes on the way must not reach the lamps.
  */
 import { assert, expect, test } from 'vitest';
+import { PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/consensus-messages.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { PREPARE_ENTRIES_MAX } from '../../../protocol/cluster/messages.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { crossroads } from '../../e2e/crossroads.ts';

@@ -3,7 +3,7 @@ import {
   type GenesisInput,
   genesisMachine,
 } from '../../../../machines/cluster/membership/genesis.ts';
-import type { Ballot, Proposal } from '../../../../protocol/cluster/messages.ts';
+import type { Ballot, Proposal } from '../../../../protocol/cluster/membership-messages.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { voter } from '../consensus/replica-fixtures.ts';

@@ -18,7 +18,7 @@ import {
   withEntry,
   withoutEntry,
 } from '../../../../machines/cluster/membership/monitor-ring.ts';
-import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../../../protocol/cluster/messages.ts';
+import { ALL_TO_ALL_MAX, VIEW_PARTS } from '../../../../protocol/cluster/membership-messages.ts';
 import { seeded } from '../../../transport/seeded-random.ts';
 
 const ringOf = (ids: readonly string[]): Ring =>
