@@ -1,8 +1,8 @@
 /**
  * The lamp driver's conflict table. It maps each lamp state to the priority that it gives to road
- * users, and defines which priorities of two signal groups are mutually exclusive. It
- * deliberately duplicates logic in `protocol`, because a check that shared its table with the code
- * being checked would also share its bugs.
+ * users, and defines which priorities of two signal groups are mutually exclusive. It deliberately
+ * duplicates logic in `protocol`, because a check that shared its table with the code being checked
+ * would also share its bugs.
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';

@@ -1,5 +1,5 @@
 /**
- * The leader takes over the state transfer of a node of another cluster. For each part, it appends
+ * The leader receives the state transfer of a node of another cluster. For each part, it appends
  * what is new, and then invites the next part. The receipt comes with the last one, in the same
  * term, so once the receipt is committed, everything is. A merge is idempotent, so an interrupted
  * transfer simply starts again.
@@ -7,10 +7,10 @@
 
 import type { InboundMessageOf, Message } from '../../../protocol/cluster/event.ts';
 import {
-  isTakenOver,
-  listTakeoverSteps,
-  type TakeoverStep,
+  isTransferred,
+  listTransferSteps,
   type Transfer,
+  type TransferStep,
 } from '../../district/merge/transfer/transfer-commands.ts';
 import { flush, validateProposal } from './replica-leader.ts';
 import { type Replica, type Step, tentativeState, withEntry } from './replica-state.ts';
@@ -23,13 +23,13 @@ const TRANSFER_TIMEOUT_MS = 3_000;
 const OBSTACLE_CHARS_MAX = 200;
 const DISCARD_REMEDY = 'give up one of the two clusters, as docs/design/merging.md describes';
 
-/** A log with more entries, which is discarded if the takeover has an obstacle. */
+/** A log with more entries, which is discarded if the transfer has an obstacle. */
 interface Draft {
   readonly replica: Replica;
   readonly obstacle?: string | undefined;
 }
 
-const appendStep = (draft: Draft, step: TakeoverStep): Draft => {
+const appendStep = (draft: Draft, step: TransferStep): Draft => {
   if (draft.obstacle !== undefined) return draft;
   const { replica } = draft;
   const { command, obstacle } = step(tentativeState(replica));
@@ -41,7 +41,7 @@ const appendStep = (draft: Draft, step: TakeoverStep): Draft => {
 };
 
 const appendTransfer = (replica: Replica, message: Transfer): Draft =>
-  listTakeoverSteps(message, replica.timing).reduce(appendStep, { replica });
+  listTransferSteps(message, replica.timing).reduce(appendStep, { replica });
 
 /** Returns the steps that keep a draft's entries, or that keep none of them and send a refusal. */
 const conclude = (before: Replica, { replica, obstacle }: Draft, from: Transfer): Step => {
@@ -53,7 +53,7 @@ const conclude = (before: Replica, { replica, obstacle }: Draft, from: Transfer)
 
 /** The sender may also have reached a later incarnation of the leader, in another cluster. */
 const isUnwanted = (replica: Replica, message: Transfer): boolean =>
-  message.store !== replica.store || isTakenOver(tentativeState(replica), message);
+  message.store !== replica.store || isTransferred(tentativeState(replica), message);
 
 /** All nodes of a cluster offer the same content, so one transfer at a time is enough. */
 const isNextPart = ({ transfer, term }: Replica, message: PartMessage): boolean => {
@@ -68,7 +68,7 @@ const isNextPart = ({ transfer, term }: Replica, message: PartMessage): boolean 
   );
 };
 
-export const takeOverPart = (replica: Replica, message: PartMessage): Step => {
+export const receivePart = (replica: Replica, message: PartMessage): Step => {
   if (isUnwanted(replica, message) || !isNextPart(replica, message))
     return { next: replica, emits: [] };
   const draft = appendTransfer(replica, message);
@@ -82,8 +82,8 @@ export const takeOverPart = (replica: Replica, message: PartMessage): Step => {
   };
 };
 
-/** Takes over all parts at once. */
-export const takeOverState = (replica: Replica, offer: Offer): Step => {
+/** Receives all parts at once. */
+export const receiveOffer = (replica: Replica, offer: Offer): Step => {
   if (isUnwanted(replica, offer)) return { next: replica, emits: [] };
   return conclude(replica, appendTransfer(replica, offer), offer);
 };

@@ -12,7 +12,7 @@ import type { Timing } from '../../../protocol/district/timing.ts';
 import { recordProposalTime, recordReceiptTimes } from '../../district/orders/call-entries.ts';
 import { initialState } from '../../district/replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
-import { takeOverPart, takeOverState } from './incoming-transfer.ts';
+import { receiveOffer, receivePart } from './incoming-transfer.ts';
 import { assertReplicaStep } from './invariants.ts';
 import { lastIndexOf, termAt } from './log.ts';
 import {
@@ -345,11 +345,11 @@ export const replicaSetup = setup({
       const flushed = flush(recordProposalTime(replica, next, event.at));
       return { next: flushed.next, emits: [...flushed.emits, ...buildResponse(event, result)] };
     }),
-    takeOver: replicaAction((replica, event) => {
+    receiveTransfer: replicaAction((replica, event) => {
       assertEvent(event, ['merge.offer', 'merge.part']);
       return event.type === 'merge.part'
-        ? takeOverPart(replica, event)
-        : takeOverState(replica, event);
+        ? receivePart(replica, event)
+        : receiveOffer(replica, event);
     }),
     forwardRequest: replicaAction((replica, event) => {
       assertEvent(event, 'replica.request');

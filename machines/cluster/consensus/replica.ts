@@ -209,11 +209,11 @@ export const replicaMachine = replicaSetup.createMachine({
         },
         'merge.part': {
           description: 'Appends what is new in a part of a state transfer.',
-          actions: 'takeOver',
+          actions: 'receiveTransfer',
         },
         'merge.offer': {
           description: 'Appends what a node of an earlier release hands over.',
-          actions: 'takeOver',
+          actions: 'receiveTransfer',
         },
         'replica.ack': {
           description: 'AppendEntries succeeded: commits what a majority has.',

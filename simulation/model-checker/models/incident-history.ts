@@ -85,8 +85,8 @@ const submit = ({ state, known }: Cluster, at: number, kind: Known['kind']): Clu
 
 const toSource = (state: State) => ({ state, group: '', index: 0, term: 1 });
 
-/** Returns the state after a leader has taken over all parts of the transfer of another state. */
-export const takeOverAll = (ours: State, theirs: State): State =>
+/** Returns the state after a leader has appended all parts of the transfer of another state. */
+export const applyTransfer = (ours: State, theirs: State): State =>
   buildParts(toSource(theirs), { countdowns: {} }).reduce((state, part) => {
     const entry = buildEntry(state, { ...part, group: '' });
     return entry ? apply(state, entry) : state;
@@ -95,7 +95,7 @@ export const takeOverAll = (ours: State, theirs: State): State =>
 const merge = (ours: Cluster, theirs: Cluster): Cluster => {
   const added = theirs.known.filter(({ id }) => !ours.known.some((one) => one.id === id));
   const known = [...ours.known, ...added].sort((a, b) => (a.id < b.id ? -1 : 1));
-  return { state: takeOverAll(ours.state, theirs.state), known };
+  return { state: applyTransfer(ours.state, theirs.state), known };
 };
 
 /** A district with a dark order, which every later cluster but a new board has seen. */

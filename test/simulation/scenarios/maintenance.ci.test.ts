@@ -82,7 +82,7 @@ test('the unchanged machines pass the scenario of the planted faults', async () 
 
 test.each([
   {
-    fault: 'a takeover omits the orders',
+    fault: 'a state transfer omits the orders',
     invariant: 'commands survive',
     file: 'machines/district/merge/transfer/part-entry.ts',
     replace: 'added.filter(isTrusted)',

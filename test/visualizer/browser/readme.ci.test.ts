@@ -14,7 +14,7 @@ import { listTableCommands } from '../../docs/documented-lines.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
 import { hasTmux, Terminal } from '../../e2e/terminal.ts';
 import { ROOT } from '../../source-text.ts';
-import { expectTakeover } from '../replay/journal-claims.ts';
+import { expectFailover } from '../replay/journal-claims.ts';
 import { findSeriousViolations } from './axe.ts';
 import { BrowserFixture, open, WAIT_MS, waitForLeader } from './chromium.ts';
 import { readOpenReplay, saveJournal, waitForOpenedTerm } from './replay-steps.ts';
@@ -93,7 +93,7 @@ const expectReplayedElection = async (
     await earlier.selectOption(await earlier.getByText(title).first().innerText());
   }
   const steps = await readOpenReplay(page);
-  expectTakeover(steps, await saveJournal(page, killedMs), former);
+  expectFailover(steps, await saveJournal(page, killedMs), former);
 };
 
 const expectLiveCharts = async (page: Page) => {

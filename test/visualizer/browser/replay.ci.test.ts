@@ -6,7 +6,7 @@ import type { Page } from 'playwright-core';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { crossroads, relaxedTiming } from '../../e2e/crossroads.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
-import { expectTakeover } from '../replay/journal-claims.ts';
+import { expectFailover } from '../replay/journal-claims.ts';
 import { findSeriousViolations } from './axe.ts';
 import { BrowserFixture, open, openPaused, waitForLeader } from './chromium.ts';
 import {
@@ -42,7 +42,7 @@ const countMovingMessages = (page: Page) =>
 test('a simulated crash of the leader is replayed as the journal records it, and plays by itself', async () => {
   const { page, errors } = await simulate({ kind: 'kill', node: 'n1' });
   const steps = await readReplaySteps(page, 'crash of n1');
-  expectTakeover(steps, await saveJournal(page, FAULT_MS), 'n1');
+  expectFailover(steps, await saveJournal(page, FAULT_MS), 'n1');
 
   await page.getByRole('button', { name: 'Play the replay' }).click();
   await page.locator('[data-step=before]').waitFor();
@@ -89,7 +89,7 @@ test('a simulated partition is drawn as two groups, and replayed as the journal 
   expect(await page.locator('[data-log=n2]').innerText()).toContain('1 behind');
   expect(await page.locator('.node-table caption').innerText()).not.toContain('down');
   const steps = await readReplaySteps(page, 'network cut');
-  expectTakeover(steps, await saveJournal(page, FAULT_MS), 'n1');
+  expectFailover(steps, await saveJournal(page, FAULT_MS), 'n1');
 
   await seekStep(page, 'Replication', 'store');
   await page.emulateMedia({ colorScheme: 'dark' });
@@ -123,7 +123,7 @@ test('a partition and a crash of real nodes are replayed as their journals recor
     const next = await waitForLeader(page, former);
     await waitForOpenedTerm(page, next);
     const steps = await readReplaySteps(page, title(former));
-    expectTakeover(steps, up.lines.slice(from), former);
+    expectFailover(steps, up.lines.slice(from), former);
     return former;
   };
 

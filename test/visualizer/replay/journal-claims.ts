@@ -1,5 +1,5 @@
 /**
- * Checks that the text of a replay tells a whole takeover, as a journal has it. It needs only what a
+ * Checks that the text of a replay tells a whole failover, as a journal has it. It needs only what a
  * browser shows, and shares no code with the replay. `oracle.ts` also judges the drawings.
  */
 import { expect } from 'vitest';
@@ -10,23 +10,23 @@ export interface ShownStep {
   readonly text: string;
 }
 
-/** The stages of a takeover, in Raft's order. */
-const TAKEOVER = [
+/** The stages of a failover, in Raft's order. */
+const FAILOVER = [
   ...['before', 'fault', 'leaderLost', 'preVoteRequest', 'candidacy', 'voteRequest'],
   ...['elected', 'append', 'commit', 'signals'],
 ];
 
 const listIds = (text = ''): string[] => [...new Set(text.match(/\bn\d+/g))].sort();
 
-/** Checks the replay of a takeover from `former`. `lines` is the journal from just before the fault. */
-export const expectTakeover = (
+/** Checks the replay of a failover from `former`. `lines` is the journal from just before the fault. */
+export const expectFailover = (
   steps: readonly ShownStep[],
   lines: readonly JournalLine[],
   former: string,
 ): void => {
   let next = 0;
-  for (const { kind } of steps) if (kind === TAKEOVER[next]) next += 1;
-  expect(TAKEOVER.slice(next), JSON.stringify(steps, null, 1)).toEqual([]);
+  for (const { kind } of steps) if (kind === FAILOVER[next]) next += 1;
+  expect(FAILOVER.slice(next), JSON.stringify(steps, null, 1)).toEqual([]);
   const textOf = (kind: string) => steps.find((step) => step.kind === kind)?.text ?? '';
   const facts = lines.flatMap((line) => (line.kind === 'fact' ? [{ ...line, ...line.event }] : []));
   expect(textOf('before')).toContain(`${former} is the leader`);

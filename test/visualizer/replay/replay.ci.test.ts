@@ -8,7 +8,7 @@ import { countMissingEntries, describeCell } from '../../../visualizer/model/log
 import { formatNote } from '../../../visualizer/model/notes.ts';
 import { listEpisodes, type Replay, readReplay } from '../../../visualizer/model/replay/replay.ts';
 import { simulateJournal } from '../simulated-journal.ts';
-import { expectTakeover } from './journal-claims.ts';
+import { expectFailover } from './journal-claims.ts';
 import { judgeReplays, listReplays } from './shown-replays.ts';
 
 const CUT_MS = 8000;
@@ -69,7 +69,7 @@ describe('the replay of a partition', () => {
   const replay = replayAt(CUT_MS);
 
   test('agrees with the journal', () => {
-    expectTakeover(replay.steps, between(CUT_MS, HEAL_MS), 'n1');
+    expectFailover(replay.steps, between(CUT_MS, HEAL_MS), 'n1');
     expect(stepOf(replay, 'leaderLost').text).toMatch(
       /leader n1: no heartbeat has come for at least 8\d\d\sms/,
     );
@@ -161,7 +161,7 @@ describe('the replay of a crashed leader', () => {
   const sentences = ({ steps }: Replay) => steps.map(({ text }) => text);
 
   test('agrees with the journal', () => {
-    expectTakeover(replay.steps, between(KILL_MS, RESTART_MS), killed);
+    expectFailover(replay.steps, between(KILL_MS, RESTART_MS), killed);
   });
 
   test('shows in each step the state that its sentence describes', () => {
@@ -184,7 +184,7 @@ describe('the replay of a crashed leader', () => {
       (a, b) => batchOf(a) - batchOf(b) || a.node.localeCompare(b.node),
     );
     const other = replayAt(KILL_MS, new History({ ...opening, lines: batched }));
-    expectTakeover(other.steps, between(KILL_MS, RESTART_MS), killed);
+    expectFailover(other.steps, between(KILL_MS, RESTART_MS), killed);
     // A vote in the millisecond of the win is concurrent with it, so either order is true.
     const { text, events = [] } = stepOf(replay, 'elected');
     expect(stepOf(other, 'elected').text).toBe(text);

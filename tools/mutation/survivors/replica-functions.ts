@@ -125,9 +125,10 @@ export const replicaFunctions = {
     'forwardResponse: without { code }',
     'forwardResponse: !== becomes === (2)',
   ],
-  'No test case truncates the log while a write is in flight, or fails a step of a takeover.': [
-    'writeFrom: min without write.index',
-    'appendStep: never draft.obstacle !== undefined',
-    'takeOverPart: without draft.obstacle !== undefined',
-  ],
+  'No test case truncates the log while a write is in flight, or fails a step of a state transfer.':
+    [
+      'writeFrom: min without write.index',
+      'appendStep: never draft.obstacle !== undefined',
+      'receivePart: without draft.obstacle !== undefined',
+    ],
 };

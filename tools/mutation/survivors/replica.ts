@@ -89,8 +89,8 @@ export const replica = {
       'enrolment.replanned: action replacePlanIds removed',
     ],
     'The tests of merging are not in this suite.': [
-      'primary merge.part: action takeOver removed',
-      'primary merge.offer: action takeOver removed',
+      'primary merge.part: action receiveTransfer removed',
+      'primary merge.offer: action receiveTransfer removed',
     ],
   },
 };

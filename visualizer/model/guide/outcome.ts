@@ -77,7 +77,7 @@ const listElections = ({ lines }: Evidence) =>
       : [],
   );
 
-const describeTakeover = (lost: readonly string[], fromMs: number, evidence: Evidence): string => {
+const describeFailover = (lost: readonly string[], fromMs: number, evidence: Evidence): string => {
   const { before, nowMs } = evidence;
   const formerTerm = leaderOf(before)?.term ?? 0;
   const next = listElections(evidence).find(({ term }) => term > formerTerm);
@@ -117,7 +117,7 @@ const describeKill = (node: string, evidence: Evidence): string => {
   if (killedMs === undefined) return `Killing ${node} …`;
   const intersection = evidence.before.nodes.get(node)?.intersection;
   const signals = describeSignals(intersection, killedMs, evidence);
-  return `${node} was killed; ${describeTakeover([node], killedMs, evidence)}${signals}`;
+  return `${node} was killed; ${describeFailover([node], killedMs, evidence)}${signals}`;
 };
 
 const describePartition = (side: readonly string[], evidence: Evidence): string => {
@@ -129,7 +129,7 @@ const describePartition = (side: readonly string[], evidence: Evidence): string 
   const sides = new Set(changed.map(({ node }) => side.includes(node)));
   const signals = sides.size === 2 ? ' The signals kept changing on both sides.' : '';
   const subject = `${joinWithAnd(side)} ${side.length === 1 ? 'was' : 'were'}`;
-  return `${subject} cut off; ${describeTakeover(side, cutMs, evidence)}${signals}`;
+  return `${subject} cut off; ${describeFailover(side, cutMs, evidence)}${signals}`;
 };
 
 /** Describes when the last of `nodes` recognised a leader. Returns undefined if none has. */

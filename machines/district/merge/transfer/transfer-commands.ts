@@ -12,19 +12,19 @@ import { buildReceipt, hasReceipt } from './state-transfer.ts';
 
 export type Transfer = InboundMessageOf<'merge.offer' | 'merge.part'>;
 
-/** Given the state so far, returns the next command if one is needed, or why the takeover fails. */
-export type TakeoverStep = (state: State) => {
+/** Given the state so far, returns the next command if one is needed, or why the transfer fails. */
+export type TransferStep = (state: State) => {
   readonly command?: Command | undefined;
   readonly obstacle?: string;
 };
 
-export const isTakenOver = (state: State, { group, version }: Transfer): boolean =>
+export const isTransferred = (state: State, { group, version }: Transfer): boolean =>
   hasReceipt(mergesOf(state), group, version);
 
 /** Returns one step for each part of a message, and one for the receipt after the last part. */
-export const listTakeoverSteps = (message: Transfer, timing: Timing): TakeoverStep[] => {
+export const listTransferSteps = (message: Transfer, timing: Timing): TransferStep[] => {
   const addPart =
-    (part: ReceivedPart): TakeoverStep =>
+    (part: ReceivedPart): TransferStep =>
     (state) => {
       const obstacle = toValues(part.records).every(isWellFormed)
         ? findUpgradeObstacle(state, part)
@@ -33,7 +33,7 @@ export const listTakeoverSteps = (message: Transfer, timing: Timing): TakeoverSt
       const entry = buildEntry(state, part);
       return { command: entry && { ...entry, timing } };
     };
-  const addReceipt: TakeoverStep = (state) => ({
+  const addReceipt: TransferStep = (state) => ({
     command: buildMergeRecord(state, { receipts: [buildReceipt(message.group, message.version)] }),
   });
   if (message.type === 'merge.offer') return [...splitOffer(message).map(addPart), addReceipt];
