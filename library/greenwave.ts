@@ -149,7 +149,3 @@ export type { ExpectedChange, GroupForecast } from '../protocol/signal-forecast.
 export type { UdpTcpOptions } from '../transport/sockets/udp-tcp.ts';
 export { udpTcp } from '../transport/sockets/udp-tcp.ts';
 export type { Address, Handlers, Loss, Origin, Port, Transport } from '../transport/transport.ts';
-
-// Deprecated aliases.
-
-export * from './deprecated.ts';

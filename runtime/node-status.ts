@@ -60,7 +60,7 @@ export class NodeStatusCollector {
     const boundMs = clockBoundMs(contextOf<Timekeeper>(node, 'timekeeper'), nowMs);
     // The replica remembers a lost leader until the next term.
     const leader = contextOf<Election>(node, 'election')?.leader ?? null;
-    const quorum = readQuorumStatus(node.stateOf);
+    const quorum = readQuorumStatus(node.getSnapshot);
     return {
       type: 'node.status',
       node: node.id,

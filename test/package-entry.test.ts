@@ -31,9 +31,8 @@ describe('the package', () => {
 
   test('exports the node factory, the simulation and the machines that are used internally', () => {
     expect(library.createNode).toBe(createNode);
-    expect(library.createCity).toBe(createSimulation);
+    expect(library.createSimulation).toBe(createSimulation);
     expect(library.machines).toBe(concerns);
-    expect(library.concerns).toBe(concerns);
     const exportsByName = new Map<string, unknown>(Object.entries(library));
     for (const [name, machine] of Object.entries(concerns)) {
       expect(exportsByName.get(`${name}Machine`), name).toBe(machine);

@@ -95,7 +95,6 @@ const compose = (options: ResolvedNodeOptions, kind: NodeKind, parts: Parts): Gr
     },
     read: () => readUnderLease(wiring, requests),
     getSnapshot: wiring.stateOf,
-    stateOf: wiring.stateOf,
     tell: (platoons) => wiring.sendMessage(platoons),
     rejections: () => wiring.rejections(),
     watch: wiring.watch,

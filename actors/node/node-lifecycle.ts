@@ -78,8 +78,7 @@ export const watchForRestart = (wiring: NodeWiring, options: ResolvedNodeOptions
   // event.
   const defer = (callback: () => void) => void options.clock.setTimeout(callback, 0);
   wiring.watch((event) => {
-    if (event.type === 'description.outdated')
-      defer(() => (options.onConfigurationChanged ?? options.redescribed)?.());
+    if (event.type === 'description.outdated') defer(() => options.onConfigurationChanged?.());
     if (event.type === 'merge.yielded') defer(() => options.yielded?.(event.group));
     if (event.type === 'membership.outlived')
       defer(() => options.outlived?.(event.by, event.outbids));

@@ -131,8 +131,6 @@ export interface NodeOptions {
    * node and create a new one on the same store, with `agreed` set to `node.description.agreed`.
    */
   readonly onConfigurationChanged?: () => void;
-  /** @deprecated Use {@link onConfigurationChanged}. */
-  readonly redescribed?: () => void;
   /**
    * The description of the node's intersection that the district has agreed on, as the previous
    * incarnation knew it. Defaults to the description in the stored log.
@@ -159,8 +157,6 @@ export interface NodeOptions {
    * example, flash and dark orders if `lampOverrides` is listed.
    */
   readonly lacks?: readonly NodeFeature[];
-  /** @deprecated Has no effect: every node forecasts its signals. */
-  readonly foresight?: unknown;
 }
 
 /** The descriptions of a node's intersection. */
@@ -225,8 +221,6 @@ export interface GreenwaveNode {
   getSnapshot<Name extends keyof typeof concerns>(
     machine: Name,
   ): SnapshotFrom<(typeof concerns)[Name]> | undefined;
-  /** @deprecated Use {@link getSnapshot}. */
-  stateOf: GreenwaveNode['getSnapshot'];
   /**
    * Proposes a command for the replicated log. An appended command is not yet committed: watch for
    * `replica.committed` events to observe commits.
@@ -263,8 +257,6 @@ export interface GreenwaveNode {
    * @example node.survey(60_000, { forecasts: true });
    */
   survey(forMs: number, options?: SurveyOptions): void;
-  /** @deprecated Use `survey(forMs, { alarms, forecasts })`. */
-  survey(forMs: number, alarms?: boolean, forecasts?: boolean): void;
   /**
    * Forecasts when each signal group of this node turns green and when its green ends.
    *

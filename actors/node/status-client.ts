@@ -1,5 +1,5 @@
 /** Sends status queries and alarm acknowledgements to other nodes. See `status-responder.ts`. */
-import type { GreenwaveNode, SurveyOptions } from './node-types.ts';
+import type { GreenwaveNode } from './node-types.ts';
 import type { NodeWiring } from './node-wiring.ts';
 
 export const createStatusClient = (
@@ -16,12 +16,8 @@ export const createStatusClient = (
   });
 
   return {
-    survey: (forMs: number, optionsOrAlarms?: SurveyOptions | boolean, withForecasts?: boolean) => {
+    survey: (forMs, { alarms, alarmChanges, forecasts, stateFrom } = {}) => {
       if (!reply) return;
-      const { alarms, alarmChanges, forecasts, stateFrom }: SurveyOptions =
-        optionsOrAlarms && typeof optionsOrAlarms === 'object'
-          ? optionsOrAlarms
-          : { alarms: optionsOrAlarms === true, forecasts: withForecasts === true };
       wiring.sendMessage({
         type: 'phases.ask',
         reply,

@@ -22,6 +22,7 @@ import { findScenarios, generateScenarios } from '../../studies/random-towns/sce
 import { runReportedStudy } from '../../studies/runner/reported-study.ts';
 import type { Configuration } from '../../studies/runner/run-study.ts';
 import { formatStudyTables } from '../../studies/runner/study-table.ts';
+import { detectionOption, parseDetectionOption } from '../options/detection-option.ts';
 import {
   asFiledOption,
   assertComparable,
@@ -40,7 +41,7 @@ import {
   parseSeconds,
   parseSeedRange,
   type RedClearance,
-  reachOption,
+  scenarioRootOption,
 } from '../options/options.ts';
 import { reportOption } from '../options/report-option.ts';
 import {
@@ -50,7 +51,6 @@ import {
   summariseRequestSettings,
   toRequestOptions,
 } from '../options/request-options.ts';
-import { parseSense, senseOption } from '../options/sense-option.ts';
 import { warmUpOption } from '../options/warm-up-option.ts';
 import { formatImportSettings, formatTimeSetting } from '../output/drive-text.ts';
 
@@ -71,14 +71,14 @@ interface AmberTimes {
 interface Options extends RequestArguments {
   readonly seeds: readonly number[];
   readonly controls: readonly AnyControl[];
-  readonly sense?: readonly DetectionSpec[];
+  readonly detection?: readonly DetectionSpec[];
   readonly jobs: number;
   readonly amber: AmberTimes;
   readonly redClearance: RedClearance;
   readonly minGreen: number;
   readonly teleport: number;
   readonly warmUp?: number;
-  readonly reach?: string;
+  readonly scenarioRoot?: string;
   readonly heldOut?: string;
   readonly joined?: true;
   readonly towns: number;
@@ -93,9 +93,10 @@ const parseAmber = (text: string, previous: AmberTimes): AmberTimes => {
   return { ...previous, of: new Map([...previous.of, [name, amberS]]) };
 };
 
-const collectSense = (text: string, previous: readonly DetectionSpec[] = []): DetectionSpec[] => [
-  ...new Set([...previous, parseSense(text)]),
-];
+const collectDetection = (
+  text: string,
+  previous: readonly DetectionSpec[] = [],
+): DetectionSpec[] => [...new Set([...previous, parseDetectionOption(text)])];
 
 const parseControls = (text: string): AnyControl[] => {
   const names = text.split(',');
@@ -131,7 +132,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
       .argParser(parseControls)
       .default(DEFAULT_CONTROLS, 'all except max-pressure'),
   )
-  .addOption(senseOption().argParser(collectSense))
+  .addOption(detectionOption().argParser(collectDetection))
   .addOption(warmUpOption())
   .addOptions(controllerOptions())
   .addOptions(priorityOptions())
@@ -162,7 +163,7 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
   )
   .addOption(districtOption())
   .addOption(lightsOption())
-  .addOption(reachOption())
+  .addOption(scenarioRootOption())
   .addOption(reportOption())
   .option('--json', 'print each run and the means as JSON lines')
   .document({
@@ -238,7 +239,7 @@ const listConfigurations = (scenario: string, command: Command): Configuration[]
     minGreenS: options.minGreen,
     teleportAfterS: options.teleport,
     warmUpS: options.warmUp,
-    rootDirectory: options.reach,
+    rootDirectory: options.scenarioRoot,
     ...toDistrictOptions(command),
   };
   const { seeds: _, senses, ambersS, ...shared } = summariseSettings(command);
@@ -264,7 +265,7 @@ const listConfigurations = (scenario: string, command: Command): Configuration[]
 
 const summariseSettings = (command: Command) => {
   const options = command.opts<Options>();
-  const { sense: senses = [DRIVE_DEFAULTS.sensing], amber, redClearance, minGreen } = options;
+  const { detection: senses = [DRIVE_DEFAULTS.sensing], amber, redClearance, minGreen } = options;
   return {
     sense: senses[0],
     senses,

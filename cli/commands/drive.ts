@@ -29,6 +29,7 @@ import { type DriveSetup, drive } from '../../studies/drive/drive-run.ts';
 import { prepareDrive } from '../../studies/drive/drive-setup.ts';
 import { DRIVE_CONTROLS } from '../../studies/drive/request-options.ts';
 import { runDriveStudy } from '../../studies/runner/drive-study.ts';
+import { detectionOption } from '../options/detection-option.ts';
 import {
   asFiledOption,
   assertComparable,
@@ -46,16 +47,14 @@ import {
   parseRedClearance,
   parseSeconds,
   parseSeedRange,
-  reachOption,
+  scenarioRootOption,
 } from '../options/options.ts';
-import { RenamedOption } from '../options/renamed-option.ts';
 import { reportOption } from '../options/report-option.ts';
 import {
   controllerOptions,
   priorityOptions,
   toRequestOptions,
 } from '../options/request-options.ts';
-import { senseOption } from '../options/sense-option.ts';
 import { warmUpOption } from '../options/warm-up-option.ts';
 import { formatComparison } from '../output/comparison-text.ts';
 import {
@@ -73,7 +72,7 @@ interface Options extends DriveSettings {
   readonly jobs: number;
   readonly until?: number;
   readonly warmUp?: number;
-  readonly reach?: string;
+  readonly scenarioRoot?: string;
   readonly kill: readonly string[];
   readonly cut: readonly string[];
   readonly svg?: string;
@@ -114,10 +113,10 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     'plan of the district to run (default: the one that is due in the hour of the scenario’s counts, or else at SUMO’s time)',
   )
   .addOption(lightsOption())
-  .addOption(senseOption().default(DRIVE_DEFAULTS.sensing))
+  .addOption(detectionOption().default(DRIVE_DEFAULTS.sensing))
   .option('--no-forecasts', 'ignore the neighbours’ arrival forecasts and reports of full links')
   .addOption(
-    new RenamedOption(
+    new Option(
       '--max-intersections <count>',
       'maximum number of intersections per district, as in greenwave split; each district ' +
         'has its own leader (default: all intersections form one district)',
@@ -171,7 +170,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     parseSeconds,
     DRIVE_DEFAULTS.teleportAfterS,
   )
-  .addOption(reachOption())
+  .addOption(scenarioRootOption())
   .optionsGroup('Faults:')
   .addOption(
     new Option(
@@ -344,17 +343,17 @@ const toRunOptions = (options: Options) => ({
   ...toRequestOptions(options),
   control: options.control,
   plan: options.plan,
-  sensing: options.sense,
+  sensing: options.detection,
   seed: options.seed,
   amberS: options.amber,
   redClearanceS: options.redClearance,
   minGreenS: options.minGreen,
   teleportAfterS: options.teleport,
   useForecasts: options.forecasts,
-  maxDistrictSize: options.most,
+  maxDistrictSize: options.maxIntersections,
   endS: options.until,
   warmUpS: options.warmUp,
-  rootDirectory: options.reach,
+  rootDirectory: options.scenarioRoot,
   killNodes: options.kill,
   cutLinks: options.cut,
 });
@@ -381,7 +380,7 @@ const createProgressPrinter = (): DriveOptions['onProgress'] => {
 /** Validates the diagram options before the run, which may take hours. */
 const prepareDiagrams = (
   setup: DriveSetup,
-  { svg, corridor, span, control, sense, seed }: Options,
+  { svg, corridor, span, control, detection, seed }: Options,
 ): DiagramOptions | undefined => {
   if (svg === undefined) return undefined;
   makeWritableFolder(svg);
@@ -390,7 +389,7 @@ const prepareDiagrams = (
     corridor: selectCorridor(setup.district, corridor),
     span: span ?? selectDefaultSpan(setup),
     title: basename(setup.scenario.file, '.sumocfg'),
-    subtitle: `${control} control, sensing ${sense}, seed ${seed}`,
+    subtitle: `${control} control, sensing ${detection}, seed ${seed}`,
     beginS: setup.scenario.beginS,
   };
 };

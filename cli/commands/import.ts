@@ -46,7 +46,7 @@ import {
   trustGeometryOption,
 } from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
-import { reachOption } from '../options/options.ts';
+import { scenarioRootOption } from '../options/options.ts';
 import { signalOptions } from '../options/synchro-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatImport, summariseImport } from '../output/import-text.ts';
@@ -68,7 +68,7 @@ export interface ImportArguments extends TimingWarningOptions, SynchroImportOpti
   readonly drivingSide?: DrivingSide;
   readonly mainStreetPriority?: boolean;
   readonly json?: boolean;
-  readonly reach?: string;
+  readonly scenarioRoot?: string;
 }
 
 export const importCommand: DocumentedCommand = new DocumentedCommand('import')
@@ -105,7 +105,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
     ).choices(DRIVING_SIDES),
   )
   .addOption(mainStreetPriorityOption())
-  .addOption(reachOption())
+  .addOption(scenarioRootOption())
   .option('--plan <id>', 'import only this Synchro timing plan (default: all)')
   .addOptions(signalOptions())
   .option(
@@ -226,7 +226,15 @@ const importFile = async (
   options: ImportArguments,
   times: SumoImportOptions,
 ): Promise<ImportResult> => {
-  const { name, reach, plan, planFiles = [], newPhasing, trustGeometry, drivingSide } = options;
+  const {
+    name,
+    scenarioRoot,
+    plan,
+    planFiles = [],
+    newPhasing,
+    trustGeometry,
+    drivingSide,
+  } = options;
   assertPlanOptions({ plan, planFiles });
   if (await isUtdfFile(file)) {
     if (Object.keys(times).length > 0) {
@@ -256,7 +264,7 @@ const importFile = async (
   return importSumo(file, {
     ...times,
     name,
-    rootDirectory: reach,
+    rootDirectory: scenarioRoot,
     allowNewPhasing: newPhasing,
     trustGeometry,
     drivingSide,

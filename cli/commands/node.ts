@@ -116,7 +116,6 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     ).env('GREENWAVE_EXPECT_SENSORS'),
   )
   .addOption(inspectOption())
-  .option('--reference', 'deprecated and ignored: a node always runs on the XState interpreter')
   .option('--json', 'print the journal as JSON lines')
   .addOption(quietOption())
   .addOption(contentsOption())

@@ -43,7 +43,7 @@ import {
   jobsOption,
   parseSeconds,
   parseSeedRange,
-  reachOption,
+  scenarioRootOption,
 } from '../options/options.ts';
 import { reportOption } from '../options/report-option.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
@@ -62,7 +62,7 @@ interface Options extends UtdfRetimeOptions {
   readonly runs?: number;
   readonly until?: number;
   readonly teleport: number;
-  readonly reach?: string;
+  readonly scenarioRoot?: string;
 }
 
 const BUDGET_S = 600;
@@ -183,7 +183,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
   .option('--title <text>', 'title of the report of a Synchro file', parseReportText)
   .option('--author <text>', 'author of that report, such as a name and a firm', parseReportText)
   .addOption(jobsOption())
-  .addOption(reachOption())
+  .addOption(scenarioRootOption())
   .option('--json', 'print the summary as JSON')
   .document({
     notes: [
@@ -260,7 +260,7 @@ const SYNCHRO_OPTIONS = [
   'title',
   'author',
 ];
-const SCENARIO_OPTIONS = ['budget', 'runs', 'until', 'teleport', 'reach'];
+const SCENARIO_OPTIONS = ['budget', 'runs', 'until', 'teleport', 'scenarioRoot'];
 
 const rejectOptions = (names: readonly string[], input: string): void => {
   const given = names.find((name) => retimeCommand.getOptionValueSource(name) === 'cli');
@@ -282,7 +282,10 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
   if (cycles && cycles.maxS > DEFAULT_MAX_WAIT_S)
     throw new OperatorError(`--cycle may be at most ${DEFAULT_MAX_WAIT_S} s for a SUMO scenario`);
   findSumo('sumo', process.env);
-  const scenario = limitPeriod(await readScenario(file, { reach: options.reach }), options.until);
+  const scenario = limitPeriod(
+    await readScenario(file, { reach: options.scenarioRoot }),
+    options.until,
+  );
   const files = prepareFiles(output, scenario);
   if (report !== undefined) withWriteErrors(report, () => assertWritableFile(report));
   const deadlineMs = budgetS && budgetS * 1000 - WRITING_MS;
@@ -373,7 +376,7 @@ const computeFraction = (
 
 /** Returns the arguments that repeat a retiming exactly. */
 const listArguments = (file: string, options: Options): string[] => {
-  const { runs, seeds, cycle, minGreen, until, teleport, reach, output, report } = options;
+  const { runs, seeds, cycle, minGreen, until, teleport, scenarioRoot, output, report } = options;
   const values = {
     runs,
     seeds: `${seeds[0]}..${seeds.at(-1)}`,
@@ -381,7 +384,7 @@ const listArguments = (file: string, options: Options): string[] => {
     'min-green': minGreen,
     until,
     teleport: teleport === DRIVE_DEFAULTS.teleportAfterS ? undefined : teleport,
-    'scenario-root': reach,
+    'scenario-root': scenarioRoot,
     output,
     report,
   };

@@ -32,7 +32,6 @@ import {
   parseSharerCount,
   referenceOption,
 } from '../options/options.ts';
-import { RenamedOption } from '../options/renamed-option.ts';
 import {
   computeDurationMs,
   replayCommand,
@@ -89,7 +88,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
     parseSharerCount,
   )
   .addOption(
-    new RenamedOption(
+    new Option(
       '--partitioned',
       'bootstrap the cluster on a partitioned network, with no expected node count (`expect`) set',
     ),
@@ -114,7 +113,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
         'district',
         'shared',
         'sharers',
-        'apart',
+        'partitioned',
         'orders',
         'maintenance',
         'only',

@@ -2,6 +2,7 @@
  * `greenwave split CITY.json -o FOLDER`: splits a city into districts that each fit in one network
  * segment. Nothing is written unless all districts are valid.
  */
+import { Option } from 'commander';
 import { writeDistrictFiles } from '../../gateways/city/split/district-files.ts';
 import { splitCity } from '../../gateways/city/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
@@ -9,13 +10,12 @@ import { readCity } from '../../runtime/files/city-file.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
-import { RenamedOption } from '../options/renamed-option.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 import { formatSplit, summariseSplit } from '../output/split-text.ts';
 
 interface Options {
   readonly output: string;
-  readonly most?: number;
+  readonly maxIntersections?: number;
   readonly json?: boolean;
 }
 
@@ -25,7 +25,7 @@ export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
   .argument('<city>', 'city file, as written by greenwave import')
   .requiredOption('-o, --output <folder>', 'output directory; one file is written per district')
   .addOption(
-    new RenamedOption('--max-intersections <count>', 'maximum number of intersections per district')
+    new Option('--max-intersections <count>', 'maximum number of intersections per district')
       .argParser(integerInRange(1, INTERSECTIONS_MAX))
       .default(DEFAULT_DISTRICT_SIZE_MAX),
   )
@@ -55,7 +55,7 @@ arterial: 2 districts of 3 intersections, written to town`,
 /** Runs `greenwave split`. If it throws an `OperatorError`, no district file has been written. */
 export const runSplit = (
   file: string,
-  { output, most = DEFAULT_DISTRICT_SIZE_MAX, json }: Options,
+  { output, maxIntersections = DEFAULT_DISTRICT_SIZE_MAX, json }: Options,
   writer: OutputWriter = stdioWriter,
 ): void => {
   const city = readCity(file);
@@ -63,7 +63,7 @@ export const runSplit = (
   const showsProgress = count > INTERSECTIONS_MAX;
   if (showsProgress)
     writer.writeMessage(`${file} has ${count} intersections; computing borders …\n`);
-  const split = splitCity(city, most);
+  const split = splitCity(city, maxIntersections);
   writeDistrictFiles(split.districts, {
     cityFile: file,
     directory: output,

@@ -33,7 +33,6 @@ import {
   parseVehiclesPerHour,
   ttlOption,
 } from '../options/options.ts';
-import { RenamedOption } from '../options/renamed-option.ts';
 import { collectSupervisor } from '../options/rsmp-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatTimingWarnings } from '../output/timing-warning-text.ts';
@@ -50,9 +49,9 @@ interface Options extends UpOptions, TimingWarningOptions, Selection {
   readonly traffic: boolean;
   readonly seed: number;
   readonly sumo?: string;
-  readonly sense?: DetectionLevel;
+  readonly detection?: DetectionLevel;
   readonly gui?: true;
-  readonly reach?: string;
+  readonly scenarioRoot?: string;
   readonly withInspector?: true;
   readonly frame?: URL;
 }
@@ -69,10 +68,10 @@ const NOT_WITH_CITY = [
   'crashes',
   'demand',
   'sumo',
-  'sense',
+  'detection',
   'gui',
-  'reach',
-  'page',
+  'scenarioRoot',
+  'ui',
   'supervisor',
   'inspect',
   'withInspector',
@@ -116,14 +115,14 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
   .option('--no-traffic', 'do not simulate traffic')
   .option('--sumo <scenario>', 'simulate the traffic of a SUMO scenario (.sumocfg) in real time')
   .addOption(
-    new RenamedOption(
+    new Option(
       '--detection <level>',
       'with --sumo: level of vehicle detection available to the nodes',
     ).choices(DETECTION_LEVELS),
   )
   .option('--gui', 'with --sumo: show the simulation in sumo-gui')
   .addOption(
-    new RenamedOption(
+    new Option(
       '--scenario-root <folder>',
       'with --sumo: directory in which the scenario may read and write files',
     ),
@@ -134,7 +133,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
     integerInRange(0, 65_535),
   )
   .addOption(
-    new RenamedOption(
+    new Option(
       '--no-ui',
       'do not serve the web UI (with --json, it is served only if --page-port is given)',
     ),
@@ -240,7 +239,7 @@ const setUp = async (file: string | undefined, options: Options): Promise<Distri
     const { setUpSumo } = await import('../up/sumo-traffic.ts');
     return setUpSumo(options.sumo, file, options);
   }
-  const sumoOptions = (['sense', 'gui', 'reach'] as const).filter(
+  const sumoOptions = (['detection', 'gui', 'scenarioRoot'] as const).filter(
     (name) => options[name] !== undefined,
   );
   if (sumoOptions.length > 0)

@@ -7,7 +7,6 @@ import { Command, type Help, type Option } from 'commander';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 import { locateBundledFiles } from './bundled-paths.ts';
 import { qualifiedNameOf } from './command-line.ts';
-import { RenamedOption } from './renamed-option.ts';
 import { findSimilarOptions } from './similar-words.ts';
 
 /** A terminal that does not know its size, such as a serial console, reports 0 columns. */
@@ -66,12 +65,7 @@ export const formatExamples = (examples: readonly Example[]): string => {
 export class DocumentedCommand extends Command {
   documentation: Documentation = { examples: [], exits: {} };
 
-  override addOption(option: Option): this {
-    super.addOption(option);
-    return option instanceof RenamedOption ? super.addOption(option.toAlias()) : this;
-  }
-
-  /** Returns the documented flag of the option whose value has this key. */
+  /** Returns the flag of the option whose value has this key. */
   flagOf(key: string): string {
     return this.options.find((option) => option.attributeName() === key)?.long ?? `--${key}`;
   }

@@ -20,7 +20,6 @@ import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { parseSeeds } from '../../transport/seed-peers/seed-peers.ts';
 import { durationInRange, positiveDurationUpTo } from './durations.ts';
 import { natsOptions } from './nats-options.ts';
-import { RenamedOption } from './renamed-option.ts';
 
 const JOBS_MAX = 64;
 
@@ -259,8 +258,8 @@ export const parseIndexList = (text: string): number[] => {
  * Creates the `--scenario-root` option, which sets the directory in which a SUMO scenario may
  * read and write files.
  */
-export const reachOption = (): Option =>
-  new RenamedOption(
+export const scenarioRootOption = (): Option =>
+  new Option(
     '--scenario-root <folder>',
     'directory in which the scenario may read and write files (default: the scenario’s directory)',
   );

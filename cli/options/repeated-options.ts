@@ -8,7 +8,6 @@ import type { Command, Option } from 'commander';
 
 /** Must be called after the options of the command and its subcommands were added. */
 export const warnOfRepeatedOptions = (command: Command, warn: (message: string) => void): void => {
-  // A renamed option and its alias share one key.
   const given = new Set<string>();
   const reported = new Set<string>();
   for (const option of command.options.filter(({ required, optional }) => required || optional)) {

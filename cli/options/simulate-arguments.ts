@@ -19,7 +19,7 @@ export interface SimulateArguments extends TimingWarningOptions {
   readonly minutes?: number;
   readonly hours?: number;
   readonly faults: FaultLevel;
-  readonly apart?: true;
+  readonly partitioned?: true;
   readonly orders?: true;
   readonly maintenance?: true;
   readonly city?: number;
@@ -41,7 +41,7 @@ export const toSimulateOptions = (seed: number, options: SimulateArguments): Sim
   ...(options.district !== undefined && { district: readDistrict(options.district) }),
   durationMs: computeDurationMs(options),
   faults: options.faults,
-  ...(options.apart && { apart: true }),
+  ...(options.partitioned && { apart: true }),
   ...(options.orders && { orders: true }),
   ...(options.maintenance && { maintenance: true, operatorTools }),
   ...((options.sharers ?? options.shared) && { shared: options.sharers ?? true }),
@@ -59,13 +59,13 @@ const districtArgs = ({ district, nodes }: SimulateArguments) =>
 const modeArgs = ({
   shared,
   sharers,
-  apart,
+  partitioned,
   orders,
   maintenance,
   reference,
 }: SimulateArguments) => [
   ...(sharers ? ['--sharers', `${sharers}`] : shared ? ['--shared'] : []),
-  ...(apart ? ['--partitioned'] : []),
+  ...(partitioned ? ['--partitioned'] : []),
   ...(orders ? ['--orders'] : []),
   ...(maintenance ? ['--maintenance'] : []),
   ...(reference ? ['--reference'] : []),

@@ -16,14 +16,14 @@ import { formatRequests } from './request-text.ts';
 
 export interface DriveSettings extends RequestArguments {
   readonly control: DriveControl;
-  readonly sense: DetectionSpec;
+  readonly detection: DetectionSpec;
   readonly seed: number;
   readonly amber?: number;
   readonly redClearance: RedClearance;
   readonly minGreen: number;
   readonly teleport: number;
   readonly forecasts: boolean;
-  readonly most?: number;
+  readonly maxIntersections?: number;
 }
 
 /** The settings that are `'district'` if a district file determines them, and a pilot's lights. */
@@ -53,25 +53,25 @@ export const formatTimeSetting = (seconds: number | string): string =>
 /** Returns the settings of a run in the form that is printed with its results. */
 export const summariseDriveSettings = ({
   control,
-  sense,
+  detection,
   seed,
   amber,
   redClearance,
   minGreen,
   teleport,
   forecasts,
-  most,
+  maxIntersections,
   ...requests
 }: DriveSettings) => ({
   control,
-  sense,
+  sense: detection,
   seed,
   amberS: amber ?? 'network',
   redClearanceS: redClearance,
   minGreenS: minGreen,
   teleportS: teleport,
   forecasts,
-  ...(most !== undefined && { most }),
+  ...(maxIntersections !== undefined && { most: maxIntersections }),
   ...summariseRequestSettings(requests),
 });
 

@@ -26,7 +26,7 @@ export interface NodeOptions extends KeyOptions, NetworkOptions {
   readonly contents?: true;
   readonly crashes?: string;
   readonly json?: true;
-  readonly page: boolean;
+  readonly ui: boolean;
   readonly pagePort?: number;
 }
 

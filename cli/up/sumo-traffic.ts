@@ -56,9 +56,9 @@ import type { TrafficListener, TrafficSource } from './traffic-source.ts';
 
 interface Options {
   readonly seed: number;
-  readonly sense?: DetectionLevel;
+  readonly detection?: DetectionLevel;
   readonly gui?: true;
-  readonly reach?: string;
+  readonly scenarioRoot?: string;
 }
 
 /**
@@ -71,11 +71,11 @@ export const setUpSumo = async (
   districtFile: string | undefined,
   given: Options,
 ): Promise<DistrictSetup> => {
-  const { seed, sense = 'vehicles', gui, reach } = given;
+  const { seed, detection = 'vehicles', gui, scenarioRoot } = given;
   const scenario = await asOperatorError(async () => {
     // Check that SUMO is installed before writing any file.
     findSumo(gui ? 'sumo-gui' : 'sumo', process.env);
-    return readScenario(sumocfg, { reach });
+    return readScenario(sumocfg, { reach: scenarioRoot });
   });
   const file =
     districtFile ?? (await asOperatorError(async () => writeTemporaryDistrict(scenario)));
@@ -85,7 +85,7 @@ export const setUpSumo = async (
   const review = reviewDetection({
     scenario,
     intersections: placeIntersections(simulated, scenario.roads),
-    detection: { level: sense },
+    detection: { level: detection },
   });
   for (const line of formatImportWarnings([...warnings, ...review.warnings].map(toImportWarning)))
     printError(line);
@@ -93,7 +93,7 @@ export const setUpSumo = async (
   for (const { code, message } of review.notes)
     if (code !== 'baselineDiffers') printError(`note: ${message}`);
   printPlanOfCounts(readInvocation(file, given), district, scenario);
-  const options = { scenario, district, absent, sensing: sense, seed, gui: gui === true };
+  const options = { scenario, district, absent, sensing: detection, seed, gui: gui === true };
   return { file, district, traffic: (listener) => new SumoTraffic({ ...options, ...listener }) };
 };
 

@@ -97,11 +97,16 @@ const serve = async ({ id, data }: IdClaim, options: AdHocOptions): Promise<Endi
   });
   const timer = setInterval(() => {
     if (signal.aborted) return;
-    const view = readClusterView(running.now().stateOf);
+    const view = readClusterView(running.currentNode.getSnapshot);
     if (view.isRemoved) end({ why: 'removed' });
     else onView(view);
   }, VIEW_INTERVAL_MS);
-  const leave = () => depart(running.now, realClock, (why) => end({ why }));
+  const leave = () =>
+    depart(
+      () => running.currentNode,
+      realClock,
+      (why) => end({ why }),
+    );
   if (signal.aborted) leave();
   signal.addEventListener('abort', leave);
   const ending = await ended;

@@ -14,8 +14,8 @@ import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import { isRemoved, readReplica } from '../departure/cluster-view.ts';
 
-const readOwnLog = (stateOf: GreenwaveNode['getSnapshot']): OwnLog | undefined => {
-  const [replica, roster] = [readReplica(stateOf), readRosterView(stateOf)];
+const readOwnLog = (getSnapshot: GreenwaveNode['getSnapshot']): OwnLog | undefined => {
+  const [replica, roster] = [readReplica(getSnapshot), readRosterView(getSnapshot)];
   if (!replica || !roster) return undefined;
   const voters = roster.voters.map((voter) => {
     const member = roster.state.members.find(({ node }) => node === voter.node);

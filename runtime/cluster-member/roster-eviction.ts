@@ -17,12 +17,12 @@ import type { Proposer } from '../departure/retirement-requests.ts';
 /** The places for members that join at the same moment. */
 export const FREE_PLACES = 32;
 
-const listEvictions = ({ stateOf }: Proposer): string[] => {
-  const replica = readReplica(stateOf);
-  const roster = replica?.leader === replica?.id ? readRosterView(stateOf) : undefined;
+const listEvictions = ({ getSnapshot }: Proposer): string[] => {
+  const replica = readReplica(getSnapshot);
+  const roster = replica?.leader === replica?.id ? readRosterView(getSnapshot) : undefined;
   const excess = (roster?.state.members.length ?? 0) + FREE_PLACES - MEMBERS_MAX;
   if (!roster || excess <= 0) return [];
-  const { peers = [] } = (stateOf('electorate')?.context ?? {}) as Partial<Electorate>;
+  const { peers = [] } = (getSnapshot('electorate')?.context ?? {}) as Partial<Electorate>;
   // A member that this process has never seen was dead before all others.
   const deadSince = ({ node }: Voter) => valueAt(peers, node)?.sinceAt ?? -1;
   return roster.state.members

@@ -7,18 +7,18 @@ import type { Context as Membership } from '../../machines/cluster/membership/me
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired } from '../../protocol/cluster/roster.ts';
 
-export const readReplica = (stateOf: GreenwaveNode['getSnapshot']) =>
-  stateOf('replica')?.context as Replica | undefined;
+export const readReplica = (getSnapshot: GreenwaveNode['getSnapshot']) =>
+  getSnapshot('replica')?.context as Replica | undefined;
 
 export const isRemoved = ({ id: node, store, state }: Replica): boolean =>
   isRetired(state, { node, store }) &&
   !state.voters.some((one) => one.node === node && isRetired(state, one));
 
-export const readClusterView = (stateOf: GreenwaveNode['getSnapshot']): ClusterView => {
-  const membership = stateOf('membership')?.context as Membership | undefined;
+export const readClusterView = (getSnapshot: GreenwaveNode['getSnapshot']): ClusterView => {
+  const membership = getSnapshot('membership')?.context as Membership | undefined;
   const peers = membership?.view.map(([node]) => node) ?? [];
-  const replica = readReplica(stateOf);
-  const roster = readRosterView(stateOf);
+  const replica = readReplica(getSnapshot);
+  const roster = readRosterView(getSnapshot);
   if (!replica || !roster)
     return { leader: null, members: [], voters: [], peers, isRemoved: false };
   const toStatus = ({ node, store }: Voter) => ({

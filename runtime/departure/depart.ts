@@ -21,8 +21,8 @@ export const depart = (
   actor.on('departed', ({ how }) => onDeparted(how));
   const poll = () => {
     if (actor.getSnapshot().status !== 'active') return;
-    const { id, stateOf } = current();
-    actor.send({ type: 'cluster.polled', id, view: readClusterView(stateOf) });
+    const { id, getSnapshot } = current();
+    actor.send({ type: 'cluster.polled', id, view: readClusterView(getSnapshot) });
     clock.setTimeout(poll, POLL_INTERVAL_MS);
   };
   actor.start();

@@ -20,13 +20,13 @@ import {
 } from '../../protocol/cluster/roster.ts';
 import { readReplica } from './cluster-view.ts';
 
-export interface Proposer extends Pick<GreenwaveNode, 'stateOf'> {
+export interface Proposer extends Pick<GreenwaveNode, 'getSnapshot'> {
   propose(command: Command): unknown;
 }
 
 /** Does nothing unless the node is a member. The request can be lost, so repeat it. */
 export const requestRetirement = (node: Proposer): void => {
-  const replica = readReplica(node.stateOf);
+  const replica = readReplica(node.getSnapshot);
   const self = replica?.state.members.find((member) =>
     isSameVoter(member, { node: replica.id, store: replica.store }),
   );
@@ -73,8 +73,8 @@ export const createRequestListener =
     if (command.kind !== 'district.admit' || !command.features?.includes(LEAVING)) return;
     // Deferred until the bus is idle, so that each decision sees the previous one in the log.
     clock.setTimeout(() => {
-      const replica = readReplica(node.stateOf);
-      const roster = readRosterView(node.stateOf);
+      const replica = readReplica(node.getSnapshot);
+      const roster = readRosterView(node.getSnapshot);
       // A request of an earlier term may be replayed after its node has been started again.
       if (!roster || replica?.term !== term || replica.leader !== replica.id) return;
       const retirement = decideRetirement(roster, command, options);

@@ -102,8 +102,6 @@ export interface RunNodeOptions extends KeyOptions {
   readonly through?: (transport: Transport) => Transport;
   /** The WebSocket URL of an inspector to which the node streams its statecharts. */
   readonly inspect?: string;
-  /** @deprecated Has no effect: a node always runs on XState's own interpreter. */
-  readonly reference?: boolean;
 }
 
 /** Describes why a node exited without being stopped. */
@@ -127,8 +125,6 @@ export interface RunningNode {
    * newer incarnation.
    */
   readonly currentNode: GreenwaveNode;
-  /** @deprecated Use {@link currentNode}. */
-  now(): GreenwaveNode;
   /**
    * Stops the node gracefully: transfers leadership, leaves the district and brings the lamps to
    * red. Resolves when the node has stopped.
@@ -225,7 +221,6 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
     get currentNode() {
       return getNode();
     },
-    now: getNode,
     stop: async () => {
       startup.close();
       unwatchFile();

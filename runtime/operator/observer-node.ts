@@ -77,14 +77,13 @@ export const createObserverNode = (options: ObserverNodeOptions): GreenwaveNode 
       submissions.add(finish);
       node.submit(command, finish);
     },
-    survey: (...args: unknown[]) => Reflect.apply(node.survey, node, args),
+    survey: (forMs, options) => node.survey(forMs, options),
     acknowledge: (about, by, alarm) => node.acknowledge(about, by, alarm),
     askForKeyReports: () => node.askForKeyReports(),
     forecast: () => node.forecast(),
     propose: (command) => node.propose(command),
     read: () => node.read(),
     getSnapshot: (name) => node.getSnapshot(name),
-    stateOf: (name) => node.getSnapshot(name),
     tell: (platoons) => node.tell(platoons),
     rejections: () => node.rejections(),
   };

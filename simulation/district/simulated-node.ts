@@ -147,9 +147,6 @@ export class SimulatedNode {
   /** Returns the snapshot of one of the node's machines, or undefined if it is not running. */
   getSnapshot: GreenwaveNode['getSnapshot'] = (machine) => this.#node?.getSnapshot(machine);
 
-  /** @deprecated Use {@link getSnapshot}. */
-  stateOf: GreenwaveNode['getSnapshot'] = this.getSnapshot;
-
   /** Returns the node's signal forecast, or null while no forecast is available. */
   forecast(): GroupForecast[] | null {
     return this.#node?.forecast() ?? null;

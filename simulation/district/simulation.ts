@@ -224,11 +224,6 @@ export class Simulation {
     return node;
   }
 
-  /** @deprecated Use {@link node}. */
-  place(id: string): SimulatedNode {
-    return this.node(id);
-  }
-
   /** Returns the ids of the running nodes. */
   running(): string[] {
     return this.ids.filter((id) => this.node(id).standing === 'running');

@@ -23,7 +23,7 @@ describe('component failures', () => {
     expect(errors).toMatchObject([{ message: expect.stringContaining('no space left') }]);
     const states = lines.filter((line) => line.kind === 'state' && line.machine === 'node');
     expect(states.at(-1)).toMatchObject({ value: 'failSafe' });
-    expect(node.stateOf('phases')).toBeUndefined();
+    expect(node.getSnapshot('phases')).toBeUndefined();
     const until = lines.length;
     await town.advance(20_000);
     expect(lines).toHaveLength(until);

@@ -24,7 +24,7 @@ export const simulateDistrict = (seed: number, create = createSimulation): Syste
     if (simulation.violations.length > 0) expect.fail(JSON.stringify(simulation.violations));
   };
   const submit = (node: string, command: Command) =>
-    simulation.place(node).submit(command, () => {});
+    simulation.node(node).submit(command, () => {});
   return {
     start: (node) => {
       journals.set(node, []);
@@ -33,7 +33,7 @@ export const simulateDistrict = (seed: number, create = createSimulation): Syste
     stop: async (node) => {
       simulation.stop(node);
       await pass(STOP_MS);
-      expect(simulation.place(node).standing).toBe('down');
+      expect(simulation.node(node).standing).toBe('down');
     },
     kill: (node) => simulation.kill(node),
     order: (node, mode) =>

@@ -56,7 +56,7 @@ test('the reference names every option under its command, and describes common o
   for (const command of commands) {
     const section = sections.find((text) => text.startsWith(`${command.name()}\n`)) ?? '';
     const named = /^\[Common options\].*/m.exec(section)?.[0] ?? '';
-    for (const { flags, long } of command.options.filter(({ hidden }) => !hidden)) {
+    for (const { flags, long } of command.options) {
       expect(named.includes(`\`${long}\``) ? common : section).toContain(`| \`${flags}\` |`);
     }
   }

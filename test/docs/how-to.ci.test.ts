@@ -55,7 +55,7 @@ test('a seventh intersection joins the cluster of six without violating an invar
   city.start();
   await city.run(60_000);
   expect(city.violations).toEqual([]);
-  const replica = city.place('n7').stateOf('replica')?.context as Replica | undefined;
+  const replica = city.node('n7').getSnapshot('replica')?.context as Replica | undefined;
   expect(replica?.state.members).toHaveLength(7);
   expect(lit.size).toBe(7);
 });

@@ -14,7 +14,7 @@ export const resume = async (
   { release, file, count }: { release: string; file: string; count: number },
 ) => {
   unpackStores(sandbox, release);
-  const up = sandbox.start('up', file, '--data', sandbox.path('store'), '--json', '--no-page');
+  const up = sandbox.start('up', file, '--data', sandbox.path('store'), '--json', '--no-ui');
   const firstPlans = () => {
     const plans = new Map<string, string | undefined>();
     for (const line of up.lines) {

@@ -8,7 +8,7 @@ test('`greenwave up` runs two nodes, which elect a leader and show greens', asyn
   const sandbox = new Sandbox();
   onTestFinished(() => sandbox.clear());
   const file = sandbox.file('crossroads.json', crossroads(2, discoveryPort(0)));
-  const up = sandbox.start('up', file, '--json', '--no-page');
+  const up = sandbox.start('up', file, '--json', '--no-ui');
   await waitUntilRunning(up, 2);
   expect(up.nonJsonLines).toEqual([]);
   expect(up.findFact('lamps.lost')).toBeUndefined();

@@ -24,10 +24,10 @@ const shapeOf = (machine: AnyStateMachine): string[] =>
 const plainShape = shapeOf(createMachine({}));
 
 test('importing the library leaves every exported machine as XState created it', () => {
-  const { concerns, nodeMachine, incarnationsMachine, departureMachine, rejoinMachine } = library;
+  const { nodeMachine, incarnationsMachine, departureMachine, rejoinMachine } = library;
   expect(new Set(machines)).toEqual(
     new Set([
-      ...Object.values(concerns),
+      ...Object.values(library.machines),
       nodeMachine,
       incarnationsMachine,
       departureMachine,
@@ -41,7 +41,7 @@ test('simulation, model checking and test generation do not modify an exported m
   const definitions = () => machines.map((machine) => JSON.stringify(machine.definition));
   const before = definitions();
   await library.simulate({ seed: 1, nodes: 2, durationMs: 1_000, faults: 'none' });
-  for (const machine of Object.values(library.concerns)) {
+  for (const machine of Object.values(library.machines)) {
     new PureMachine(machine);
     new InstrumentedMachine(machine);
   }

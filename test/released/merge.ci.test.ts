@@ -32,7 +32,7 @@ test.each(RELEASES)(
     const city = createSimulation({ seed: 1, district });
     const puts = Object.entries({ group, vote, base }).map(([key, value]) => ({ key, value }));
     const ignore = () => {};
-    city.place('n2').disk.open(ignore, ignore).write({ puts, removes: [] }, ignore);
+    city.node('n2').disk.open(ignore, ignore).write({ puts, removes: [] }, ignore);
     city.start(['n1']);
     await wait(city, 8_000);
     city.start(['n2']);

@@ -48,7 +48,7 @@ test('a plan without room for the clearance of groups that yield to each other r
   simulation.start();
   await simulation.run(180_000);
   expect(simulation.violations).toEqual([]);
-  expect(simulation.place('n1').observed.replica()?.state.plan?.id).toMatch(/^stored/);
+  expect(simulation.node('n1').observed.replica()?.state.plan?.id).toMatch(/^stored/);
   expect(shown.flatMap(Object.values).filter(isOutOfService)).toEqual([]);
   expect(ids.filter((id) => shown.some((lamps) => isGreen(lamps[id])))).toEqual(ids);
 });

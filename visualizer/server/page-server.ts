@@ -111,7 +111,7 @@ export const servePage = async (
 };
 
 export interface WebUiOptions {
-  readonly page: boolean;
+  readonly ui: boolean;
   readonly pagePort?: number;
   /** True if the journal is printed to standard output, which must then contain no other lines. */
   readonly json?: true;
@@ -122,11 +122,11 @@ export interface WebUiOptions {
 
 /** True if the web UI should be served. With `--json`, it is served only if a port is specified. */
 export const isWebUiEnabled = ({
-  page,
+  ui,
   pagePort,
   json,
-}: Pick<WebUiOptions, 'page' | 'pagePort' | 'json'>): boolean =>
-  page && (json !== true || pagePort !== undefined);
+}: Pick<WebUiOptions, 'ui' | 'pagePort' | 'json'>): boolean =>
+  ui && (json !== true || pagePort !== undefined);
 
 /**
  * Serves the web UI, if enabled, and prints its URL. If the server cannot start, the command

@@ -23,7 +23,7 @@ import { extractStreets } from '../model/district-view.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import { MessageContentsCache } from './message-contents.ts';
 
-type MachineName = Parameters<ReturnType<Simulation['place']>['stateOf']>[0];
+type MachineName = Parameters<ReturnType<Simulation['node']>['getSnapshot']>[0];
 
 /** Offset and drift limits of the simulated host clocks, typical of good crystal oscillators. */
 const CLOCKS = { offsetMsMax: 200, driftPpmMax: 30 };

@@ -25,7 +25,7 @@ import type { Intersection, Link } from '../../../protocol/district/district.ts'
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { descriptionOf } from '../commands/intersection-change.ts';
-import { type StatusInput, type StoreStatus, withholdsFile, withStatus } from './startup-status.ts';
+import { type StatusInput, type StoreStatus, withholdsFile } from './startup-status.ts';
 
 export interface EnrolmentInput extends StatusInput {
   readonly id: string;
@@ -185,7 +185,7 @@ export const enrolmentMachine = setup({
 }).createMachine({
   id: 'enrolment',
   description: 'Registers the node and its intersection in the replicated state.',
-  context: ({ input }) => withStatus(input),
+  context: ({ input: { status = 'unverified', ...input } }) => ({ ...input, status }),
   initial: 'waiting',
   on: {
     'contract.changed': {

@@ -3,7 +3,7 @@ import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Answer, LogPosition } from './peer-answers.ts';
 import { NO_ROLL_CALL, type RollCall } from './roll-call.ts';
-import { needsSupplier, type StatusFacts, type StatusInput, withStatus } from './startup-status.ts';
+import { needsSupplier, type StatusFacts, type StatusInput } from './startup-status.ts';
 
 export interface StartupInput extends StatusInput {
   readonly id: string;
@@ -49,7 +49,7 @@ export interface Context extends Omit<StartupInput, keyof StatusInput>, StatusFa
 }
 
 export const createContext = (input: StartupInput): Context => {
-  const { status: storeStatus, ...rest } = withStatus(input);
+  const { status: storeStatus = 'unverified', ...rest } = input;
   return {
     ...rest,
     storeStatus,

@@ -113,18 +113,4 @@ export const applyStartupWrite = (record: StartupRecord, { puts }: Write): Start
 export interface StatusInput {
   /** Defaults to `unverified`. */
   readonly status?: StoreStatus;
-  /** @deprecated Use the status `verified`. */
-  readonly isVerified?: boolean;
-  /** @deprecated Use the status `awaitingDistrict`. */
-  readonly mustWait?: boolean;
-  /** @deprecated Use the status `awaitingDistrict`. */
-  readonly isWaiting?: boolean;
 }
-
-/** Returns a machine's input with its status, and without the deprecated fields. */
-export const withStatus = <Input extends StatusInput>(input: Input) => {
-  const { status, isVerified, mustWait, isWaiting, ...rest } = input;
-  const stated = isVerified ? 'verified' : 'unverified';
-  const resolved: StoreStatus = status ?? (mustWait || isWaiting ? 'awaitingDistrict' : stated);
-  return { ...rest, status: resolved };
-};

@@ -42,7 +42,6 @@
  */
 import { assign } from 'xstate';
 import { mergesOf } from '../commands/merge-records.ts';
-import { withStatus } from '../description/startup-status.ts';
 import { mergeSetup } from './merge-setup.ts';
 
 export type { Context } from './merge-setup.ts';
@@ -54,8 +53,9 @@ export type { Context } from './merge-setup.ts';
 export const mergeMachine = mergeSetup.createMachine({
   id: 'merge',
   description: 'Merges clusters of one district that formed separately.',
-  context: ({ input: { stored, ...input } }) => ({
-    ...withStatus(input),
+  context: ({ input: { stored, status = 'unverified', ...input } }) => ({
+    ...input,
+    status,
     address: null,
     group: '',
     firstVoters: [],

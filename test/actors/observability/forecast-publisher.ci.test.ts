@@ -89,7 +89,7 @@ test.each([
   { alarms: true, forecasts: false },
   { alarms: false, forecasts: true },
   { alarms: true, forecasts: true },
-])('both forms of `survey` request %o', async (options) => {
+])('`survey` requests %o', async (options) => {
   const town = new TestDistrict(1);
   const { node } = await town.open('watcher', { isObserver: true });
   await town.advance(100);
@@ -100,8 +100,7 @@ test.each([
     requests.push({ alarms, forecasts: forecast });
   });
   node.survey(1_000, options);
-  node.survey(1_000, options.alarms, options.forecasts);
-  expect(requests).toEqual([options, options]);
+  expect(requests).toEqual([options]);
 });
 
 test('a simulated node forecasts its signals while it runs', async () => {
@@ -111,10 +110,10 @@ test('a simulated node forecasts its signals while it runs', async () => {
   const groups = city.district.intersections[0]?.groups.map(({ id }) => id);
   expect(
     city
-      .place('n1')
+      .node('n1')
       .forecast()
       ?.map(({ group }) => group),
   ).toEqual(groups);
   city.kill('n1');
-  expect(city.place('n1').forecast()).toBeNull();
+  expect(city.node('n1').forecast()).toBeNull();
 });

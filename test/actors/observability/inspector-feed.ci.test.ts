@@ -95,8 +95,8 @@ describe('a viewer', () => {
         .findLast(({ sessionId }) => sessionId === id);
       const { value, context } = (last as InspectorMessageOf<'@xstate.snapshot'>)
         .snapshot as AnyMachineSnapshot;
-      expect(rebuilt.resolveState({ value, context }).value).toEqual(node.stateOf(name)?.value);
-      expect(context).toEqual(node.stateOf(name)?.context);
+      expect(rebuilt.resolveState({ value, context }).value).toEqual(node.getSnapshot(name)?.value);
+      expect(context).toEqual(node.getSnapshot(name)?.context);
     }
   });
 
@@ -162,7 +162,7 @@ test('a viewer that connects late receives all definitions, then the current sta
   ]);
   for (const message of present) {
     if (message.type === '@xstate.event' || !message.sessionId.endsWith('/election')) continue;
-    const { value, context } = node.stateOf('election') ?? {};
+    const { value, context } = node.getSnapshot('election') ?? {};
     expect(message.snapshot).toMatchObject({ value, context });
   }
 });

@@ -159,7 +159,7 @@ test('an observer sends only announcements and requests, and is not in any nodeâ
   const allowed = ['membership.announce', 'replica.fetch', 'replica.nack', 'timekeeper.ask'];
   expect([...sentTypes].filter((type) => !allowed.includes(type))).toEqual([]);
   for (const { node } of scenario.nodes.slice(0, -1)) {
-    const context = node.stateOf('membership')?.context as { view: Pairs<unknown> } | undefined;
+    const context = node.getSnapshot('membership')?.context as { view: Pairs<unknown> } | undefined;
     expect(context?.view.map(([peer]) => peer) ?? []).not.toContain('watcher');
   }
   const lost = scenario.lines.filter(

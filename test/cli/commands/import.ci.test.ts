@@ -180,7 +180,7 @@ describe('greenwave import', () => {
 
   test('has the documented options', () => {
     expect(importCommand.name()).toBe('import');
-    expect(importCommand.options.filter(({ hidden }) => !hidden).map(({ long }) => long)).toEqual([
+    expect(importCommand.options.map(({ long }) => long)).toEqual([
       '--output',
       '--name',
       '--amber',

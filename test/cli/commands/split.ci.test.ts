@@ -34,7 +34,7 @@ const arterial = resolvePackagePath('districts/arterial.json');
 test('each district is written as a valid district file', () => {
   const output = join(folder, 'arterial');
   const { printed, writer } = captureOutput();
-  runSplit(arterial, { output, most: 4 }, writer);
+  runSplit(arterial, { output, maxIntersections: 4 }, writer);
   const files = readdirSync(output);
   expect(files).toEqual(['arterial-1.json', 'arterial-2.json']);
   const districts = files.map((file) => readDistrict(join(output, file)));
@@ -45,7 +45,7 @@ test('each district is written as a valid district file', () => {
 
 test('--json prints the summary as one line of JSON', () => {
   const { printed, writer } = captureOutput();
-  runSplit(arterial, { output: join(folder, 'json'), most: 4, json: true }, writer);
+  runSplit(arterial, { output: join(folder, 'json'), maxIntersections: 4, json: true }, writer);
   expect(printed.stderr).toBe('');
   expect(JSON.parse(printed.text)).toMatchObject({
     city: 'arterial',
@@ -59,9 +59,9 @@ test('--json prints the summary as one line of JSON', () => {
 test('an output directory that contains files from a different split is rejected', () => {
   const output = join(folder, 'again');
   const { writer } = captureOutput();
-  runSplit(arterial, { output, most: 2 }, writer);
+  runSplit(arterial, { output, maxIntersections: 2 }, writer);
   const before = readdirSync(output);
-  expect(() => runSplit(arterial, { output, most: 4 }, writer)).toThrow(
+  expect(() => runSplit(arterial, { output, maxIntersections: 4 }, writer)).toThrow(
     'remove the files of the previous split',
   );
   expect(readdirSync(output)).toEqual(before);

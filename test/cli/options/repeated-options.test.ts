@@ -8,7 +8,7 @@ import { commands } from '../all-commands.ts';
 /** Other test files share the commands, so this parses with a copy. */
 const parse = (name: string, args: string) => {
   const options = commands.find((one) => one.name() === name)?.options ?? [];
-  const command = new DocumentedCommand(name).addOptions(options.filter(({ hidden }) => !hidden));
+  const command = new DocumentedCommand(name).addOptions(options);
   const program = new Command().addCommand(command.exitOverride());
   const warnings: string[] = [];
   warnOfRepeatedOptions(program, (message) => warnings.push(message));
@@ -21,7 +21,6 @@ test.each([
   ['retime', '--min-green 5 --min-green 5', '--min-green', { minGreen: 5 }],
   ['retime', '--cycle 60..90 --cycle=100', '--cycle', { cycle: { minS: 100, maxS: 100 } }],
   ['drive', '--seeds 1..2 --seeds 3..4', '--seeds', { seeds: [3, 4] }],
-  ['retime', '--scenario-root a --reach b', '--reach', { reach: 'b' }],
 ])('%s %s keeps the last value, and warns once', (name, args, flag, values) => {
   expect(parse(name, args)).toMatchObject({ flags: [flag], values });
 });

@@ -54,7 +54,7 @@ describe('in simulation', () => {
       await simulation.run(atS * 1000);
       for (const { id: group } of intersection.groups.filter(({ onCall }) => onCall)) {
         for (const active of [true, false])
-          simulation.place('n1').cabinet?.input({ input: 'call', group, active });
+          simulation.node('n1').cabinet?.input({ input: 'call', group, active });
       }
     }
     await simulation.run(untilS * 1000);

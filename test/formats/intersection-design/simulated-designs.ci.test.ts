@@ -28,7 +28,7 @@ describe('in simulation', () => {
       await simulation.run(atS * 1000);
       for (const { id: group } of intersection.groups.filter(({ onCall }) => onCall)) {
         for (const active of [true, false])
-          simulation.place('n1').cabinet?.input({ input: 'call', group, active });
+          simulation.node('n1').cabinet?.input({ input: 'call', group, active });
       }
     }
     await simulation.run(untilS * 1000);
@@ -46,7 +46,7 @@ describe('in simulation', () => {
     const simulation = createSimulation({ seed: 1, district });
     simulation.start();
     await simulation.run(60_000);
-    simulation.place('n1').cabinet?.input({ input: 'call', group: 'walk', active: true });
+    simulation.node('n1').cabinet?.input({ input: 'call', group: 'walk', active: true });
     for (let atMs = 61_000; atMs < 600_000; atMs += 47_000) {
       simulation.at(atMs, () => simulation.suspend('n1', 1000));
     }

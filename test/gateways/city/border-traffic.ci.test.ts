@@ -17,7 +17,7 @@ const includesBorderGroup = (groups: readonly string[] = []) =>
  * forecast.
  */
 const usesBorderForecast = (districts: JoinedDistricts): boolean => {
-  const context = districts.nodeAt('a4').stateOf('phases')?.context as Phases | undefined;
+  const context = districts.nodeAt('a4').getSnapshot('phases')?.context as Phases | undefined;
   const { intersection, current, expected, walks = [] } = context ?? {};
   if (!intersection || !current || !expected?.coming) return false;
   const coming = expected.coming.filter(

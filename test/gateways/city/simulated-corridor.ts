@@ -161,7 +161,7 @@ export class SimulatedStreet {
       gateway.on('corridor.adopt', ({ plan }) => {
         this.adopted.push(`${config.name} ${plan.id}`);
         const [node] = city.running();
-        if (node !== undefined) city.place(node).propose({ kind: 'plan.adopt', plan });
+        if (node !== undefined) city.node(node).propose({ kind: 'plan.adopt', plan });
       });
       gateway.start();
       city.start();
@@ -230,19 +230,19 @@ export class SimulatedStreet {
     const [node] = city.running();
     return node === undefined
       ? undefined
-      : (city.place(node).stateOf('replica')?.context as Replica | undefined);
+      : (city.node(node).getSnapshot('replica')?.context as Replica | undefined);
   }
 
   #poll(member: Member): void {
     const { city, gateway, wrongMs, boundMs } = member;
     const [node = ''] = city.running();
     const state = this.#replicaOf(member)?.state;
-    const timekeeper = city.place(node).stateOf('timekeeper')?.context as
+    const timekeeper = city.node(node).getSnapshot('timekeeper')?.context as
       | { readonly estimates: readonly { readonly offsetMs: number }[] }
       | undefined;
     const offsetMs = timekeeper?.estimates.at(-1)?.offsetMs;
     const atMs = BEGIN_MS + this.#nowMs + wrongMs;
-    const clusterMs = offsetMs === undefined ? null : city.place(node).clock.now() + offsetMs;
+    const clusterMs = offsetMs === undefined ? null : city.node(node).clock.now() + offsetMs;
     if (!state) return;
     gateway.send({
       type: 'corridor.look',

@@ -37,8 +37,8 @@ export const judgeDistrict = async (
 
   for (const intersection of district.intersections) {
     const nodes = nodesOf(intersection).map((id) => {
-      const { stateOf, clock } = simulation.place(id);
-      return { stateOf, now: clock.now };
+      const { getSnapshot, clock } = simulation.node(id);
+      return { stateOf: getSnapshot, now: clock.now };
     });
     senders.set(intersection.id, createSimulatedSender(intersection, nodes, simulation.now));
   }
@@ -52,7 +52,7 @@ export const judgeDistrict = async (
       for (const { id: group, onCall } of isSecond ? groups : []) {
         if (!onCall || !random.chance(PRESSES_PER_S)) continue;
         simulation
-          .place(node ?? nodes?.[group] ?? '')
+          .node(node ?? nodes?.[group] ?? '')
           .cabinet?.input({ input: 'call', group, active: true });
       }
       // The first message has no forecast yet.

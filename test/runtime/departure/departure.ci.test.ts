@@ -14,7 +14,7 @@ const createCluster = (count: number, seed: number) => {
     district: createAdHocDistrict(AD_HOC_IDS.slice(0, count)),
     journal: (line) => {
       if (line.kind !== 'fact') return;
-      const node = simulation.place(line.node);
+      const node = simulation.node(line.node);
       createRequestListener(node, node.clock)(line.event);
     },
   });
@@ -22,11 +22,11 @@ const createCluster = (count: number, seed: number) => {
     await simulation.run(simulation.now() + ms);
     expect(simulation.violations).toEqual([]);
   };
-  const viewOf = (id: string) => readClusterView(simulation.place(id).stateOf);
+  const viewOf = (id: string) => readClusterView(simulation.node(id).getSnapshot);
   const leave = async (ids: readonly string[]) => {
     const departures: Departure[] = [];
     for (const id of ids) {
-      const node = simulation.place(id);
+      const node = simulation.node(id);
       depart(
         () => node,
         node.clock,

@@ -282,7 +282,7 @@ test('lamps are safe: detects a red that exceeds a stated waiting limit', () => 
 
 test('nodes do not fail: detects an exception in a node and stops the simulation', async () => {
   const city = createSimulation({ seed: 1, district: 1 });
-  const { disk } = city.place('n1');
+  const { disk } = city.node('n1');
   const open = disk.open.bind(disk);
   disk.open = (...hands) => ({
     ...open(...hands),
@@ -317,7 +317,7 @@ test('a disk that loses confirmed writes violates an invariant in a running simu
   const keys = Array.from({ length: 100 }, (_, k) => `log/${String(k + 1).padStart(12, '0')}`);
   // Two of the three voters lose their log, so the committed entries are no longer on a majority.
   for (const id of ['n1', 'n2', 'n3']) city.kill(id);
-  for (const id of ['n1', 'n2']) city.place(id).disk.lie(keys);
+  for (const id of ['n1', 'n2']) city.node(id).disk.lie(keys);
   for (const id of ['n1', 'n2']) city.restart(id);
   await city.run(30_000);
   const found = city.violations.map(({ invariant }) => invariant);

@@ -41,7 +41,7 @@ const start = (site: Intersection) => {
   city.start();
   const lamps = () => log.at(-1)?.lamps ?? {};
   const wait = (seconds: number) => city.run(city.now() + seconds * 1000);
-  const propose = (command: Command) => city.place('n1').propose(command);
+  const propose = (command: Command) => city.node('n1').propose(command);
   const changesOf = (id: string) =>
     log
       .filter((line, k) => line.lamps[id] !== log[k - 1]?.lamps[id])

@@ -32,7 +32,7 @@ const startSimulation = (district: District, seed: number) => {
 };
 
 const propose = (city: Simulation, command: Command) =>
-  city.place(leaderOf(city) as string).propose(command);
+  city.node(leaderOf(city) as string).propose(command);
 
 const flash = (intersection: string, rest: { untilMs?: number } = {}): Command => ({
   kind: 'order.give',

@@ -30,7 +30,7 @@ const openSession = ({ city, leader }: District, user: string, stale: State) => 
   const commit = (command: Command) =>
     new Promise<Committed>((resolve, reject) => {
       hasSent = true;
-      city.place(leader()).submit({ ...command, by: { user } } as Command, (result) => {
+      city.node(leader()).submit({ ...command, by: { user } } as Command, (result) => {
         if (result.outcome === 'committed') resolve({ ...result, ms: 0 });
         else reject(new OperatorError('problems' in result ? result.problems.join() : 'unknown'));
       });
@@ -39,7 +39,9 @@ const openSession = ({ city, leader }: District, user: string, stale: State) => 
     reports: { byNode: new Map() },
     author: () => ({ user }),
     state: () =>
-      hasSent ? tentativeState(city.place(leader()).stateOf('replica')?.context as Replica) : stale,
+      hasSent
+        ? tentativeState(city.node(leader()).getSnapshot('replica')?.context as Replica)
+        : stale,
     leader,
     onCommit: () => {},
     commit,

@@ -33,7 +33,7 @@ export const startDistrict = async (district: District | number, startMs = 1000 
   await pass(15_000);
   const leader = () => leaderOf(city) ?? '';
   const state = (node = leader()) =>
-    (city.place(node).stateOf('replica')?.context as Replica | undefined)?.state ??
+    (city.node(node).getSnapshot('replica')?.context as Replica | undefined)?.state ??
     initialState([]);
   return {
     city,
@@ -62,7 +62,7 @@ export const startDistrict = async (district: District | number, startMs = 1000 
     /** Submits a command, and advances time until its outcome is known. */
     submit: async (command: Command, node = leader()): Promise<CommandOutcome | undefined> => {
       const outcomes: CommandOutcome[] = [];
-      city.place(node).submit(command, (outcome) => outcomes.push(outcome));
+      city.node(node).submit(command, (outcome) => outcomes.push(outcome));
       for (let k = 0; k < 250 && outcomes.length === 0; k += 1) await pass(100);
       return outcomes[0];
     },

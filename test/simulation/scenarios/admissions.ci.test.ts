@@ -28,5 +28,5 @@ test('nodes that restart with their stores are not admitted again', async () => 
   await simulation.run(12_000);
   expect(listAdmitted(simulation)).toEqual(['n1', 'n2', 'n3']);
   for (const id of simulation.ids)
-    expect(simulation.place(id).stateOf('enrolment')?.value).toBe('enrolled');
+    expect(simulation.node(id).getSnapshot('enrolment')?.value).toBe('enrolled');
 });

@@ -31,7 +31,7 @@ test('unsolicited time responses are ignored, and shared intersections keep oper
   const sendForgedTime = (to: string) => {
     // This assumes that the attacker knows the receiver's clock to within 0.1 ms, which is more
     // than a real attacker can achieve.
-    const nowMs = city.place(to).clock.now();
+    const nowMs = city.node(to).clock.now();
     const { term } = impersonator.lastFrom(leader).beat;
     const { incarnation } = impersonator.lastFrom(to);
     for (const groupMs of [nowMs + OFF_MS, nowMs - OFF_MS]) {

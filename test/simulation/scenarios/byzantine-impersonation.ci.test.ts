@@ -61,7 +61,7 @@ test('a node that is falsely reported dead rejoins the membership view', async (
 test('forged reports of newer incarnations cause only a few restarts, and the incarnation stays within the clock-based limit', async () => {
   const run = await startByzantineSimulation(23);
   const { city, impersonator } = run;
-  const incarnations = HONEST.map((id) => city.place(id).observed.incarnation);
+  const incarnations = HONEST.map((id) => city.node(id).observed.incarnation);
   const { name: district } = city.district;
   await sendRepeatedly(run, 300, () => {
     for (const peer of HONEST) {
@@ -77,7 +77,7 @@ test('forged reports of newer incarnations cause only a few restarts, and the in
   });
   expect(await convergenceMsAfter(run)).toBeDefined();
   for (const [k, id] of HONEST.entries()) {
-    const gained = city.place(id).observed.incarnation - (incarnations[k] ?? 0);
+    const gained = city.node(id).observed.incarnation - (incarnations[k] ?? 0);
     expect(gained).toBeLessThan(2 ** 40 + 2 ** 21);
   }
   expect(run.violated).toEqual([]);

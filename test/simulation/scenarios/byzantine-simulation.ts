@@ -115,11 +115,11 @@ export const factsOfType = <K extends Emitted['type']>(
   facts.flatMap(({ event }) => (event.type === type ? [event as Only<Emitted, K>] : []));
 
 export const replicaOf = (city: Simulation, id: string): Replica =>
-  city.place(id).stateOf('replica')?.context as Replica;
+  city.node(id).getSnapshot('replica')?.context as Replica;
 
 /** Returns the current term of a node. */
 export const termIn = (city: Simulation, id: string): number => {
-  const election = city.place(id).stateOf('election')?.context as { term: number } | undefined;
+  const election = city.node(id).getSnapshot('election')?.context as { term: number } | undefined;
   return election?.term ?? 0;
 };
 export const latestTerm = (city: Simulation): number =>

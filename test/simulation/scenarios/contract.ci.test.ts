@@ -61,7 +61,7 @@ const startSimulation = (options: SimulationOptions, isBusy = true) => {
 type RecordedSimulation = ReturnType<typeof startSimulation>;
 
 const stateAt = (city: Simulation, id: string): State =>
-  city.place(id).observed.replica()?.state ?? { voters: [], members: [] };
+  city.node(id).observed.replica()?.state ?? { voters: [], members: [] };
 
 /** Advances virtual time in small steps until the condition holds. */
 const runUntil = async (city: Simulation, limitMs: number, is: () => boolean) => {
@@ -78,7 +78,7 @@ const isHalfWay = (city: Simulation) => () =>
 
 const isInForce = (city: Simulation, id: string) =>
   Object.keys(concerns).every((concern) => {
-    const context = city.place(id).stateOf(concern as keyof typeof concerns)?.context;
+    const context = city.node(id).getSnapshot(concern as keyof typeof concerns)?.context;
     const { timing = to } = context as { timing?: Timing };
     return JSON.stringify(timing) === JSON.stringify(to);
   });
@@ -105,7 +105,7 @@ describe('the cluster configuration of a running district', () => {
     const run = startSimulation({ seed: 71, district: 5 });
     const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
-    city.place('n1').propose(prepare);
+    city.node('n1').propose(prepare);
     await runUntil(city, 2_000, isHalfWay(city));
     expect(city.ids.some((id) => isInForce(city, id))).toBe(false);
     await runUntil(city, 5_000, isInForceEverywhere(city));
@@ -128,7 +128,7 @@ describe('the cluster configuration of a running district', () => {
     const [away = '', asked = ''] = city.ids.filter((id) => id !== leader);
     city.kill(away, { silent: true });
     await city.run(city.now() + 5_000);
-    city.place(asked).propose(prepare);
+    city.node(asked).propose(prepare);
     await runUntil(city, 2_000, isHalfWay(city));
     city.kill(leader);
     await runUntil(city, 20_000, isInForceEverywhere(city));
@@ -150,7 +150,7 @@ describe('the cluster configuration of a running district', () => {
     const run = startSimulation({ seed: 73, district: 4 });
     const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
-    city.place('n1').propose(prepare);
+    city.node('n1').propose(prepare);
     await runUntil(city, 8_000, isInForceEverywhere(city));
     for (const id of city.ids) city.kill(id);
     const sinceMs = city.now();
@@ -169,13 +169,13 @@ describe('the cluster configuration of a running district', () => {
     const run = startSimulation({ seed: 74, district: 4 });
     const { city, eventsOfType } = run;
     await city.run(SETTLED_MS);
-    city.place('n1').propose({ ...prepare, to: { ...to, rightHorizonMs: 60_000 } });
-    city.place('n2').propose({ ...prepare, from: to, to: { ...to, beatMs: 200 } });
+    city.node('n1').propose({ ...prepare, to: { ...to, rightHorizonMs: 60_000 } });
+    city.node('n2').propose({ ...prepare, from: to, to: { ...to, beatMs: 200 } });
     await city.run(city.now() + 1_500);
     for (const id of city.ids) expect(stateAt(city, id).contract).toBeUndefined();
-    city.place('n1').propose(prepare);
+    city.node('n1').propose(prepare);
     await runUntil(city, 2_000, isHalfWay(city));
-    city.place('n2').propose({ kind: 'contract.withdraw', next: digestOf(to) });
+    city.node('n2').propose({ kind: 'contract.withdraw', next: digestOf(to) });
     await city.run(city.now() + 10_000);
     expect(isHalfWay(city)()).toBe(false);
     expect(city.ids.some((id) => isInForce(city, id))).toBe(false);
@@ -199,12 +199,12 @@ test.each([0, 1])(
     const [ours = [], theirs = []] = changed === 0 ? sides : [...sides].reverse();
     city.partition(sides);
     await city.run(SETTLED_MS);
-    city.place(ours[0] as string).propose(prepare);
+    city.node(ours[0] as string).propose(prepare);
     await runUntil(city, 10_000, () => ours.every((id) => isInForce(city, id)));
     expect(theirs.some((id) => isInForce(city, id))).toBe(false);
     city.heal();
     await runUntil(city, 2 * CONVERGENCE_MS_MAX, () => findConvergenceProblem(city) === undefined);
-    const [one, ...others] = city.ids.map((id) => city.place(id).stateOf('contract')?.context);
+    const [one, ...others] = city.ids.map((id) => city.node(id).getSnapshot('contract')?.context);
     const timingOf = (context: unknown) => (context as { timing: Timing }).timing;
     for (const other of others) expect(timingOf(other)).toEqual(timingOf(one));
   },
@@ -218,14 +218,14 @@ test.each([81, 82, 83])(
     const { city, eventsOfType } = run;
     await city.run(2 * SETTLED_MS);
     const draw = city.random('change');
-    city.place(draw.pick(city.running())).propose(prepare);
+    city.node(draw.pick(city.running())).propose(prepare);
     await city.run(city.now() + draw.between(0, 2_500));
     const leader = leaderOf(city) ?? 'n1';
     city.partition([[leader]]);
     await city.run(city.now() + 12_000);
     city.heal();
     if (!isHalfWay(city)() && !isInForceEverywhere(city)()) {
-      city.place(draw.pick(city.running())).propose(prepare);
+      city.node(draw.pick(city.running())).propose(prepare);
     }
     await runUntil(city, 40_000, isInForceEverywhere(city));
     await expectSettled(city);
@@ -238,7 +238,7 @@ test('a configuration change interrupts no green at shared intersections, and th
   const run = startSimulation({ seed: 91, district: createSharedDistrict([4]), clocks }, false);
   const { city } = run;
   await city.run(LIT_MS);
-  city.place('n1e').propose(prepare);
+  city.node('n1e').propose(prepare);
   await runUntil(city, 8_000, isInForceEverywhere(city));
   const newest = () => stateAt(city, leaderOf(city) ?? 'n1n').timescales?.at(-1);
   expect(newest()).toMatchObject({ horizonMs: 45_000, clockBoundMs: 200 });

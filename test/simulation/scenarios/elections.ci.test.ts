@@ -16,7 +16,7 @@ const SETTLED_MS = 10_500;
 const { electionTimeoutMs, placeSpacingMs } = lan();
 
 const electionOf = (city: Simulation, id: string) =>
-  city.place(id).stateOf('election')?.context as Election;
+  city.node(id).getSnapshot('election')?.context as Election;
 
 /**
  * Starts five nodes and runs them until they have converged. `journal` is called synchronously, so

@@ -37,4 +37,4 @@ export const expectSettled = async (city: Simulation, untilMs: number) => {
 };
 
 export const replicaOf = (city: Simulation, id: string) =>
-  city.place(id).observed.replica() as Replica;
+  city.node(id).observed.replica() as Replica;

@@ -13,7 +13,7 @@ import { proposePlans } from '../../../simulation/scenarios/workload.ts';
 const COUNT = 40;
 const viewsOf = (city: ReturnType<typeof createSimulation>, ids: readonly string[]) => {
   const views = ids.map((id) => {
-    const context = city.place(id).stateOf('membership')?.context as
+    const context = city.node(id).getSnapshot('membership')?.context as
       | { view: Pairs<unknown> }
       | undefined;
     return [id, ...(context?.view ?? []).map(([peer]) => peer)].sort().join(' ');

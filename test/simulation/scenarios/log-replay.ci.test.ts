@@ -33,7 +33,7 @@ const runHistory = async (count: number) => {
   const simulation = createSimulation({ seed: 1, district: checked.district });
   const runFor = (ms: number) => simulation.run(simulation.now() + ms);
   const commit = async (command: Command) => {
-    simulation.place('n1').propose(command);
+    simulation.node('n1').propose(command);
     await runFor(50);
   };
   simulation.start();
@@ -52,14 +52,14 @@ const runHistory = async (count: number) => {
     for (let ms = 0; ms < 10_000; ms += 10) {
       await runFor(10);
       for (const machine of ['phases', 'fallback'] as const) {
-        const { plan, calls = [] } = simulation.place('n3').stateOf(machine)?.context ?? {};
+        const { plan, calls = [] } = simulation.node('n3').getSnapshot(machine)?.context ?? {};
         if (plan) held.add([machine, plan.id, ...calls.map(({ id }) => id)].join(' '));
       }
     }
     expect(simulation.violations).toEqual([]);
     return [...held];
   };
-  const replica = () => simulation.place('n3').stateOf('replica')?.context;
+  const replica = () => simulation.node('n3').getSnapshot('replica')?.context;
   return { simulation, commit, restart, replica };
 };
 

@@ -10,13 +10,13 @@ import {
 import { leaderOf, proposePlans } from '../../../simulation/scenarios/workload.ts';
 
 const groupOf = (city: Simulation, id: string) =>
-  (city.place(id).disk.read('group') as { group: string }).group;
+  (city.node(id).disk.read('group') as { group: string }).group;
 
-const stateOf = (city: Simulation, id: string) => city.place(id).observed.replica()?.state as State;
+const stateOf = (city: Simulation, id: string) => city.node(id).observed.replica()?.state as State;
 
 /** Applies the equivalent of `greenwave recover --yes` to a simulated disk. */
 const recover = async (city: Simulation, id: string): Promise<void> => {
-  const { disk } = city.place(id);
+  const { disk } = city.node(id);
   disk.settle({});
   const store = disk.open(
     (done) => done(),
@@ -55,7 +55,7 @@ test('after a majority of voters is lost, one survivor is recovered and the othe
   const after = stateOf(city, 'n5');
   expect(after.members.map(({ node }) => node)).toEqual(members.map(({ node }) => node));
   expect(plan).toBeDefined();
-  expect(city.place('n5').observed.replica()?.commit).toBeGreaterThan(since);
+  expect(city.node('n5').observed.replica()?.commit).toBeGreaterThan(since);
 
   // A node that was considered lost restarts, leaves its old cluster and joins the new one.
   city.restart('n1');

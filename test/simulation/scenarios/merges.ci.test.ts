@@ -35,7 +35,7 @@ const bootApart = async (city: Simulation, file: 'old' | 'wrong', ...nodes: stri
 
 const recover = async (city: Simulation, node: string) => {
   city.kill(node);
-  const store = city.place(node).disk.open(
+  const store = city.node(node).disk.open(
     (done) => done(),
     () => {},
   );
@@ -79,7 +79,7 @@ test('a board with a wrong file is held to an operator’s description, and keep
   const city = await growDistrict(district);
   changeIntersection(city, 'n1');
   await wait(city, 8_000);
-  const changed = city.place('n1').description;
+  const changed = city.node('n1').description;
   await bootApart(city, 'wrong', 'n1');
   await give(city, 'n1', dark('x1'));
   const state = await expectMerged(city);
@@ -123,8 +123,8 @@ test('a node stays dark if it loses power and its network right after it has mov
   city.kill('n1');
   city.restart('n1');
   await wait(city, 45_000);
-  expect(city.place('n1').disk.lastIndex()).toBe(0);
-  expect(city.place('n1').stateOf('orders')?.context).toMatchObject({
+  expect(city.node('n1').disk.lastIndex()).toBe(0);
+  expect(city.node('n1').getSnapshot('orders')?.context).toMatchObject({
     activeOrders: [{ order: 'dark' }],
   });
 });
@@ -149,18 +149,18 @@ test('a cabinet keeps its own approved description until the next change', async
   const city = await growDistrict(district);
   changeIntersection(city, 'n1');
   await wait(city, 8_000);
-  const agreed = city.place('n1').description;
+  const agreed = city.node('n1').description;
   await bootApart(city, 'old', 'n1');
   changeIntersection(city, 'n1');
   await wait(city, 8_000);
-  const own = city.place('n1').description;
+  const own = city.node('n1').description;
   expect(own).not.toEqual(agreed);
   expect(descriptionOf(await expectMerged(city), 'x1')).toEqual(agreed);
-  expect(city.place('n1').description).toEqual(own);
+  expect(city.node('n1').description).toEqual(own);
   changeIntersection(city, 'n1');
   const state = await expectMerged(city);
   expect(isDisputed(state, 'x1')).toBe(false);
-  expect(city.place('n1').description).toEqual(descriptionOf(state, 'x1'));
+  expect(city.node('n1').description).toEqual(descriptionOf(state, 'x1'));
 });
 
 test('a shared intersection with two approved descriptions shows no green until the next change', async () => {
@@ -192,7 +192,7 @@ test('a recovered cluster wins, takes over later commands, and revives nothing t
   await give(city, 'n3', { kind: 'order.end', intersection: 'x2' });
   await give(city, 'n3', dark('x3'));
   expect((await expectMerged(city)).orders).toMatchObject([{ intersection: 'x3' }]);
-  expect(city.place('n3').disk.read('group')).toMatchObject({
+  expect(city.node('n3').disk.read('group')).toMatchObject({
     group: expect.stringMatching(/^2\./),
   });
 });

@@ -12,10 +12,10 @@ export const wait = async (city: Simulation, ms: number) => {
 };
 
 export const stateOf = (city: Simulation, id: string) =>
-  city.place(id).observed.replica()?.state as State;
+  city.node(id).observed.replica()?.state as State;
 
 export const alarmsOf = (city: Simulation, id: string) =>
-  city.place(id).alarms.map(({ alarm }) => alarm);
+  city.node(id).alarms.map(({ alarm }) => alarm);
 
 export const give = async (city: Simulation, node: string, command: Command) => {
   submitAsOperator(city, node, command);

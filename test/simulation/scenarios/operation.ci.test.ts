@@ -53,7 +53,7 @@ const greensAt = (
 };
 
 const isKeeper = (city: Simulation, id: string) =>
-  city.place(id).stateOf('timekeeper')?.value === 'keeping';
+  city.node(id).getSnapshot('timekeeper')?.value === 'keeping';
 
 /**
  * For each cycle of a node, returns the difference in milliseconds between the actual start and the
@@ -64,7 +64,7 @@ const deviationsMs = (
   node: string,
   fromMs: number,
 ): number[] => {
-  const phases = city.place(node).stateOf('phases')?.context as { plan: Plan } | undefined;
+  const phases = city.node(node).getSnapshot('phases')?.context as { plan: Plan } | undefined;
   const plan = phases?.plan ?? { id: '', cycleS: 1, intersections: [] };
   const planned = plan.intersections.find(({ id }) => id === `x${node.slice(1)}`);
   const first = planned?.splits[0]?.stage;
@@ -118,7 +118,7 @@ test('an isolated node responds to its cabinet inputs', async () => {
   await city.run(city.now() + 30 * SECOND);
   const lampNow = () => shown.findLast(({ intersection }) => intersection === 'x2')?.lamps['EW'];
   for (const active of [true, false]) {
-    city.place('n2').cabinet?.input({ input: 'preempt', group: 'EW', active });
+    city.node('n2').cabinet?.input({ input: 'preempt', group: 'EW', active });
     await city.run(city.now() + 20 * SECOND);
     if (active) expect(lampNow()).toBe('green');
     const changes = shown.length;
@@ -142,7 +142,7 @@ const preempt = async (
   const marks = { shown: shown.length, facts: facts.length };
   const t = city.now();
   const [proposer = ''] = city.ids;
-  city.place(proposer).propose({ kind: 'preempt.call', id, intersection: at, group, forS: 60 });
+  city.node(proposer).propose({ kind: 'preempt.call', id, intersection: at, group, forS: 60 });
   await city.run(t + 25 * SECOND);
   const green = shown
     .slice(marks.shown)
@@ -155,7 +155,7 @@ const preempt = async (
         event.command.kind === 'preempt.call' &&
         event.command.id === id,
     );
-  city.place(proposer).propose({ kind: 'preempt.clear', id });
+  city.node(proposer).propose({ kind: 'preempt.clear', id });
   await city.run(city.now() + 5 * SECOND + (t % 7) * SECOND);
   return { commitMs: (agreed?.t ?? Infinity) - t, greenMs: (green?.t ?? Infinity) - t };
 };

@@ -28,7 +28,7 @@ test('a time-of-day plan is active only during its hours, even across a leader c
   const city = createSimulation({ seed: 3, district: { ...district, plans: [configured] } });
   const followed = () =>
     district.intersections.map(({ node = '' }) => {
-      const phases = city.place(node).stateOf('phases')?.context;
+      const phases = city.node(node).getSnapshot('phases')?.context;
       return (phases as { plan: { id: string } | null } | undefined)?.plan?.id ?? '';
     });
   city.start();
@@ -37,7 +37,7 @@ test('a time-of-day plan is active only during its hours, even across a leader c
   await city.run(3.2 * MINUTE_MS);
   for (const id of followed()) expect(id).toMatch(/^early\.t\d+\.\d+$/);
   const leader = district.intersections.find(
-    ({ node = '' }) => city.place(node).stateOf('election')?.value === 'leader',
+    ({ node = '' }) => city.node(node).getSnapshot('election')?.value === 'leader',
   )?.node;
   city.kill(leader ?? '');
   await city.run(4 * MINUTE_MS);

@@ -31,7 +31,7 @@ test.each(['the leader', 'another node'])(
   'every green follows the same plan while %s restarts',
   async (who) => {
     const { city, plansSince } = await runCity();
-    const leads = (id: string) => city.place(id).stateOf('election')?.value === 'leader';
+    const leads = (id: string) => city.node(id).getSnapshot('election')?.value === 'leader';
     const one = city.ids.find((id) => leads(id) === (who === 'the leader')) ?? '';
     const [plan = ''] = plansSince(MINUTE_MS);
     const stoppedMs = city.now();

@@ -35,9 +35,7 @@ const startDistrict = async (nodes: number, network = {}) => {
   /** Submits a command through a node other than the first leader. */
   const submit = async () => {
     const outcomes: CommandOutcome[] = [];
-    simulation
-      .place(others[0] ?? '')
-      .submit({ kind: 'timetable.set' }, (one) => outcomes.push(one));
+    simulation.node(others[0] ?? '').submit({ kind: 'timetable.set' }, (one) => outcomes.push(one));
     await run(21_000);
     return outcomes[0]?.outcome;
   };

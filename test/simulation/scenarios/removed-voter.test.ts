@@ -10,7 +10,7 @@ import { findConvergenceProblem } from '../../../simulation/scenarios/convergenc
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 
 const replicaOf = (city: Simulation, id: string) =>
-  city.place(id).stateOf('replica')?.context as Replica;
+  city.node(id).getSnapshot('replica')?.context as Replica;
 const votersAt = (city: Simulation, id: string) =>
   votersOf(replicaOf(city, id)).voters.map(({ node }) => node);
 

@@ -53,7 +53,7 @@ test('an isolated leader steps down, and does not disrupt the new leader when it
   await city.run(18_000);
   const next = leaderOf(city) as string;
   expect(others).toContain(next);
-  expect(city.place(leader).stateOf('election')?.value).not.toBe('leader');
+  expect(city.node(leader).getSnapshot('election')?.value).not.toBe('leader');
   const { term } = replicaOf(city, next);
   city.heal();
   await expectSettled(city, 30_000);
@@ -92,7 +92,7 @@ test('a stopped leader transfers leadership and its vote, and stays on the roste
 test('a node that lost its disk rejoins as a learner and becomes a voter again', async () => {
   const { city, golden, others } = await startFiveNodes(28);
   const lost = others[1] as string;
-  const store = city.place(lost).observed.store;
+  const store = city.node(lost).observed.store;
   city.kill(lost);
   await city.run(12_000);
   city.restart(lost, { wipe: true });
@@ -115,7 +115,7 @@ test('two separately bootstrapped clusters merge soon after the partition heals'
   city.start();
   proposePlans(city, 1_000);
   await city.run(SETTLED_MS);
-  const groupOf = (id: string) => (city.place(id).disk.read('group') as { group: string }).group;
+  const groupOf = (id: string) => (city.node(id).disk.read('group') as { group: string }).group;
   expect(groupOf('n1')).toMatch(/^1\.3\.n1\./);
   expect(groupOf('n4')).toMatch(/^1\.2\.n4\./);
   city.heal();

@@ -88,7 +88,7 @@ export const callsAndLeaderChanges = async ({ createSimulation }: SimulationModu
   for (const group of ['E', 'N', 'W', 'S']) {
     const [asked = ''] = city.running();
     const call = { id: group, intersection: 'x1', group, forS: 10 };
-    city.place(asked).propose({ kind: 'preempt.call', ...call });
+    city.node(asked).propose({ kind: 'preempt.call', ...call });
     // By the end of this wait the leader is granting many rights of way, so some of them are still
     // being replicated when it is isolated.
     await city.run(city.now() + 7_000);
@@ -120,7 +120,7 @@ export const lateGreen = async (module: SimulationModule) => {
   // waiting for that release.
   await city.run(city.now() + 2_500);
   const call = { id: 'fire', intersection: 'x1', group: 'E', forS: 30 };
-  city.place(id).propose({ kind: 'preempt.call', ...call });
+  city.node(id).propose({ kind: 'preempt.call', ...call });
   await city.run(city.now() + 20_000);
   return city;
 };

@@ -102,7 +102,7 @@ test('two clusters never control the same intersection, even if one is unaware o
   city.heal();
   await city.run(city.now() + 2 * MINUTE_MS);
   expect(city.violations).toEqual([]);
-  const groups = moved.map((id) => city.place(id).stateOf('membership')?.context);
+  const groups = moved.map((id) => city.node(id).getSnapshot('membership')?.context);
   expect(new Set(groups.map((known) => (known as { group: string }).group)).size).toBe(1);
   const healed = greensOf(city);
   await city.run(city.now() + MINUTE_MS);

@@ -30,14 +30,14 @@ const followerOf = (city: Simulation) => {
   return city.ids.find((id) => id !== leader) as string;
 };
 
-const incarnationOf = (city: Simulation, id: string) => city.place(id).observed.incarnation;
+const incarnationOf = (city: Simulation, id: string) => city.node(id).observed.incarnation;
 /** Returns the incarnation number that a node's lamp driver currently accepts. */
 const acceptedIncarnation = (city: Simulation, id: string) =>
-  city.place(id).cabinet?.lastWordOf(id)?.incarnation;
+  city.node(id).cabinet?.lastWordOf(id)?.incarnation;
 
 /** True if the node may command its lamps. */
 const isReady = (city: Simulation, id: string) =>
-  city.place(id).stateOf('phases')?.value !== 'dark';
+  city.node(id).getSnapshot('phases')?.value !== 'dark';
 
 /** Restarts a node with an empty disk and with its host's wall clock set back. */
 const wipeAndSetClockBack = (city: Simulation, id: string) => {

@@ -98,7 +98,7 @@ const startConverged = async (shared: boolean) => {
 };
 
 const leaderOf = (city: Simulation) => {
-  const leader = city.ids.find((id) => city.place(id).stateOf('election')?.value === 'leader');
+  const leader = city.ids.find((id) => city.node(id).getSnapshot('election')?.value === 'leader');
   if (leader === undefined) throw new Error('no leader was elected');
   return leader;
 };

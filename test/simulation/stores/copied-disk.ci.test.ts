@@ -25,7 +25,7 @@ class CopiedNode {
   constructor(city: Simulation, id: string) {
     this.#city = city;
     this.#id = id;
-    const { disk } = city.place(id);
+    const { disk } = city.node(id);
     const wallMs = 1_000_000_000_000 + city.now();
     this.#store = disk.open(
       () => {},
@@ -35,7 +35,7 @@ class CopiedNode {
   }
 
   start(incarnation = this.#store.incarnation, outbids = 0): void {
-    const { clock } = this.#city.place(this.#id);
+    const { clock } = this.#city.node(this.#id);
     const soon = (done: () => void) => void clock.setTimeout(done, 1);
     this.#node = createNode({
       id: this.#id,
@@ -61,12 +61,12 @@ class CopiedNode {
   }
 
   get isOver(): boolean {
-    return this.#node?.stateOf('membership')?.value === 'duplicate';
+    return this.#node?.getSnapshot('membership')?.value === 'duplicate';
   }
 }
 
 const isOver = (city: Simulation, id: string) =>
-  city.place(id).stateOf('membership')?.value === 'duplicate';
+  city.node(id).getSnapshot('membership')?.value === 'duplicate';
 
 const setUp = async (seed: number, isLeader: boolean) => {
   const city = createSimulation({ seed, district: 3 });

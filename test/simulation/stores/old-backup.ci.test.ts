@@ -21,13 +21,13 @@ const runDespiteViolations = async (city: Simulation, ms: number): Promise<void>
 
 /** Reverts a disk to the state in which its log ended at `index`. */
 const restoreBackup = (city: Simulation, id: string, index: number): void => {
-  const { disk } = city.place(id);
+  const { disk } = city.node(id);
   const lost = Array.from({ length: disk.lastIndex() - index }, (_, k) => logKey(index + 1 + k));
   disk.lie(['vote', ...lost]);
 };
 
 const commitOf = (city: Simulation, id: string) =>
-  city.place(id).observed.replica()?.commit as number;
+  city.node(id).observed.replica()?.commit as number;
 
 /**
  * Starts a simulation. The returned function `reports` lists the journal lines in which nodes

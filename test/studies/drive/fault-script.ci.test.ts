@@ -79,7 +79,7 @@ test('while all links are cut there is no leader, and no intersection flashes', 
 
 test('a node that is killed with an open-ended range stays down', async () => {
   const { city, flashing } = await runWithFaults({ kill: ['n4@5..'] });
-  expect(city.place('n4').standing).toBe('down');
+  expect(city.node('n4').standing).toBe('down');
   expect(flashing.at(-1)).toMatchObject({ intersection: 'x4' });
 });
 

@@ -52,7 +52,7 @@ test('the journal of a simulation results in one leader that all nodes follow, a
     expect(node.view.size).toBe(2);
     expect(node.leader).toBe(leader?.node);
     expect(node.commit).toBe(district.log.at(-1)?.index);
-    expect(node.incarnation).toBe(city.place(node.node).observed.incarnation);
+    expect(node.incarnation).toBe(city.node(node.node).observed.incarnation);
     expect(node.sent.perSecond).toBeGreaterThan(100);
     expect(node.boundMs).toBeDefined();
   }

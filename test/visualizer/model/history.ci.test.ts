@@ -11,7 +11,7 @@ let killed = '';
 const journal = await simulateJournal(5, 30_000, (city) => {
   city.at(12_000, () => {
     const leads = (id: string) =>
-      topLevelStateOf(city.place(id).stateOf('election')?.value) === 'leader';
+      topLevelStateOf(city.node(id).getSnapshot('election')?.value) === 'leader';
     killed = city.running().find(leads) ?? '';
     city.kill(killed);
   });

@@ -26,7 +26,7 @@ const runningMachines = async (options: Partial<SimulationOptions>): Promise<Any
   const city = createSimulation({ seed: 1, district: 1, ...options });
   city.start();
   await city.run(1_000);
-  return names.map((name) => (city.place('n1').stateOf(name) as AnyMachineSnapshot).machine);
+  return names.map((name) => (city.node('n1').getSnapshot(name) as AnyMachineSnapshot).machine);
 };
 
 test('a simulated node runs copies of the machines', async (context) => {

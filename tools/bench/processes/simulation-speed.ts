@@ -44,8 +44,8 @@ const cpuSeconds = () => {
 };
 
 /** Measures the simulation speed of 100 idle nodes. */
-const measureIdle = async ({ createCity, town }: Library): Promise<number[]> => {
-  const simulation = createCity({ seed: 1, district: town(100) });
+const measureIdle = async ({ createSimulation, createDistrict }: Library): Promise<number[]> => {
+  const simulation = createSimulation({ seed: 1, district: createDistrict(100) });
   simulation.start();
   await simulation.run(BOOTSTRAP_MS);
   const speeds: number[] = [];

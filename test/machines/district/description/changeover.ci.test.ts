@@ -100,7 +100,7 @@ test('the leader replaces a plan that no longer fits with the one in its new fil
   };
   const district = new ChangingDistrict(withPlan(after, 5));
   await district.pass(10_000);
-  const { leader } = (district.host('n1').node?.stateOf('replica')?.context ??
+  const { leader } = (district.host('n1').node?.getSnapshot('replica')?.context ??
     {}) as Partial<Replica>;
   expect(district.host('n3').state?.plan?.cycleS).toBe(10);
   // Change an intersection whose node is not the leader, because that node restarts anyway.

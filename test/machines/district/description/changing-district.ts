@@ -149,7 +149,7 @@ class Host {
   }
 
   get state(): State | undefined {
-    return (this.node?.stateOf('replica')?.context as Replica | undefined)?.state;
+    return (this.node?.getSnapshot('replica')?.context as Replica | undefined)?.state;
   }
 
   get alarms(): string[] {
@@ -236,7 +236,7 @@ class Host {
       clock: loop,
       wall: district.clock.now,
       failed: (reason: string) => district.failures.push(`${id}: ${reason}`),
-      redescribed: () => restart(),
+      onConfigurationChanged: () => restart(),
       outlived: restart,
       yielded: () => {
         this.#killNode();

@@ -19,7 +19,8 @@ const start = async (file = threeNodes) => {
   await district.pass(12_000);
   const leader = () => {
     const found = [...district.hosts.values()].find(
-      ({ id, node }) => (node?.stateOf('replica')?.context as Replica | undefined)?.leader === id,
+      ({ id, node }) =>
+        (node?.getSnapshot('replica')?.context as Replica | undefined)?.leader === id,
     );
     return district.host(found?.id ?? 'that leads');
   };
@@ -31,7 +32,7 @@ const start = async (file = threeNodes) => {
   const retire = (id: string) =>
     commit(buildRetireCommand(state(), resolveRetirement(state(), [id])));
   const voters = ({ node } = leader()) =>
-    formatVoters((node && readQuorumStatus(node.stateOf))?.voters ?? []);
+    formatVoters((node && readQuorumStatus(node.getSnapshot))?.voters ?? []);
   return { district, leader, state, commit, retire, voters };
 };
 

@@ -56,7 +56,7 @@ test.each([
     expect(await runFor(130_000)).toEqual(CYCLING);
     simulation.restart('n1', { wipe: true });
     expect(await runFor(150_000)).toEqual(CYCLING);
-    expect(simulation.place('n1').stateOf('fallback')?.value).toEqual({
+    expect(simulation.node('n1').getSnapshot('fallback')?.value).toEqual({
       enabled: { armed: 'inControl' },
     });
   },
@@ -67,7 +67,7 @@ test('the signals cycle while a node hangs, and the node takes over when it resu
   simulation.stall('n1', 200_000);
   expect(await runFor(199_000)).toEqual(CYCLING);
   expect(await runFor(150_000)).toEqual(CYCLING);
-  expect(simulation.place('n1').stateOf('fallback')?.value).toEqual({
+  expect(simulation.node('n1').getSnapshot('fallback')?.value).toEqual({
     enabled: { armed: 'inControl' },
   });
 });
@@ -94,7 +94,7 @@ test.each<[string, Command]>([
   ['preemption', preemption],
 ])('the cycle never replaces a %s', async (_, command) => {
   const { simulation, runFor } = await startDistrict();
-  simulation.place('n1').propose(command);
+  simulation.node('n1').propose(command);
   await runFor(200);
   simulation.kill('n1');
   expect((await runFor(300_000)).flashed).toBe(true);
@@ -103,7 +103,7 @@ test.each<[string, Command]>([
 
 test('the node arms the cycle again after a preemption', async () => {
   const { simulation, runFor } = await startDistrict();
-  simulation.place('n1').propose(preemption);
+  simulation.node('n1').propose(preemption);
   await runFor(25_000);
   simulation.kill('n1');
   expect(await runFor(300_000)).toEqual(CYCLING);
@@ -112,13 +112,13 @@ test('the node arms the cycle again after a preemption', async () => {
 test('peers raise an alarm during fallback, and a pending order applies when the node returns', async () => {
   const { simulation, runFor } = await startDistrict({ count: 3 });
   const findAlarm = () =>
-    simulation.place('n2').alarms.find(({ alarm }) => alarm === 'fallbackActive');
+    simulation.node('n2').alarms.find(({ alarm }) => alarm === 'fallbackActive');
   simulation.stop('n1');
   await runFor(10_000);
   expect(findAlarm()?.reason).toContain(
     'remote commands cannot reach a1. Its signals should still cycle',
   );
-  simulation.place('n2').propose({ ...give, order: 'flash' });
+  simulation.node('n2').propose({ ...give, order: 'flash' });
   expect((await runFor(60_000)).flashed).toBe(false);
   simulation.restart('n1');
   expect((await runFor(45_000)).flashed).toBe(true);
@@ -156,7 +156,7 @@ test('every group is served while the node crashes every 15 s, and a stable node
   await runFor(60_000);
   expect(await runFor(120_000)).toEqual(CYCLING);
   expect(await runFor(250_000)).toEqual(CYCLING);
-  expect(simulation.place('n1').stateOf('fallback')?.value).toEqual({
+  expect(simulation.node('n1').getSnapshot('fallback')?.value).toEqual({
     enabled: { armed: 'inControl' },
   });
 });
@@ -165,7 +165,7 @@ test('a past preemption in the snapshot of a node that finds no leader causes no
   const { simulation, runFor } = await startDistrict({ count: 3, control: 'fixed' });
   simulation.stop('n1');
   await runFor(5_000);
-  simulation.place('n2').propose(preemption);
+  simulation.node('n2').propose(preemption);
   await runFor(1_000);
   simulation.restart('n1', { wipe: true });
   await runFor(30_000);
@@ -173,7 +173,7 @@ test('a past preemption in the snapshot of a node that finds no leader causes no
   await runFor(60_000);
   simulation.restart('n1');
   await runFor(5_000);
-  expect(simulation.place('n1').stateOf('fallback')).toMatchObject({
+  expect(simulation.node('n1').getSnapshot('fallback')).toMatchObject({
     value: { enabled: 'waiting' },
     context: { calls: [] },
   });
@@ -182,10 +182,10 @@ test('a past preemption in the snapshot of a node that finds no leader causes no
 
 test('a node that has lost its leader arms the cycle again when a preemption expires', async () => {
   const { simulation, runFor } = await startDistrict({ count: 3, control: 'fixed' });
-  simulation.place('n1').propose(preemption);
+  simulation.node('n1').propose(preemption);
   await runFor(1_000);
   for (const id of ['n2', 'n3']) simulation.kill(id);
-  expect(simulation.place('n1').stateOf('fallback')?.context.calls).toHaveLength(1);
+  expect(simulation.node('n1').getSnapshot('fallback')?.context.calls).toHaveLength(1);
   await runFor(90_000);
   simulation.kill('n1');
   expect(await runFor(300_000)).toEqual(CYCLING);
@@ -213,7 +213,7 @@ test.each(Object.entries(LAYOUTS))(
       if (outage === 'stop') await simulation.runFor(3_000);
       if (outage !== 'hang') simulation.restart(node);
       await simulation.runFor(37_000);
-      const phases = simulation.place(node).stateOf('phases');
+      const phases = simulation.node(node).getSnapshot('phases');
       expect(phases?.context).toMatchObject({ lampControl: 'running' });
     }
     expect(simulation.violations).toEqual([]);

@@ -1,5 +1,5 @@
 /** The `--detection` option of the commands that run SUMO. */
-import { InvalidArgumentError, type Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
   DETECTION_MODIFIERS,
@@ -8,10 +8,9 @@ import {
   parseDetection,
 } from '../../studies/drive/detection/detection-spec.ts';
 import { DETECTION_LEVELS } from '../../studies/drive/simulator/detection-levels.ts';
-import { RenamedOption } from './renamed-option.ts';
 
 /** Validates a value of `--detection` and returns its canonical form. */
-export const parseSense = (text: string): DetectionSpec => {
+export const parseDetectionOption = (text: string): DetectionSpec => {
   try {
     return formatDetection(parseDetection(text));
   } catch (error) {
@@ -19,10 +18,10 @@ export const parseSense = (text: string): DetectionSpec => {
   }
 };
 
-export const senseOption = (): Option =>
-  new RenamedOption(
+export const detectionOption = (): Option =>
+  new Option(
     '--detection <level[,modifier…]>',
     `vehicle detection available to the nodes: ${DETECTION_LEVELS.join(', ')} (existing is what the scenario’s Synchro file states); with the modifiers ` +
       `${DETECTION_MODIFIERS}; SENSORS is a number, or group, approach or lane with an optional ` +
       ':NAME',
-  ).argParser(parseSense);
+  ).argParser(parseDetectionOption);
