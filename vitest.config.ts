@@ -54,7 +54,7 @@ const NEEDS = [
   { need: 'browser', paths: ['test/visualizer/browser/**'], options: { maxWorkers: 1 } },
   // Real nodes mostly wait for lamp changes. A district on virtual hosts starts ten processes at once.
   { need: 'network', paths: ['test/network/**'], options: { maxWorkers: 3 } },
-  // A rolling upgrade needs earlier releases, which are built from Git history.
+  // A rolling upgrade needs the previous release, which is built from Git history.
   { need: 'upgrade', paths: ['test/upgrade/**'], options: { maxWorkers: 1 } },
   // SUMO, compilers and commands that compute keep one core busy each.
   {

@@ -83,13 +83,13 @@ use_faster_node() {
   echo "Node.js $(node --version)"
 }
 
-# Installs and builds this checkout and earlier releases, while Debian's packages are downloaded.
+# Installs and builds this checkout and the previous release, while Debian's packages are downloaded.
 install_all() {
   install_programs &
   local programs=$!
   install_faster_node
   npm ci
-  node dist/tools/releases/build-releases.js "$@"
+  node dist/tools/releases/build-previous.js
   wait "$programs"
 }
 

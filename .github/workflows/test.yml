@@ -61,7 +61,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # Earlier releases are built from the history.
+          # The previous release is built from the history.
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory '*'

@@ -1,12 +1,14 @@
 /**
- * Checks that programs, stores and event logs from earlier releases work with the built package.
+ * Checks that a program of the previous release, and the stores and event logs of earlier releases,
+ * work with the built package.
  */
 import { execFile } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { RELEASES, releasedFile, unpackKeys } from '../released/releases.ts';
+import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
+import { releasedFile, unpackKeys } from '../released/releases.ts';
 import { ROOT } from '../source-text.ts';
 import { discoveryPort, Sandbox } from './processes.ts';
 import { expectResumedFlash, resume, samePlanAt, unpackStores } from './released-stores.ts';
@@ -21,14 +23,14 @@ const runNode = async (...args: string[]) =>
   (await promisify(execFile)(process.execPath, args)).stdout;
 
 describe('earlier releases', () => {
-  test.each(RELEASES)('a program written against $release runs', async ({ release }) => {
+  test('a program written against the previous release runs', async () => {
     const modules = sandbox.path('node_modules');
     mkdirSync(modules);
     symlinkSync(ROOT, join(modules, 'greenwave'));
     symlinkSync(join(ROOT, 'node_modules/xstate'), join(modules, 'xstate'));
     const program = sandbox.path('client.mjs');
-    copyFileSync(releasedFile(release, 'client.mjs'), program);
-    const output = await runNode(program, releasedFile(release, 'arterial.json'));
+    copyFileSync(releasedFile(PREVIOUS_RELEASE.commit, 'client.mjs'), program);
+    const output = await runNode(program, releasedFile(PREVIOUS_RELEASE.commit, 'arterial.json'));
     expect(output).toMatch(/^ran: \d+ changes of lamps/);
   });
 
@@ -39,7 +41,7 @@ describe('earlier releases', () => {
   });
 
   test('a district resumes from the stores of the previous release with its plan and its flash override', () =>
-    expectResumedFlash(sandbox, { release: RELEASES.at(-1)?.release ?? '', plan: 'progression' }));
+    expectResumedFlash(sandbox, { release: PREVIOUS_RELEASE.commit, plan: 'progression' }));
 
   test.each([
     ['holders', 'n1.key'],

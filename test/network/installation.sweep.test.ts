@@ -8,9 +8,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, type TestContext, test, vi } from 'vitest';
-import { buildRevision, RELEASES } from '../../tools/releases/releases.ts';
 import { blocksOf } from '../docs/blocks.ts';
-import { hasRelease } from '../e2e/earlier-releases.ts';
+import { hasPreviousRelease, locatePrevious } from '../e2e/previous-release.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { ROOT } from '../source-text.ts';
 import { Container, findMissingForContainer, WAIT } from './container.ts';
@@ -64,7 +63,6 @@ const followTutorial = async (cabinet: Container, root = ROOT) => {
   ])
     await cabinet.run(
       findBlock(TUTORIAL, text, root)
-        .replace('$(npm root -g)', '/usr/local/lib/node_modules')
         // Without real-time priority, a busy host would trip the watchdog, which is optional.
         .replace(/^pin 25 .*\n/m, ''),
     );
@@ -225,22 +223,21 @@ describe.skipIf(isSkipped('the installation under systemd', findMissingForContai
       expect(await readProperty(cabinet, 'lamps', 'ActiveState')).toBe('inactive');
     });
 
-    test.skipIf(!hasRelease('0.4.0'))(
-      'an upgrade from 0.4.0 installs the new units, and stops the node only to restart it',
+    test.skipIf(!hasPreviousRelease())(
+      'an upgrade from the previous release installs the new units, and stops the node only to restart it',
       async (context) => {
         const cabinet = await startCabinet(context);
-        // That release was installed with npm, which the host runs for the container.
-        const earlier = buildRevision(RELEASES['0.4.0']);
-        await execute('npm', ['pack', '--ignore-scripts', '--pack-destination', downloads], {
-          cwd: earlier,
-        });
-        const prefix = ['--prefix', join(cabinet.root, 'usr/local')];
-        await execute(
-          'npm',
-          ['install', '-g', ...prefix, '--prefer-offline', '--no-audit', './greenwave-0.4.0.tgz'],
-          { cwd: downloads },
+        const previous = locatePrevious('.');
+        const pack = join(previous, 'dist/tools/releases/pack-cabinet.js');
+        await execute(process.execPath, [pack, join(cabinet.root, 'root')]);
+        // Until the version is raised, both releases would take the same directory.
+        await cabinet.run(
+          findBlock(MANUAL, 'tar -x', previous).replaceAll(
+            /\/opt\/greenwave-\S+/g,
+            '/opt/previous',
+          ),
         );
-        await followTutorial(cabinet, earlier);
+        await followTutorial(cabinet, previous);
         await waitForPin(cabinet, LINES.roadGreen);
 
         const before = await readInvocations(cabinet);
@@ -261,8 +258,8 @@ describe.skipIf(isSkipped('the installation under systemd', findMissingForContai
         await cabinet.run(findBlock(MANUAL, 'try-restart greenwave-lamps'));
         expect(await listRestarted()).toEqual([true, true, true, false]);
 
-        // Nothing may depend on the earlier release any more.
-        await cabinet.run('rm -r /usr/local/lib/node_modules');
+        // Nothing may depend on the previous release any more.
+        await cabinet.run('rm -r /opt/previous');
         await expectService(cabinet);
         await expectRecoveryFromLateChip(cabinet);
       },

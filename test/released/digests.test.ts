@@ -24,23 +24,30 @@ test.each([
     file: 'arterial-changed.json',
     digests: ARTERIAL.with(1, 'f473e29924f23eea'),
   },
-  ...['9a29bca', 'b24fcc5', '9414486', 'ca671f8', '6a6060a', '030498f', '7eb4491'].flatMap(
-    (release) => [
-      {
-        release,
-        file: 'arterial.json',
-        digests: [
-          'baf865ca7ed88a48',
-          '6eb287237f6e28f5',
-          'd6130a0ae34533c8',
-          'f817a439988b4d13',
-          '6e8bd0a68fdbf88b',
-          '3c398f63e5991e53',
-        ],
-      },
-      { release, file: 'shared.json', digests: ['6a32b6d478256a9e'] },
-    ],
-  ),
+  ...[
+    '9a29bca',
+    'b24fcc5',
+    '9414486',
+    'ca671f8',
+    '6a6060a',
+    '030498f',
+    '7eb4491',
+    '3d23667',
+  ].flatMap((release) => [
+    {
+      release,
+      file: 'arterial.json',
+      digests: [
+        'baf865ca7ed88a48',
+        '6eb287237f6e28f5',
+        'd6130a0ae34533c8',
+        'f817a439988b4d13',
+        '6e8bd0a68fdbf88b',
+        '3c398f63e5991e53',
+      ],
+    },
+    { release, file: 'shared.json', digests: ['6a32b6d478256a9e'] },
+  ]),
 ])('$file of $release keeps its digests', ({ release, file, digests }) => {
   const { intersections } = readDistrict(releasedFile(release, file));
   expect(intersections.map((one) => digestOf(one))).toEqual(digests);

@@ -1,18 +1,21 @@
 /**
- * Tests format compatibility with release 0.1. Backward: the current schemas must accept seeded
- * random values generated from the released schemas. Forward: current journal lines must be valid
- * under the released schema, except for kinds of line that were added later.
+ * Tests the compatibility of formats. Backward: the current schemas must accept seeded random values
+ * of the stored formats of release 0.1, and of all formats of the previous release. Forward: current
+ * journal lines must be valid under the previous schema, except for new kinds of line.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { Compile } from 'typebox/schema';
 import { expect, test } from 'vitest';
 import { decode } from '../../protocol/cluster/codec.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { createSimulation } from '../../simulation/district/simulation.ts';
+import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { example } from '../protocol/fuzz-values.ts';
 import { ROOT } from '../source-text.ts';
 import { seeded } from '../transport/seeded-random.ts';
+import { releasedFile } from './releases.ts';
 
 interface Alternative {
   readonly anyOf?: readonly Alternative[];
@@ -24,9 +27,12 @@ interface Alternative {
 
 type Name = 'district' | 'journal' | 'lamp-line' | 'message' | 'plan';
 
-const released = JSON.parse(
+const first: Partial<Record<Name, Alternative>> = JSON.parse(
   readFileSync(new URL('schemas.json', import.meta.url), 'utf8'),
-) as Record<Name, Alternative>;
+);
+const previous: Record<Name, Alternative> = JSON.parse(
+  String(gunzipSync(readFileSync(releasedFile(PREVIOUS_RELEASE.commit, 'schemas.json.gz')))),
+);
 
 const nameOf = ({ properties: { type, kind } = {} }: Alternative): string =>
   type?.const ?? kind?.const ?? '';
@@ -34,12 +40,17 @@ const nameOf = ({ properties: { type, kind } = {} }: Alternative): string =>
 const formsOf = (schema: Alternative): readonly Alternative[] =>
   schema.anyOf?.flatMap(formsOf) ?? [schema];
 
-const rows = Object.entries(released).flatMap(([name, schema]) =>
-  formsOf(schema).map((form) => ({ name, label: nameOf(form) || 'a file', form })),
-);
+const rows = Object.entries({ '0.1': first, [PREVIOUS_RELEASE.version]: previous })
+  .flatMap(([release, schemas]) =>
+    Object.entries(schemas).flatMap(([name, schema]) =>
+      formsOf(schema).map((form) => ({ release, name, label: nameOf(form) || 'a file', form })),
+    ),
+  )
+  // Release 0.10.0 sends this message only to a leader of 0.3.0.
+  .filter(({ label }) => label !== 'merge.offer');
 
 const currentValidators = new Map(
-  Object.keys(released).map((name) => {
+  Object.keys(previous).map((name) => {
     const text = readFileSync(join(ROOT, `protocol/schema/${name}.json`), 'utf8');
     return [name, Compile(JSON.parse(text))];
   }),
@@ -49,7 +60,7 @@ test('the released schemas are loaded', () => {
   expect(rows.length).toBeGreaterThan(60);
 });
 
-test.each(rows)('$name: $label from release 0.1 is accepted', ({ name, form }) => {
+test.each(rows)('$name: $label from release $release is accepted', ({ name, form }) => {
   const releasedValidator = Compile(form);
   let tried = 0;
   for (let seed = 0; seed < 200 && tried < 20; seed += 1) {
@@ -65,9 +76,9 @@ test.each(rows)('$name: $label from release 0.1 is accepted', ({ name, form }) =
   expect(tried).toBeGreaterThan(4);
 });
 
-test('current journal lines are valid under the schema of release 0.1', async () => {
-  const known = new Set(formsOf(released.journal).map(nameOf));
-  const isValid = Compile(released.journal);
+test('current journal lines are valid under the schema of the previous release', async () => {
+  const known = new Set(formsOf(previous.journal).map(nameOf));
+  const isValid = Compile(previous.journal);
   const lines: JournalLine[] = [];
   const city = createSimulation({ seed: 3, district: 4, journal: (line) => lines.push(line) });
   city.start();

@@ -1,65 +1,52 @@
-/** Checks that every export, command, option and npm script of earlier releases still exists. */
+/** Checks that the exports, commands, options and npm scripts of the previous release still exist. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import * as cluster from '../../library/cluster.ts';
 import * as library from '../../library/greenwave.ts';
+import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { commands } from '../cli/all-commands.ts';
 import { ROOT } from '../source-text.ts';
-import { RELEASES, releasedFile } from './releases.ts';
+import { releasedFile } from './releases.ts';
 
-const exportedNames = (source: string): string[] =>
-  [...source.matchAll(/^export (?:type )?\{([^}]+)\}|^export (?:type|const) (\w+)/gm)]
-    .flatMap(([, list, name = '']) => list?.split(',') ?? [name])
-    .map((name) => name.trim().replace(/^\w+ as /, ''))
-    .filter((name) => name !== '');
-
+const readReleased = (name: string) =>
+  readFileSync(releasedFile(PREVIOUS_RELEASE.commit, name), 'utf8');
 const readSource = (path: string) => readFileSync(join(ROOT, path), 'utf8');
 
-describe.each(RELEASES)('release $release', ({ release }) => {
-  const read = (name: string) => readFileSync(releasedFile(release, name), 'utf8');
+const listExportedNames = (source: string): string[] =>
+  [...source.matchAll(/^export (?:type )?\{([^}]+)\}|^export (?:type|const) (\w+)/gm)]
+    .flatMap(([, list, name = '']) => list?.split(',') ?? [name])
+    .map((name) => name.trim().replace(/^(type )?(\w+ as )?/, ''));
 
-  test('its exported values still exist', () => {
-    const names: string[] = JSON.parse(read('exports.json'));
-    expect(names.length).toBeGreaterThan(40);
-    expect(names.filter((name) => !(name in library))).toEqual([]);
-  });
-
-  test('its exported types still exist', () => {
-    const names = exportedNames(read('greenwave.d.ts'));
-    const current = ['library/greenwave.ts', 'library/deprecated.ts']
-      .map(readSource)
-      .flatMap(exportedNames);
-    expect(names.length).toBeGreaterThan(100);
-    expect(names.filter((name) => !current.includes(name))).toEqual([]);
-  });
-
-  test('its commands still accept their options', () => {
-    const released: { name: string; options: string[] }[] = JSON.parse(read('commands.json'));
-    expect(released.length).toBeGreaterThan(20);
-    const missing = released.flatMap(({ name, options }) => {
-      const command = commands.find((one) => one.name() === name);
-      if (!command) return [name];
-      const accepted = command.options.map(({ long }) => long);
-      return options
-        .filter((flags) => !accepted.includes(/--[\w-]+/.exec(flags)?.[0]))
-        .map((flags) => `${name} ${flags}`);
-    });
-    expect(missing).toEqual([]);
-  });
-
-  test('its npm scripts still exist', () => {
-    const { scripts } = JSON.parse(readSource('package.json'));
-    const names = read('scripts.txt').trim().split(/\s+/);
-    expect(names.length).toBeGreaterThan(20);
-    expect(names.filter((name) => !(name in scripts))).toEqual([]);
-  });
+test.each([
+  ['exports.json', Object.keys(library)],
+  ['cluster-exports.json', Object.keys(cluster)],
+  ['types.json', listExportedNames(readSource('library/greenwave.ts'))],
+])('every name of %s is still exported', (file, current) => {
+  const names: string[] = JSON.parse(readReleased(file));
+  expect(names).not.toEqual([]);
+  expect(names.filter((name) => !current.includes(name))).toEqual([]);
 });
 
-test.each(['ca671f8', '6a6060a', '030498f', '7eb4491'])(
-  'the exports of greenwave/cluster in %s still exist',
-  (release) => {
-    const names = JSON.parse(readFileSync(releasedFile(release, 'cluster-exports.json'), 'utf8'));
-    expect(Object.keys(cluster)).toEqual(expect.arrayContaining(names));
-  },
-);
+/** Keeps the long name and the kind of value: `-o, --output <file>` becomes `--output <>`. */
+const normaliseFlags = (flags: string) => flags.replace(/^-\w, |(?<=[<[]).*(?=[>\]])/g, '');
+
+test('every command still accepts its options', () => {
+  const released: { name: string; options: string[] }[] = JSON.parse(readReleased('commands.json'));
+  expect(released.length).toBeGreaterThan(40);
+  const missing = released.flatMap(({ name, options }) => {
+    const command = commands.find((one) => one.name() === name);
+    if (!command) return [name];
+    const accepted = command.options.map(({ flags }) => normaliseFlags(flags));
+    return options
+      .filter((flags) => !accepted.includes(normaliseFlags(flags)))
+      .map((flags) => `${name} ${flags}`);
+  });
+  expect(missing).toEqual([]);
+});
+
+test('every npm script of the manual still exists', () => {
+  const { scripts } = JSON.parse(readSource('package.json'));
+  const names = readReleased('scripts.txt').trim().split(/\s+/);
+  expect(names.filter((name) => !(name in scripts))).toEqual([]);
+});

@@ -46,20 +46,19 @@ describe('key files', { tags: ['posix'] }, () => {
     expect(verify(open('town'), open('ann'))).toMatchObject({ limits: { commands: ['order'] } });
   });
 
-  test('the holders’ keys of b24fcc5 keep their roles, and a stored revocation holds', () => {
-    const { open } = unpack('b24fcc5', 'holders');
-    expect(['root', 'admin', 'n1', 'ann', 'city'].map((name) => open(name).holder?.role)).toEqual([
-      'root',
-      'administrator',
-      'board',
-      'person',
-      'gateway',
-    ]);
-    expect(verify(open('n1'), open('ann'))).toMatchObject({
-      limits: { commands: ['order', 'clear'] },
-    });
-    expect(verify(open('n1'), open('eve'))).toBeUndefined();
-  });
+  test.each(['b24fcc5', '3d23667'])(
+    'the holders’ keys of %s keep their roles, and a stored revocation holds',
+    (release) => {
+      const { open } = unpack(release, 'holders');
+      expect(['root', 'admin', 'n1', 'ann', 'city'].map((name) => open(name).holder?.role)).toEqual(
+        ['root', 'administrator', 'board', 'person', 'gateway'],
+      );
+      expect(verify(open('n1'), open('ann'))).toMatchObject({
+        limits: { commands: ['order', 'clear'] },
+      });
+      expect(verify(open('n1'), open('eve'))).toBeUndefined();
+    },
+  );
 
   test.each(['store/KEYS', 'latch.descriptions/x1.keys'])(
     'the records of b24fcc5 in %s refuse only the revoked key',

@@ -19,6 +19,7 @@ export const RELEASES = [
   { release: '6a6060a', entries: 16, plan: 'progression' },
   { release: '030498f', entries: 25, plan: 'progression' },
   { release: '7eb4491', entries: 31, plan: 'progression' },
+  { release: '3d23667', entries: 15, plan: 'progression' },
 ] as const;
 
 export const releasedFile = (release: string, name: string): string => join(FOLDER, release, name);

@@ -2,52 +2,37 @@
  * Checks that stores written by earlier releases are recovered completely: the vote, the cluster id
  * and every log entry.
  */
-import { execFileSync } from 'node:child_process';
-import { cpSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { openLevelStore, readDistrict } from '../../library/greenwave.ts';
+import { readDistrict } from '../../library/greenwave.ts';
 import { selectDescription } from '../../machines/district/description/description-choice.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { RELEASES, releasedFile } from './releases.ts';
+import { readStore, unpackStores } from './stores.ts';
 
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-const createTempFolder = (): string => {
+test('a released store with an adopted plan yields the same state as it did in that release', async () => {
   const path = mkdtempSync(join(tmpdir(), 'greenwave-released-'));
   onTestFinished(() => removeFolder(path));
-  return path;
-};
-
-const recoverStore = async (path: string) => {
-  const errors: string[] = [];
-  const store = await openLevelStore(path, (message) => errors.push(message));
-  await store.close();
-  expect(errors).toEqual([]);
-  return store.recovered;
-};
-
-test('a released store with an adopted plan yields the same state as it did in that release', async () => {
-  const path = createTempFolder();
   cpSync(here('store'), path, { recursive: true });
   const released = JSON.parse(readFileSync(here('store.json'), 'utf8'));
   expect(released.log.entries.at(-1).command.plan.id).toBe('kept-plan');
-  expect(JSON.parse(JSON.stringify(await recoverStore(path)))).toEqual(released);
+  expect(JSON.parse(JSON.stringify((await readStore(path)).recovered))).toEqual(released);
 });
 
 test.each(RELEASES)(
   'the six stores of $release open with all $entries log entries',
   async ({ release, entries, plan }) => {
-    const path = createTempFolder();
-    execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', path]);
-    const nodes = readdirSync(join(path, 'store')).filter((name) => /^n\d$/.test(name));
-    expect(nodes).toHaveLength(6);
-    for (const node of nodes) {
-      const { log } = await recoverStore(join(path, 'store', node));
+    const stores = unpackStores(release);
+    expect(stores.size).toBe(6);
+    for (const [node, directory] of stores) {
+      const { log } = (await readStore(directory)).recovered;
       const plans = log.entries.flatMap(({ command }) =>
         command.kind === 'plan.adopt' ? [command.plan.id] : [],
       );
@@ -60,9 +45,7 @@ test.each(RELEASES)(
 test.each(RELEASES)(
   'the district file of $release yields exactly the intersections in its store, without defaults',
   async ({ release }) => {
-    const path = createTempFolder();
-    execFileSync('tar', ['xzf', releasedFile(release, 'store.tgz'), '-C', path]);
-    const { log } = await recoverStore(join(path, 'store', 'n1'));
+    const { log } = (await readStore(unpackStores(release).get('n1') ?? '')).recovered;
     const stored = new Map(
       // The first admission of each intersection has the description from before any change.
       log.entries

@@ -12,7 +12,6 @@ import { RELEASES, releasedFile } from './releases.ts';
 /** The folders of `fixtures` that have a `store.tgz`. */
 export const STORE_FIXTURES = [
   ...RELEASES.map(({ release }) => release),
-  '3d23667',
   ...['fresh', 'upgraded', 'suspended', 'merged'].flatMap((name) => [
     `3d23667/${name}`,
     `3d23667/${name}-snapshot`,

@@ -20,7 +20,7 @@ import { STUDY_TABLES, type TableName } from '../../tools/bench/control/table-li
 import { TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
 import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { openRunCache } from '../../tools/bench/run-cache.ts';
-import { PREVIOUS_RELEASE } from '../../tools/releases/releases.ts';
+import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { removeFolder } from '../remove-folder.ts';
 import { createCorridorRows, editElliot, SHORTFALL } from './corridor-rows.ts';
 
@@ -115,7 +115,7 @@ test('the comparison with a release names significant losses and new jams, and o
     ...create('cologne3', [500, 500]),
   ];
   expect(compareWithRelease(released, rows)).toEqual([
-    `2 public networks against ${PREVIOUS_RELEASE}: mean delay 20.0 → 18.0 s (−10 ± 0 %); ` +
+    `2 public networks against ${PREVIOUS_RELEASE.version}: mean delay 20.0 → 18.0 s (−10 ± 0 %); ` +
       'significantly worse: acosta (+10 ± 0 %); more runs jam: pasubio (0 → 1)',
   ]);
 });

@@ -2,27 +2,26 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import type { DistrictStatus } from '../../runtime/operator/district-status.ts';
-import { PREVIOUS_RELEASE } from '../../tools/releases/releases.ts';
-import { hasRelease, type Release } from '../e2e/earlier-releases.ts';
+import { hasPreviousRelease, type Release } from '../e2e/previous-release.ts';
 import { discoveryPort } from '../e2e/processes.ts';
-import { MixedDistrict } from './rolling-upgrade.ts';
+import { MixedDistrict } from './mixed-district.ts';
 
 const HOSTS = [1, 2, 3];
-/** A voter would report a path that an earlier release does not confirm within this time. */
+/** A voter would report a path that the other release does not confirm within this time. */
 const PATH_CHECK_MS = 70_000;
 const ACTIVE = ['lampsLatched of n2', 'lampsLost of n3'];
 /** A restart raises these for a moment, also without a change of the release. */
 const RESTART_ALARMS = ['nodeLost', 'leaderless'];
 
-test.skipIf(!hasRelease(PREVIOUS_RELEASE))(
+test.skipIf(!hasPreviousRelease())(
   'a rolling upgrade loses no alarm and invents none, as both releases see it',
   { timeout: 900_000 },
   async () => {
     const district = new MixedDistrict(discoveryPort(0));
     onTestFinished(() => district.sandbox.clear());
-    await district.createKeys(PREVIOUS_RELEASE);
-    for (const host of HOSTS) district.startDriver(host, PREVIOUS_RELEASE);
-    await Promise.all(HOSTS.map((host) => district.startNode(host, PREVIOUS_RELEASE)));
+    await district.createKeys('previous');
+    for (const host of HOSTS) district.startDriver(host, 'previous');
+    await Promise.all(HOSTS.map((host) => district.startNode(host, 'previous')));
 
     const readAlarms = async (build: Release) => {
       const text = await district.run(build, 'status --json --for 2');
@@ -31,10 +30,10 @@ test.skipIf(!hasRelease(PREVIOUS_RELEASE))(
       return alarms.map(({ alarm, nodes }) => `${alarm} of ${nodes.join(', ')}`).sort();
     };
     const expectActiveAlarms = async (message: string) => {
-      for (const build of [PREVIOUS_RELEASE, 'current'] as const)
+      for (const build of ['previous', 'current'] as const)
         await expect.poll(() => readAlarms(build), { timeout: 60_000, message }).toEqual(ACTIVE);
     };
-    const flash = district.launch(PREVIOUS_RELEASE, 'flash x2 town.json');
+    const flash = district.launch('previous', 'flash x2 town.json');
     expect(await flash.ended(), flash.stderr).toBe(0);
     district.drivers.get(3)?.[0]?.signal('SIGKILL');
     await expectActiveAlarms('before the upgrade');

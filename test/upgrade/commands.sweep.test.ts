@@ -1,16 +1,15 @@
 /** Runs this release's commands against nodes of the previous release, and the other way round. */
 import { test } from 'vitest';
-import { PREVIOUS_RELEASE } from '../../tools/releases/releases.ts';
 import { relaxedTiming } from '../e2e/crossroads.ts';
-import { hasRelease, type Release } from '../e2e/earlier-releases.ts';
+import { hasPreviousRelease, type Release } from '../e2e/previous-release.ts';
 import { discoveryPort } from '../e2e/processes.ts';
-import { MixedDistrict } from './rolling-upgrade.ts';
+import { MixedDistrict } from './mixed-district.ts';
 
 const HOSTS = [1, 2, 3];
 
-test.runIf(hasRelease(PREVIOUS_RELEASE)).for<[Release, Release]>([
-  ['current', PREVIOUS_RELEASE],
-  [PREVIOUS_RELEASE, 'current'],
+test.runIf(hasPreviousRelease()).for<[Release, Release]>([
+  ['current', 'previous'],
+  ['previous', 'current'],
 ])('commands of %s work against nodes of %s', async ([commands, nodes], context) => {
   const { expect, onTestFinished } = context;
   const district = new MixedDistrict(discoveryPort(nodes === 'current' ? 0 : 1));
@@ -34,11 +33,9 @@ test.runIf(hasRelease(PREVIOUS_RELEASE)).for<[Release, Release]>([
   await give('order x1 dark --by crew');
   await give('history', /^0 .*crew/s);
   await give('status --for 2', /^0 .*crew/s);
-  if (commands === 'current') {
-    await give('order x1 flash --for 5s --by ann', /^[01] .*suspends dark by crew/s);
-    await give('preempt x1 NS --for 20', /^1 .*under the order/s);
-    await give('order', /^0 .*dark.*crew/s);
-  }
+  await give('order x1 flash --for 5s --by ann', /^[01] .*suspends dark by crew/s);
+  await give('preempt x1 NS --for 20', /^1 .*under the order/s);
+  await give('order', /^0 .*dark.*crew/s);
   await give('order x1 normal');
   await give('retire x3');
 });

@@ -1,8 +1,7 @@
 /**
- * Nodes of this release and an earlier one reach the same state from renewed calls and conditional
+ * Nodes of this release and the previous one reach the same state from renewed calls and conditional
  * orders, also through a restart and a snapshot. They share one process, and run in virtual time.
  */
-import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
@@ -12,26 +11,17 @@ import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { createNode } from '../../runtime/create-node.ts';
 import { createRandom } from '../../simulation/district/random.ts';
 import { Disk } from '../../simulation/district/simulated-disk.ts';
-import { buildRevision, PREVIOUS_RELEASE, RELEASES } from '../../tools/releases/releases.ts';
 import { TestDistrict, type TestNode } from '../actors/test-district.ts';
-import { hasRelease } from '../e2e/earlier-releases.ts';
+import { hasPreviousRelease, locatePrevious } from '../e2e/previous-release.ts';
 
 const IDS = ['n1', 'n2', 'n3'];
 /** Enough entries for the log to be compacted beyond a node that misses them. */
 const FILLER_ENTRIES = 450;
 
-/** The call that a restarted node serves. A leader of 0.8.0 cannot say when a renewed call began. */
-const MIXES = [
-  { release: PREVIOUS_RELEASE, leading: 'this release', served: 'a' },
-  { release: PREVIOUS_RELEASE, leading: 'the earlier release', served: 'a' },
-  { release: '0.8.0', leading: 'this release', served: 'a' },
-  { release: '0.8.0', leading: 'the earlier release', served: 'b' },
-] as const;
-
-test.runIf(MIXES.every(({ release }) => hasRelease(release))).each(MIXES)(
-  'the states agree with nodes of $release under a leader of $leading',
-  async ({ release, leading, served }) => {
-    const entry = join(buildRevision(RELEASES[release]), 'dist/index.js');
+test.runIf(hasPreviousRelease()).each(['current', 'previous'])(
+  'the states of both releases agree under a leader of the %s one',
+  async (leading) => {
+    const entry = locatePrevious('dist/index.js');
     const earlier: { createNode: typeof createNode } = await import(pathToFileURL(entry).href);
     const town = new TestDistrict(IDS.length);
     const random = createRandom(1, 'disks');
@@ -49,7 +39,7 @@ test.runIf(MIXES.every(({ release }) => hasRelease(release))).each(MIXES)(
     const nodeOf = (id: string) => (nodes.get(id) as TestNode).node;
     const replicaOf = (id: string) => nodeOf(id).getSnapshot('replica')?.context as Replica;
 
-    const isCurrent = leading === 'this release';
+    const isCurrent = leading === 'current';
     for (const id of IDS) await start(id, isCurrent ? createNode : earlier.createNode);
     const leader = replicaOf('n1').leader ?? '';
     const [current = '', previous = ''] = IDS.filter((id) => id !== leader);
@@ -91,7 +81,7 @@ test.runIf(MIXES.every(({ release }) => hasRelease(release))).each(MIXES)(
 
     for (const [id, create] of releases) await start(id, create);
     expectAgreement();
-    expect(readServed()).toBe(served);
+    expect(readServed()).toBe('a');
 
     for (const [id, create] of releases) {
       nodeOf(id).kill();
@@ -102,6 +92,6 @@ test.runIf(MIXES.every(({ release }) => hasRelease(release))).each(MIXES)(
       await start(id, create);
       expectAgreement();
     }
-    expect(readServed()).toBe(served);
+    expect(readServed()).toBe('a');
   },
 );

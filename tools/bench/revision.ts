@@ -2,7 +2,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { buildRevision } from '../releases/releases.ts';
+import { buildRevision } from '../releases/previous-release.ts';
 
 /** The repository root, relative to `dist/tools/bench/`. */
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));

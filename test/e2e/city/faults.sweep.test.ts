@@ -1,7 +1,7 @@
 /**
  * After a fault of a NATS server, every event that still exists reaches the control centre, or an
  * alarm names the district. The servers are real; the gateway's engine and the control centre run in
- * this process. `mixed-releases.sweep.test.ts` repeats this with real processes.
+ * this process. `server-faults.sweep.test.ts` repeats this with real processes.
  */
 import { setTimeout as wait } from 'node:timers/promises';
 import { jetstream, jetstreamManager } from '@nats-io/jetstream';

@@ -9,7 +9,7 @@ import type { HistoryEntry } from '../../../protocol/cluster/audit.ts';
 import { nextPort } from '../../ports.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
-import { hasRelease, launchOptionsOf, type Release } from '../earlier-releases.ts';
+import { hasPreviousRelease, launchOptionsOf, type Release } from '../previous-release.ts';
 import { discoveryPort, type LaunchOptions, type Process, Sandbox } from '../processes.ts';
 import { hasNats, NatsServer } from './nats.ts';
 
@@ -106,17 +106,17 @@ describe.skipIf(!hasNats('orders over a failing link'))('an order', { timeout: 4
     },
   );
 
-  test.skipIf(!hasRelease('0.2.0'))(
+  test.skipIf(!hasPreviousRelease())(
     'passes between releases, and its author is recorded',
     async () => {
-      const previous = launchOptionsOf('0.2.0');
+      const previous = launchOptionsOf('previous');
       expect((await greenwave(['order', 'x1', 'flash'], previous)).code).toBe(0);
       expect((await readHistory()).at(-1)).toMatchObject({
         kind: 'order.give',
         by: { via: 'nats' },
       });
 
-      await startGateway('0.2.0');
+      await startGateway('previous');
       expect((await greenwave(['status'])).code).toBe(0);
       expect((await greenwave(['order', 'x1', 'normal'])).code).toBe(0);
       expect((await greenwave(['order', '--all', 'dark', '--for', '1h', '--by', 'ann'])).code).toBe(

@@ -4,7 +4,7 @@ import { basename, dirname } from 'node:path';
 import { groupBy } from '../../../protocol/collections.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import { computeMean, estimateChangePercent } from '../../../studies/comparison/statistics.ts';
-import { PREVIOUS_RELEASE, RELEASES } from '../../releases/releases.ts';
+import { PREVIOUS_RELEASE } from '../../releases/previous-release.ts';
 import { formatChangePercent } from '../markdown.ts';
 import { type Comparison, countJams, estimateChange, rises, valuesOf } from './comparison.ts';
 import { RESULTS_FILE, type Row, roundRows } from './results.ts';
@@ -14,7 +14,7 @@ const COMPARED_TABLES = ['corridors', 'networks', 'maps'] as const;
 
 /** Reads from Git, because a measurement overwrites the file. A shallow clone gives no rows. */
 export const readReleasedRows = (): readonly Row[] => {
-  const args = ['show', `${RELEASES[PREVIOUS_RELEASE]}:./${basename(RESULTS_FILE)}`];
+  const args = ['show', `${PREVIOUS_RELEASE.commit}:./${basename(RESULTS_FILE)}`];
   const { status, stdout } = spawnSync('git', args, {
     cwd: dirname(RESULTS_FILE),
     encoding: 'utf8',
@@ -38,7 +38,7 @@ export const compareWithRelease = (released: readonly Row[], rows: readonly Row[
   });
   return [...groupBy(pairs, ({ network }) => network.kind)].map(
     ([kind, own]) =>
-      `${pluralise(own.length, kind)} against ${PREVIOUS_RELEASE}: ${summarise(own)}`,
+      `${pluralise(own.length, kind)} against ${PREVIOUS_RELEASE.version}: ${summarise(own)}`,
   );
 };
 

@@ -4,7 +4,7 @@
  * bound.
  */
 import { Command, InvalidArgumentError } from 'commander';
-import { PREVIOUS_RELEASE, RELEASES } from '../../releases/releases.ts';
+import { PREVIOUS_RELEASE } from '../../releases/previous-release.ts';
 import { FigureTable } from '../figure-table.ts';
 import { formatGuards } from '../guards.ts';
 import { baselineRevision, currentRevision } from '../revision.ts';
@@ -91,7 +91,7 @@ const prepareBaseline = (argument: string) => {
 };
 
 const current = currentRevision();
-const compared = compare ?? (only?.includes('guards') ? RELEASES[PREVIOUS_RELEASE] : undefined);
+const compared = compare ?? (only?.includes('guards') ? PREVIOUS_RELEASE.commit : undefined);
 const baseline = compared === undefined ? undefined : prepareBaseline(compared);
 const run: BenchRun = {
   options,

@@ -1,6 +1,6 @@
 /**
- * Injects each server fault into a city of real processes, with the current or an earlier release on
- * either side. Every event that still exists must reach the control centre within a minute, or an
+ * Injects each server fault into a city of real processes, with the current or the previous release
+ * on either side. Every event that still exists must reach the control centre within a minute, or an
  * alarm must name the district. All cities observe one district, whose lamp driver fails regularly.
  */
 import { setTimeout as wait } from 'node:timers/promises';
@@ -9,18 +9,13 @@ import type { TimelineEvent } from '../../../gateways/city/centre/timeline.ts';
 import { streamsOf } from '../../../gateways/city/subjects.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
-import { hasRelease, launchOptionsOf, type Release } from '../earlier-releases.ts';
+import { hasPreviousRelease, launchOptionsOf, type Release } from '../previous-release.ts';
 import { discoveryPort, Sandbox } from '../processes.ts';
 import { ConfiguredCity } from './configured-city.ts';
 import { hasNats } from './nats.ts';
 
 const LIMIT_MS = 60_000;
-/**
- * A centre of 0.1.0 does not poll the districts. After a leaf has lost its store, it gets events only
- * when the hub's server resumes copying them, which can take two minutes.
- */
-const UNPOLLED_LIMIT_MS = 240_000;
-/** Earlier gateways poll for alarms every 10 s. */
+/** Longer than the interval at which a gateway surveys the alarms. */
 const LAMP_FAULT_MS = 12_000;
 
 interface Actions {
@@ -69,24 +64,17 @@ type Case = [
   gateway: Release,
   centre: Release,
   outcome: 'events' | 'alarm',
-  limitMs?: number,
 ];
 
 const CASES: Case[] = [
   ['repeated event', 'current', 'current', 'events'],
-  ['repeated event', '0.1.0', 'current', 'events'],
-  ['repeated event', 'current', '0.1.0', 'events'],
   ['leaf store lost', 'current', 'current', 'events'],
-  ['leaf store lost', '0.1.0', 'current', 'alarm'],
-  ['leaf store lost', 'current', '0.1.0', 'events', UNPOLLED_LIMIT_MS],
-  ['leaf store lost', '0.2.0', 'current', 'events'],
-  ['leaf store lost', '0.3.0', 'current', 'events'],
-  ['leaf store lost', 'current', '0.3.0', 'events'],
+  ['leaf store lost', 'previous', 'current', 'events'],
+  ['leaf store lost', 'current', 'previous', 'events'],
   ['leaf store lost, gateway restarted', 'current', 'current', 'events'],
-  ['leaf store lost, gateway restarted', '0.1.0', 'current', 'events'],
   ['hub store lost', 'current', 'current', 'events'],
-  ['hub store lost, centre restarted', '0.1.0', 'current', 'events'],
-  ['misspelt domain', '0.1.0', 'current', 'alarm'],
+  ['hub store lost, centre restarted', 'previous', 'current', 'events'],
+  ['misspelt domain', 'previous', 'current', 'alarm'],
   ['no domain', 'current', 'current', 'alarm'],
   ['the hub’s domain', 'current', 'current', 'alarm'],
   ['--keep changed', 'current', 'current', 'events'],
@@ -119,14 +107,11 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
 
   test.for(CASES)(
     '%s, %s gateway, %s centre: %s',
-    async ([fault, gatewayRelease, centreRelease, outcome, limitMs = LIMIT_MS], context) => {
+    async ([fault, gatewayRelease, centreRelease, outcome], context) => {
       const { expect, onTestFinished, skip, task } = context;
-      skip(![gatewayRelease, centreRelease].every(hasRelease));
-      // Release 0.1.0 cannot log in with a password.
-      const isOpen = centreRelease === '0.1.0';
+      skip([gatewayRelease, centreRelease].includes('previous') && !hasPreviousRelease());
       const city = await ConfiguredCity.open(sandbox);
-      if (isOpen) await city.start('hub', (text) => `${text}no_auth_user: centre\n`);
-      const hub = isOpen ? ['--nats', city.optionsFor('hub').nats] : city.argumentsFor('hub');
+      const hub = city.argumentsFor('hub');
       const startCentre = () => launch(centreRelease, ['centre', ...hub, '--page-port', '0']);
       const gatewayArgs = ['city', run.file, ...city.argumentsFor('leaf'), '--keep', '1'];
       let centre = startCentre();
@@ -168,7 +153,7 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
       const faultMs = Date.now();
 
       if (outcome === 'alarm') {
-        const { alarm } = await centre.until('an alarm', () => alarms()[0], limitMs);
+        const { alarm } = await centre.until('an alarm', () => alarms()[0], LIMIT_MS);
         console.log(`${task.name}: ${alarm} after ${(Date.now() - faultMs) / 1000} s`);
         return;
       }
@@ -185,7 +170,7 @@ describe.skipIf(!hasNats('city faults with real processes')).concurrent('a city'
       );
       const storedMs = Date.now();
       const hasAll = () => stored.every((id) => printed().some((one) => one.id === id));
-      await centre.until('all events', hasAll, limitMs);
+      await centre.until('all events', hasAll, LIMIT_MS);
       const ids = printed().map(({ id }) => id);
       expect(new Set(ids).size).toBe(ids.length);
       const raised = alarms().map(({ kind, alarm }) => `, ${kind} ${alarm}`);

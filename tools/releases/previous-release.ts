@@ -1,6 +1,7 @@
 /**
- * Builds earlier releases from Git history, for the tests with mixed releases and the performance
- * guards. Each build is kept in `.releases/`, so that it is made only once.
+ * Names the previous release, and builds it or another revision from Git history, for the upgrade
+ * tests and the performance guards. Each build is kept in `.releases/`, so that it is made
+ * only once.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
@@ -10,20 +11,8 @@ import { resolvePackagePath } from '../../runtime/files/installation.ts';
 const ROOT = resolvePackagePath('./');
 const BUILDS = join(ROOT, '.releases');
 
-/** The commit of each earlier release. The first has no version number of its own. */
-export const RELEASES = {
-  '98450e7': '98450e7',
-  '0.1.0': '29cc434',
-  '0.2.0': '9f78aa0',
-  '0.3.0': '9a29bca',
-  '0.4.0': 'b24fcc5',
-  '0.5.0': '9414486',
-  '0.6.0': 'ca671f8',
-  '0.7.0': '6a6060a',
-  '0.8.0': '030498f',
-  '0.9.0': '7eb4491',
-} as const;
-export const PREVIOUS_RELEASE = '0.9.0';
+/** The only release that this one runs beside. The commit also names its folder of fixtures. */
+export const PREVIOUS_RELEASE = { version: '0.10.0', commit: '3d23667' } as const;
 
 /** Returns the full commit id, or undefined if the history lacks it, as a shallow clone's does. */
 export const findCommit = (revision: string): string | undefined => {

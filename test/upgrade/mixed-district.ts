@@ -1,0 +1,112 @@
+/** A district of three cabinets, whose processes each run the current or the previous release. */
+import type { DistrictStatus } from '../../runtime/operator/district-status.ts';
+import { crossroads } from '../e2e/crossroads.ts';
+import { launchOptionsOf, type Release } from '../e2e/previous-release.ts';
+import { type Process, Sandbox } from '../e2e/processes.ts';
+
+const HOSTS = [1, 2, 3];
+const COMMAND_MS = 90_000;
+
+type KeyKind = 'shared' | 'holders';
+
+export class MixedDistrict {
+  readonly sandbox = new Sandbox();
+  readonly file;
+  readonly nodes = new Map<number, Process>();
+  /** All lamp drivers that each host has run, oldest first. */
+  readonly drivers = new Map<number, Process[]>(HOSTS.map((host) => [host, []]));
+  #planCount = 0;
+
+  readonly #keys: KeyKind;
+
+  constructor(port: number, keys: KeyKind = 'shared') {
+    this.#keys = keys;
+    this.file = { ...crossroads(HOSTS.length, port, `upgrade-${port}`), expect: HOSTS.length };
+    this.sandbox.file('town.json', this.file);
+  }
+
+  launch(build: Release, words: string): Process {
+    return this.sandbox.launch(words.split(' '), launchOptionsOf(build));
+  }
+
+  async createKeys(build: Release): Promise<void> {
+    const commands =
+      this.#keys === 'shared'
+        ? ['key town.key']
+        : ['key init town.json', 'key add town.json --all-boards --offline --key-file admin.key'];
+    for (const words of commands) await this.launch(build, words).ended(COMMAND_MS);
+  }
+
+  /** Starts a process of a cabinet, which has its own key and state directory. */
+  #launchAt(host: number, build: Release, words: string): Process {
+    const key = this.#keys === 'shared' ? 'town.key' : `n${host}.key`;
+    const env = { STATE_DIRECTORY: this.sandbox.path(`state-${host}`) };
+    const args = [...words.split(' '), '--key-file', key, '--json'];
+    return this.sandbox.launch(args, { ...launchOptionsOf(build), env });
+  }
+
+  /** Runs a command, and returns its exit code followed by its output. */
+  async run(build: Release, words: string): Promise<string> {
+    const key = this.#keys === 'shared' ? 'town.operator.key' : 'admin.key';
+    const command = this.launch(build, `${words} town.json --key-file ${key}`);
+    return `${await command.ended(COMMAND_MS)} ${command.stdout}${command.stderr}`;
+  }
+
+  startDriver(host: number, build: Release): void {
+    const words = `lamps town.json x${host} --driver memory`;
+    this.drivers.get(host)?.push(this.#launchAt(host, build, words));
+  }
+
+  launchNode(host: number, build: Release): Process {
+    const node = this.#launchAt(host, build, `node town.json n${host} --data n${host} --lamps own`);
+    this.nodes.set(host, node);
+    return node;
+  }
+
+  async startNode(host: number, build: Release): Promise<void> {
+    const node = this.launchNode(host, build);
+    await node.until('the enrolment', () => node.findFact('enrolment.enrolled'), COMMAND_MS);
+    await node.until('a green', () => node.findFact('phases.changed'), COMMAND_MS);
+  }
+
+  async stop(host: number, { withDriver }: { withDriver: boolean }): Promise<void> {
+    for (const running of [this.nodes.get(host), withDriver && this.drivers.get(host)?.at(-1)]) {
+      if (!running) continue;
+      running.signal('SIGTERM');
+      await running.ended();
+    }
+  }
+
+  async upgrade(host: number, { withDriver }: { withDriver: boolean }): Promise<void> {
+    await this.stop(host, { withDriver });
+    if (withDriver) this.startDriver(host, 'current');
+    await this.startNode(host, 'current');
+  }
+
+  async status(): Promise<DistrictStatus> {
+    const text = await this.run('current', 'status --json --for 2');
+    return JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1));
+  }
+
+  /** Writes a plan that differs from the previous one, and returns its file name. */
+  writePlan(): string {
+    this.#planCount += 1;
+    const splitS = 4 + (this.#planCount % 2);
+    const splits = ['ns', 'ew'].map((stage) => ({ stage, splitS }));
+    const intersections = HOSTS.map((host) => ({ id: `x${host}`, offsetS: 0, splits }));
+    const id = `plan${this.#planCount}`;
+    this.sandbox.file(`${id}.json`, { id, cycleS: 2 * splitS, intersections });
+    return `${id}.json`;
+  }
+
+  /** Returns the highest log index that each running node has applied. */
+  appliedIndexes(): number[] {
+    return [...this.nodes.values()].map(({ lines }) =>
+      Math.max(
+        ...lines.map((line) =>
+          line.kind === 'fact' && line.event.type === 'replica.committed' ? line.event.index : 0,
+        ),
+      ),
+    );
+  }
+}
