@@ -15,7 +15,6 @@ import {
   findFirstConflict,
   isGreen,
   isSteadyGreen,
-  priorityOf,
 } from './rules/conflict-table.ts';
 import { scheduleGreenEnds } from './rules/green-cut.ts';
 import {
@@ -32,6 +31,7 @@ import {
   withSwitchTime,
 } from './rules/head-state.ts';
 import type { GroupSchedule } from './rules/lamp-intervals.ts';
+import { priorityOf } from './rules/lamp-priority.ts';
 import {
   computeClearanceMs,
   computePlannedState,

@@ -63,8 +63,9 @@ export type { SimulatedNode } from '../simulation/district/simulated-node.ts';
 export type { Simulation, SimulationOptions } from '../simulation/district/simulation.ts';
 export { createSimulation } from '../simulation/district/simulation.ts';
 export type { FaultLevel } from '../simulation/scenarios/fault-schedule.ts';
-export type { Outcome, SimulateOptions } from '../simulation/scenarios/run-seed.ts';
+export type { Outcome } from '../simulation/scenarios/run-seed.ts';
 export { simulate } from '../simulation/scenarios/run-seed.ts';
+export type { SimulateOptions } from '../simulation/scenarios/simulate-options.ts';
 
 // Compiles any XState machine into a faster transition function.
 

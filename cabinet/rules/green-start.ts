@@ -5,8 +5,9 @@
  */
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
-import { type ConflictTable, isGreen, type Priority, priorityOf } from './conflict-table.ts';
+import { type ConflictTable, isGreen } from './conflict-table.ts';
 import { clearanceEndMs, type ShownGroup } from './head-state.ts';
+import { type Priority, priorityOf } from './lamp-priority.ts';
 import { durationsOf, type TimingRules } from './timing-rules.ts';
 
 /** The start must wait for another lamp change, not for a time. */

@@ -6,7 +6,7 @@
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Group } from '../../protocol/district/district.ts';
-import type { Priority } from './conflict-table.ts';
+import type { Priority } from './lamp-priority.ts';
 import { durationsOf } from './timing-rules.ts';
 
 /** The end of a green, or of the protected part of a green that continues as permissive. */

@@ -7,8 +7,9 @@
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Timeline } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../../protocol/district/district.ts';
-import { isGreen, type Priority, priorityOf } from './conflict-table.ts';
+import { isGreen } from './conflict-table.ts';
 import type { HeadState } from './head-state.ts';
+import { type Priority, priorityOf } from './lamp-priority.ts';
 import {
   computeEffectiveStartMs,
   computeRemainingGreenMs,

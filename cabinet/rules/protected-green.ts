@@ -10,14 +10,9 @@
  */
 import type { Timeline } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { Group } from '../../protocol/district/district.ts';
-import {
-  type ConflictTable,
-  isGreen,
-  isSteadyGreen,
-  type Priority,
-  priorityOf,
-} from './conflict-table.ts';
+import { type ConflictTable, isGreen, isSteadyGreen } from './conflict-table.ts';
 import type { HeadState } from './head-state.ts';
+import { type Priority, priorityOf } from './lamp-priority.ts';
 import { type TargetState, TOLERANCE_MS, targetStateAt } from './timeline.ts';
 import { durationsOf } from './timing-rules.ts';
 

@@ -9,7 +9,7 @@
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { circularPairsOf } from '../../protocol/district/shared-faces.ts';
 import { commanderOf } from './command-fence.ts';
-import type { Priority } from './conflict-table.ts';
+import type { Priority } from './lamp-priority.ts';
 
 /** A permissive turn whose green must not end while the oncoming green continues. */
 export interface OpposingPair {

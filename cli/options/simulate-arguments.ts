@@ -7,7 +7,7 @@ import { readDistrict } from '../../runtime/files/district-file.ts';
 import { quoteLocalArgument } from '../../runtime/io/local-command.ts';
 import type { NodesPerIntersection } from '../../simulation/district/shared-district.ts';
 import type { FaultLevel } from '../../simulation/scenarios/fault-schedule.ts';
-import type { SimulateOptions } from '../../simulation/scenarios/run-seed.ts';
+import type { SimulateOptions } from '../../simulation/scenarios/simulate-options.ts';
 import { operatorTools } from './simulated-operator-tools.ts';
 import { NO_TIMING_WARNINGS, type TimingWarningOptions } from './timing-warnings.ts';
 

@@ -1,7 +1,6 @@
 /** Formats the timing warnings of a district file for standard error. */
 import { formatProblemPath, type Problem } from '../../protocol/assert.ts';
-import type { Intersection } from '../../protocol/district/district.ts';
-import type { Numbered } from '../../protocol/district/numbers.ts';
+import type { Intersection, Numbered } from '../../protocol/district/district.ts';
 import {
   listScheduledPlans,
   resolveSchedule,

@@ -7,7 +7,8 @@
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { RoadsRecord } from '../../protocol/journal/traffic-lines.ts';
 import { describeRoads } from '../../simulation/traffic/district-traffic.ts';
-import { buildRoadNetwork, type Lane, type RoadNetwork } from '../../simulation/traffic/roads.ts';
+import type { Lane, RoadNetwork } from '../../simulation/traffic/road-network.ts';
+import { buildRoadNetwork } from '../../simulation/traffic/roads.ts';
 import type { VehicleObservation } from '../../simulation/traffic/vehicle-observation.ts';
 
 interface TrackedVehicle {

@@ -1,6 +1,7 @@
 /** Changes single cells in the text of a UTDF file, in its own number format, and nothing else. */
 import { assert } from '../../protocol/assert.ts';
-import type { Row, Tables } from './utdf/tables.ts';
+import type { Row } from './utdf/records.ts';
+import type { Tables } from './utdf/tables.ts';
 
 /** The cells that say to which node and timing plan a row belongs. */
 const OWNER_COLUMNS = ['intid', 'planid'];

@@ -12,7 +12,8 @@ import {
 } from './counts/peak-hour.ts';
 import { isVolumeFile, parseVolumeFile, type VolumeFile } from './counts/volume-file.ts';
 import { findNeighbourhood } from './neighbourhood.ts';
-import { type Controller, explainPlaceholder, readControllers } from './utdf/controllers.ts';
+import type { Controller } from './utdf/controller.ts';
+import { explainPlaceholder, readControllers } from './utdf/controller-reader.ts';
 import {
   createRefusal,
   describeOtherDefects,

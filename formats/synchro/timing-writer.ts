@@ -4,10 +4,11 @@
  */
 import { roundToMs } from '../../protocol/arithmetic.ts';
 import { createCellEditor } from './cell-editor.ts';
-import type { Controller } from './utdf/controllers.ts';
+import type { Controller } from './utdf/controller.ts';
 import { wrapToCycle } from './utdf/cycle-time.ts';
 import { changeOf, type Phase } from './utdf/phases.ts';
-import { type Row, SynchroError, type Tables } from './utdf/tables.ts';
+import type { Row } from './utdf/records.ts';
+import { SynchroError, type Tables } from './utdf/tables.ts';
 
 /**
  * `tables` must be those of `text`. Throws `SynchroError` if a cell also belongs to another timing

@@ -3,8 +3,7 @@
  * are unique.
  */
 import type { Path, Report } from './check-intersection.ts';
-import type { NumberedIntersection } from './district.ts';
-import type { Numbered } from './numbers.ts';
+import type { Numbered, NumberedIntersection } from './district.ts';
 
 interface AssignedNumber {
   readonly path: Path;

@@ -6,7 +6,7 @@
 
 import { extendSchema, partialSchema, recordOf, type Static, Type } from '../schema.ts';
 import { laneSchema, numberedLaneSchema, numberField } from './lane.ts';
-import { INTERSECTION_NUMBER_MAX } from './numbers.ts';
+import { INTERSECTION_NUMBER_MAX } from './number-limits.ts';
 import { holidaysField, numberedPlanSchema } from './plan.ts';
 import { configuredTimetableSchema } from './plan-timetable.ts';
 import { discoverySchema, timingSchema } from './timing.ts';
@@ -757,3 +757,6 @@ export const timingFileSchema = Type.Object(
   },
   { additionalProperties: false, title: 'Greenwave timing' },
 );
+
+/** The parts of a district file that can have numbers for use in event logs and field protocols. */
+export type Numbered = Pick<DistrictFile, 'intersections' | 'plans'>;

@@ -1,6 +1,6 @@
 /** The schema of a lane with sensors, including its free-flow speed and saturation flow. */
 import { extendSchema, type Static, Type } from '../schema.ts';
-import { NUMBER_MAX } from './numbers.ts';
+import { NUMBER_MAX } from './number-limits.ts';
 
 /**
  * Creates an optional schema field for a number that identifies an item in event logs and field

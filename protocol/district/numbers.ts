@@ -8,22 +8,10 @@
  * reject the unknown field. Because they are removed, the numbers and names may differ between two
  * files of the same district.
  */
-import type { DistrictFile, Intersection, NumberedIntersection } from './district.ts';
+import type { Intersection, Numbered, NumberedIntersection } from './district.ts';
+import { INTERSECTION_NUMBER_MAX, NUMBER_MAX, PLAN_NUMBER_MAX } from './number-limits.ts';
 import type { ConfiguredPlan, NumberedPlan } from './plan.ts';
 import { withReviewMark } from './review-mark.ts';
-
-/** Highest number of a signal group, an input or a detector channel in field protocols. */
-export const NUMBER_MAX = 255;
-/** Highest intersection number in SAE J2735. */
-export const INTERSECTION_NUMBER_MAX = 65_535;
-/**
- * Highest timing pattern number in NTCIP 1202. Higher values are reserved for free operation and
- * flashing.
- */
-export const PLAN_NUMBER_MAX = 253;
-
-/** The parts of a district file that can have numbers for use in event logs and field protocols. */
-export type Numbered = Pick<DistrictFile, 'intersections' | 'plans'>;
 
 /** The fields that only a district file has. */
 const LABELS = [

@@ -4,7 +4,7 @@
  * the conflict table are enforced for every stage.
  */
 import { extendSchema, type Static, Type } from '../schema.ts';
-import { PLAN_NUMBER_MAX } from './numbers.ts';
+import { PLAN_NUMBER_MAX } from './number-limits.ts';
 
 const name = Type.String({ minLength: 1, maxLength: 200 });
 

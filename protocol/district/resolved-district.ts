@@ -4,8 +4,8 @@
  * here, without validation.
  */
 
-import type { Border, DistrictFile, Intersection, Link } from './district.ts';
-import { isNumbered, type Numbered, stripIntersectionLabels, stripPlanLabels } from './numbers.ts';
+import type { Border, DistrictFile, Intersection, Link, Numbered } from './district.ts';
+import { isNumbered, stripIntersectionLabels, stripPlanLabels } from './numbers.ts';
 import type { ConfiguredPlan } from './plan.ts';
 import type { Timetable } from './plan-timetable.ts';
 import { type Discovery, discoveryDefault, lan, type Timing } from './timing.ts';

@@ -6,8 +6,7 @@
  * Removing the mark must not change the digest of the intersection. The description therefore
  * carries it under a symbol, which survives object spread but is neither serialised nor sent.
  */
-import type { Intersection } from './district.ts';
-import type { District } from './resolved-district.ts';
+import type { Intersection, Numbered } from './district.ts';
 
 const UNREVIEWED = Symbol.for('greenwave.unreviewed');
 
@@ -24,7 +23,7 @@ const hasMark = (item: object): boolean =>
  */
 export const isUnreviewed = (
   intersection: Partial<Pick<Intersection, 'id'>>,
-  district: Pick<District, 'numbered'> = {},
+  district: { readonly numbered?: Numbered } = {},
 ): boolean =>
   hasMark(intersection) ||
   (district.numbered?.intersections.some((one) => one.id === intersection.id && hasMark(one)) ??

@@ -14,7 +14,6 @@ import { namesLane } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { listServingNodes } from './command-targets.ts';
 import type { DistrictSession } from './district-session.ts';
-import type { OrderExpiry } from './order-expiry.ts';
 
 /** Timeout for a node to report its active overrides and lamp states. */
 export const REPORT_TIMEOUT_MS = 10_000;
@@ -25,6 +24,12 @@ export interface OrderSpec {
   readonly of?: string;
   /** The forced value of a sensor, input or output, or undefined to end the override. */
   readonly on?: boolean;
+}
+
+/** The duration of an override, and its expected end on the district's clock. */
+export interface OrderExpiry {
+  readonly forMs: number;
+  readonly untilMs: number;
 }
 
 export type OrderCommand = Extract<Command, { kind: 'order.give' | 'order.end' }>;

@@ -9,7 +9,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { DistrictSession } from './district-session.ts';
-import { isForcing, type OrderSpec } from './order-commands.ts';
+import { isForcing, type OrderExpiry, type OrderSpec } from './order-commands.ts';
 import { formatTimeOfDay } from './timetable-rows.ts';
 
 const MINUTE_MS = 60_000;
@@ -69,12 +69,6 @@ export const findNextOccurrence = (
   }
   throw new OperatorError(`${label} is in the past`);
 };
-
-/** The duration of an override, and its expected end on the district's clock. */
-export interface OrderExpiry {
-  readonly forMs: number;
-  readonly untilMs: number;
-}
 
 interface ExpiryOptions {
   readonly for?: number | undefined;

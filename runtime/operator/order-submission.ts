@@ -25,11 +25,12 @@ import {
   findEndedOrders,
   isApplied,
   type OrderCommand,
+  type OrderExpiry,
   type OrderSpec,
   REPORT_TIMEOUT_MS,
   resolveOrder,
 } from './order-commands.ts';
-import { type OrderExpiry, readClockOffsetMs } from './order-expiry.ts';
+import { readClockOffsetMs } from './order-expiry.ts';
 import { findDisplacedOrders, listUndoCommands } from './order-undo.ts';
 
 /**

@@ -9,8 +9,7 @@
  */
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { FaultKind } from './fault-budget.ts';
-import type { Transition } from './model.ts';
-import type { NodeView } from './node-model.ts';
+import type { NodeView, Transition } from './node-model.ts';
 
 /** One possible effect of a transition on the abstract log. */
 export interface LogOutcome {

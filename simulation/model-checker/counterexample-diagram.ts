@@ -11,8 +11,7 @@
 
 import type { InboundMessage } from '../../protocol/cluster/event.ts';
 import type { Move, StateSpace } from './cluster-state-space.ts';
-import type { Transition } from './model.ts';
-import type { NodeView, Stimulus } from './node-model.ts';
+import type { NodeView, Stimulus, Transition } from './node-model.ts';
 
 const COLUMN_WIDTH_MIN = 14;
 /** Distance in characters between the last node's column and the annotations to its right. */

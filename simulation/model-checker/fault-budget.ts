@@ -2,7 +2,39 @@
  * Tracks how many faults of each kind may still occur. The budget is encoded as a single
  * mixed-radix number, because it is part of every state vector.
  */
-import type { Bounds } from './model.ts';
+
+/**
+ * Upper bounds on the number of faults and events of each kind in one execution. The field names
+ * appear in the output of `greenwave check`.
+ */
+export interface Bounds {
+  readonly crashes: number;
+  /**
+   * Maximum number of transitions that explicitly drop a message. A message that stays in flight
+   * forever does not count.
+   */
+  readonly drops: number;
+  /**
+   * Maximum number of message duplications. A duplicated message is delivered and also stays in
+   * flight.
+   */
+  readonly duplicates: number;
+  /** Maximum number of timer expiries, excluding heartbeat timers. */
+  readonly timeouts: number;
+  /** Maximum number of periodic heartbeats. */
+  readonly beats: number;
+  /** Maximum number of client requests. */
+  readonly requests: number;
+  /** Maximum number of messages in flight at the same time. */
+  readonly letters: number;
+  /**
+   * Maximum number of process stalls in a timed model. One stall is counted for each node that is
+   * stalled during a tick. Defaults to 0.
+   */
+  readonly stalls?: number;
+  /** Maximum number of ticks in a timed model. Unbounded by default. */
+  readonly ticks?: number;
+}
 
 export const faultKinds = [
   'crashes',

@@ -6,58 +6,14 @@
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
 import type { AbstractLog } from './abstract-log.ts';
 import type { Disk } from './disk-model.ts';
-import type { Envelope } from './envelope.ts';
-import type { NodeSetup, NodeView, Stimulus, Timer } from './node-model.ts';
-
-/**
- * Upper bounds on the number of faults and events of each kind in one execution. The field names
- * appear in the output of `greenwave check`.
- */
-export interface Bounds {
-  readonly crashes: number;
-  /**
-   * Maximum number of transitions that explicitly drop a message. A message that stays in flight
-   * forever does not count.
-   */
-  readonly drops: number;
-  /**
-   * Maximum number of message duplications. A duplicated message is delivered and also stays in
-   * flight.
-   */
-  readonly duplicates: number;
-  /** Maximum number of timer expiries, excluding heartbeat timers. */
-  readonly timeouts: number;
-  /** Maximum number of periodic heartbeats. */
-  readonly beats: number;
-  /** Maximum number of client requests. */
-  readonly requests: number;
-  /** Maximum number of messages in flight at the same time. */
-  readonly letters: number;
-  /**
-   * Maximum number of process stalls in a timed model. One stall is counted for each node that is
-   * stalled during a tick. Defaults to 0.
-   */
-  readonly stalls?: number;
-  /** Maximum number of ticks in a timed model. Unbounded by default. */
-  readonly ticks?: number;
-}
+import type { Bounds } from './fault-budget.ts';
+import type { NodeSetup, NodeView, Timer, Transition } from './node-model.ts';
 
 /** The size of a model's complete state space within its bounds. */
 export interface StateSpaceSize {
   readonly states: number;
   readonly transitions: number;
   readonly depth: number;
-}
-
-/** A local transition: one step of one node. */
-export interface Transition {
-  readonly before: NodeView;
-  readonly stimulus: Stimulus;
-  readonly after: NodeView;
-  readonly envelopes: readonly Envelope[];
-  readonly events: readonly BusEvent[];
-  /** Description of the error, if a machine threw one during the transition. */
-  readonly violation?: string;
 }
 
 export interface Model {

@@ -525,3 +525,14 @@ class NodeStep {
     return hasOpenScope(message.type) || (this.#group !== '' && message.group === this.#group);
   }
 }
+
+/** A local transition: one step of one node. */
+export interface Transition {
+  readonly before: NodeView;
+  readonly stimulus: Stimulus;
+  readonly after: NodeView;
+  readonly envelopes: readonly Envelope[];
+  readonly events: readonly BusEvent[];
+  /** Description of the error, if a machine threw one during the transition. */
+  readonly violation?: string;
+}

@@ -11,9 +11,14 @@ import type { Envelope } from './envelope.ts';
 import { type FaultKind, faultKinds } from './fault-budget.ts';
 import { affectsHistory } from './history-variables.ts';
 import { Interner } from './interner.ts';
-import { isHeartbeatTimer, type Model, type Transition } from './model.ts';
-import { type NodeModel, type NodeState, NodeView, type Stimulus } from './node-model.ts';
-import type { Representatives } from './state-merging.ts';
+import { isHeartbeatTimer, type Model } from './model.ts';
+import {
+  type NodeModel,
+  type NodeState,
+  NodeView,
+  type Stimulus,
+  type Transition,
+} from './node-model.ts';
 
 /** A local step that a node can take without receiving a message. */
 export interface LocalStep {
@@ -57,6 +62,9 @@ export interface TransitionResult {
    */
   isSeen: boolean;
 }
+
+/** Maps each local state id to the smallest id in its equivalence class. */
+export type Representatives = ReadonlyMap<number, number>;
 
 export class NodeTransitions {
   readonly stimuli = new Interner<Stimulus>();

@@ -6,7 +6,8 @@
 import { explore, type SearchResult } from './breadth-first-search.ts';
 import { StateSpace } from './cluster-state-space.ts';
 import { renderTrace } from './counterexample-diagram.ts';
-import type { Bounds, Model, StateSpaceSize } from './model.ts';
+import type { Bounds } from './fault-budget.ts';
+import type { Model, StateSpaceSize } from './model.ts';
 
 /** Minimum interval between progress reports. */
 export const PROGRESS_INTERVAL_MS = 2_000;

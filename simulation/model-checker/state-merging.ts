@@ -9,11 +9,8 @@
 
 import { historyKey } from './history-variables.ts';
 import { Interner } from './interner.ts';
-import type { NodeTransitions, TransitionResult } from './node-transitions.ts';
+import type { NodeTransitions, Representatives, TransitionResult } from './node-transitions.ts';
 import type { Reachability } from './reachable-node-states.ts';
-
-/** Maps each local state id to the smallest id in its equivalence class. */
-export type Representatives = ReadonlyMap<number, number>;
 
 /**
  * Computes the representative of each reachable local state. `summaryIdOf` returns the id of the

@@ -13,7 +13,7 @@ import { improvise } from './incident-scene.ts';
 import { settle } from './incident-settlement.ts';
 import { type IncidentKind, incidents } from './incidents.ts';
 import type { OperatorTools } from './operator-tools.ts';
-import type { SimulateOptions } from './run-seed.ts';
+import type { SimulateOptions } from './simulate-options.ts';
 
 export interface Incident {
   readonly kind: IncidentKind;

@@ -1,6 +1,7 @@
 /** Minimises the fault schedule of a failed simulation run. */
-import { generateRunSchedule, type Outcome, type SimulateOptions, simulate } from './run-seed.ts';
+import { generateRunSchedule, type Outcome, simulate } from './run-seed.ts';
 import { shrink } from './shrink.ts';
+import type { SimulateOptions } from './simulate-options.ts';
 
 /** Maximum number of simulation runs when minimising a schedule. */
 const SHRINK_RUNS_MAX = 300;

@@ -6,7 +6,7 @@
  */
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
-import type { Lane, Road, RoadNetwork, TurnDirection } from './roads.ts';
+import type { Lane, Road, RoadNetwork, TurnDirection } from './road-network.ts';
 import { SATURATION_PER_H } from './vehicle.ts';
 
 /** Relative frequency of each turn direction where a vehicle has a choice. */

@@ -5,7 +5,7 @@
  */
 import type { Plan } from '../../protocol/district/plan.ts';
 import { estimateBaselineDemand, TURN_SHARES } from './baseline-demand.ts';
-import type { Road, RoadNetwork, TurnChoice } from './roads.ts';
+import type { Road, RoadNetwork, TurnChoice } from './road-network.ts';
 
 /** Returns an independent stream of random numbers in [0, 1) for each name. */
 export type RandomStreams = (name: string) => () => number;

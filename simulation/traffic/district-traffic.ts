@@ -23,7 +23,7 @@ import type { RandomStreams } from './demand-generator.ts';
 import { prefillStreets } from './prefill.ts';
 import { QueueModel } from './queue-model.ts';
 import { QueueSensors } from './queue-sensors.ts';
-import type { RoadNetwork } from './roads.ts';
+import type { RoadNetwork } from './road-network.ts';
 import { STEP_MS } from './vehicle.ts';
 
 export interface DistrictTrafficOptions {

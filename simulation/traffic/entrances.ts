@@ -3,7 +3,7 @@
  * time to their delay.
  */
 
-import type { Road, TurnChoice } from './roads.ts';
+import type { Road, TurnChoice } from './road-network.ts';
 import { STEP_MS, type Vehicle } from './vehicle.ts';
 
 interface WaitingVehicle {

@@ -4,7 +4,7 @@
  */
 import type { Link } from '../../protocol/district/district.ts';
 import { direction, dot, SAME_STREET_COSINE, type Vector } from './approaches.ts';
-import type { Road, TurnDirection } from './roads.ts';
+import type { Road, TurnDirection } from './road-network.ts';
 
 /**
  * Returns the road that a vehicle enters after a turn, given its signal group, its approach

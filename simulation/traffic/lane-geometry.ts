@@ -5,7 +5,7 @@
  */
 import type { Group, Link } from '../../protocol/district/district.ts';
 import { computeLaneRank, dot, type Vector } from './approaches.ts';
-import type { TurnDirection } from './roads.ts';
+import type { TurnDirection } from './road-network.ts';
 
 export interface GroupMovements {
   readonly group: Group;

@@ -24,13 +24,8 @@ import type { Plan } from '../../protocol/district/plan.ts';
 import { DelayTracker, type TrafficStatistics } from './delays.ts';
 import { DemandGenerator, type RandomStreams } from './demand-generator.ts';
 import { Entrances } from './entrances.ts';
-import {
-  buildRoadNetwork,
-  type Lane,
-  type Road,
-  type RoadNetwork,
-  type TurnChoice,
-} from './roads.ts';
+import type { Lane, Road, RoadNetwork, TurnChoice } from './road-network.ts';
+import { buildRoadNetwork } from './roads.ts';
 import { StopLine } from './stop-line.ts';
 import {
   JAM_SPACING_M,

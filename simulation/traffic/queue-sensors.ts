@@ -13,7 +13,7 @@ import {
 } from '../../protocol/cabinet/sensor-readings.ts';
 import { LoopEdges } from './loop-edges.ts';
 import type { QueueModel } from './queue-model.ts';
-import type { Lane } from './roads.ts';
+import type { Lane } from './road-network.ts';
 import { STEP_MS, STOPPED_SPEED_MPS, type StopLineCrossing, type Vehicle } from './vehicle.ts';
 
 /**

@@ -8,7 +8,7 @@
 import { isGreen, type Lamp, type Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { dot } from './approaches.ts';
-import type { Lane, Turn } from './roads.ts';
+import type { Lane, Turn } from './road-network.ts';
 import {
   ALL_WAY_HEADWAY_MS,
   CRITICAL_GAP_S,

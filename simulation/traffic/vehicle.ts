@@ -5,7 +5,7 @@
  * although some values are equal. That module holds the controllers' assumptions about traffic, and
  * changing an assumption must not change the traffic against which the controllers are evaluated.
  */
-import type { Lane, Turn } from './roads.ts';
+import type { Lane, Turn } from './road-network.ts';
 
 /** Duration of one simulation step. */
 export const STEP_MS = 1000;

@@ -1,5 +1,5 @@
 /** Finds the neighbours that were coordinated with a signal, and are not after its retiming. */
-import type { Controller } from '../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../formats/synchro/utdf/controller.ts';
 import type { Streets } from '../../formats/synchro/utdf/streets.ts';
 import { findCommonCycleS } from '../../machines/signals/coordination/own-cycle.ts';
 import { mod } from '../../protocol/arithmetic.ts';

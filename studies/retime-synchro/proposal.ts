@@ -5,9 +5,9 @@
  * Systems that share a protected band are joined for that second search. A result that is worth
  * proposing is repaired if it lets a lane group fall to level of service F, and is then judged again.
  */
-import type { Controller } from '../../formats/synchro/utdf/controllers.ts';
+import type { Controller, Timing } from '../../formats/synchro/utdf/controller.ts';
 import type { CycleRange } from '../retime-sumo/timing.ts';
-import type { ServedTiming, Timing } from './analysis/capacity-profiles.ts';
+import type { ServedTiming } from './analysis/capacity-profiles.ts';
 import { runsFree, type Signal } from './analysis/network.ts';
 import { assessSignal, averageDelayS } from './analysis/performance.ts';
 import { computeTraffic } from './analysis/platoons.ts';

@@ -12,7 +12,8 @@ import { importTables, isUsable } from '../../formats/synchro/import/import-utdf
 import { rereadTables, type SynchroInput } from '../../formats/synchro/synchro-input.ts';
 import { writeTimings } from '../../formats/synchro/timing-writer.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
-import { type Controller, readControllers } from '../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../formats/synchro/utdf/controller.ts';
+import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import { checkStreets } from '../../formats/synchro/utdf/street-checks.ts';
 import { readStreets } from '../../formats/synchro/utdf/streets.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';

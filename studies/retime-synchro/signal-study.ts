@@ -4,7 +4,7 @@ import { enforceMinimumSplits } from '../../formats/synchro/import/minimum-split
 import { buildSignalGroups } from '../../formats/synchro/import/signal-groups.ts';
 import { buildTimeline, findRuns } from '../../formats/synchro/import/timeline.ts';
 import { integers, readCells, type Warn } from '../../formats/synchro/utdf/cells.ts';
-import type { Controller } from '../../formats/synchro/utdf/controllers.ts';
+import type { Controller, Timing } from '../../formats/synchro/utdf/controller.ts';
 import { sumSplits } from '../../formats/synchro/utdf/cycle-time.ts';
 import {
   type OffsetReference,
@@ -16,7 +16,6 @@ import {
   createServiceModel,
   isUnsignalised,
   type ServedTiming,
-  type Timing,
 } from './analysis/capacity-profiles.ts';
 import { groupsOf, runsFree, type Signal, type SignalLink } from './analysis/network.ts';
 import { hasImpossibleVolume } from './analysis/volume-checks.ts';

@@ -1,5 +1,5 @@
 /** The last check before anything is written. It judges the new file as it was parsed again. */
-import type { Controller } from '../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../formats/synchro/utdf/controller.ts';
 import { sumSplits } from '../../formats/synchro/utdf/cycle-time.ts';
 import { groupByBarrier, type Phase } from '../../formats/synchro/utdf/phases.ts';
 import { roundToMs } from '../../protocol/arithmetic.ts';

@@ -2,7 +2,7 @@
  * Finds fixed times that stand in for an actuated controller. Its full splits would withhold the time
  * that early gap-outs give to the busiest phases, and so overstate the existing delay.
  */
-import type { Controller } from '../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../formats/synchro/utdf/controller.ts';
 import { readStreets } from '../../formats/synchro/utdf/streets.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { fixAverageGreens } from '../retime-synchro/analysis/actuated-greens.ts';

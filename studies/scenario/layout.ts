@@ -7,12 +7,9 @@
 import { findUpstreamApproach } from '../../formats/synchro/import/links.ts';
 import { type ApproachLane, listApproachLanes } from '../../formats/synchro/utdf/approach-lanes.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
-import type { Controller } from '../../formats/synchro/utdf/controllers.ts';
-import {
-  type LaneColumn,
-  readLaneColumns,
-  readThroughLanes,
-} from '../../formats/synchro/utdf/lanes.ts';
+import type { Controller } from '../../formats/synchro/utdf/controller.ts';
+import type { LaneColumn } from '../../formats/synchro/utdf/lane-column.ts';
+import { readLaneColumns, readThroughLanes } from '../../formats/synchro/utdf/lanes.ts';
 import { ALL_HEADINGS } from '../../formats/synchro/utdf/movements.ts';
 import { type Approach, readStreets, type Streets } from '../../formats/synchro/utdf/streets.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';

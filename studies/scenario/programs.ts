@@ -13,8 +13,9 @@ import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts
 import { importTables } from '../../formats/synchro/import/import-utdf.ts';
 import { readActuation } from '../../formats/synchro/utdf/actuation.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
-import { type Controller, readControllers } from '../../formats/synchro/utdf/controllers.ts';
-import type { LaneColumn } from '../../formats/synchro/utdf/lanes.ts';
+import type { Controller } from '../../formats/synchro/utdf/controller.ts';
+import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
+import type { LaneColumn } from '../../formats/synchro/utdf/lane-column.ts';
 import { defaultExitOf, type Movement } from '../../formats/synchro/utdf/movements.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';

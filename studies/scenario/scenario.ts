@@ -10,7 +10,7 @@ import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts
 import type { PeakHour } from '../../formats/synchro/counts/peak-hour.ts';
 import { isUsable } from '../../formats/synchro/import/import-utdf.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
-import { readControllers } from '../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { formatZones, keepActuatedZones } from './baseline-zones.ts';

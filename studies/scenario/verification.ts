@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { formatProgramFile } from '../../formats/sumo/programs/program-file.ts';
 import { readScenario } from '../../formats/sumo/scenario.ts';
-import { readControllers } from '../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import type { Tables } from '../../formats/synchro/utdf/tables.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
 import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';

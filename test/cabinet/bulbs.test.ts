@@ -8,7 +8,7 @@ import {
   perceiveLamp,
   switchesFor,
 } from '../../cabinet/hardware/bulbs.ts';
-import { priorityOf } from '../../cabinet/rules/conflict-table.ts';
+import { priorityOf } from '../../cabinet/rules/lamp-priority.ts';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { crossing } from './crossing.ts';

@@ -4,11 +4,8 @@
  * table, and none of them may accept a pair that is marked as unsafe here.
  */
 import { describe, expect, test } from 'vitest';
-import {
-  createConflictTable,
-  type Priority,
-  priorityOf,
-} from '../../cabinet/rules/conflict-table.ts';
+import { createConflictTable } from '../../cabinet/rules/conflict-table.ts';
+import { type Priority, priorityOf } from '../../cabinet/rules/lamp-priority.ts';
 import { isLit, type Lamp } from '../../protocol/cabinet/lamp.ts';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

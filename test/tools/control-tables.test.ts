@@ -5,7 +5,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { VERSION } from '../../runtime/version.ts';
-import { WITH_ADVANCE, WITH_EXISTING } from '../../tools/bench/control/corridor-results.ts';
 import { digestModule, digestScenario } from '../../tools/bench/control/digests.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from '../../tools/bench/control/networks.ts';
 import { compareWithRelease } from '../../tools/bench/control/release-comparison.ts';
@@ -16,7 +15,12 @@ import {
   readResults,
   replaceTables,
 } from '../../tools/bench/control/results.ts';
-import { STUDY_TABLES, type TableName } from '../../tools/bench/control/table-list.ts';
+import {
+  STUDY_TABLES,
+  type TableName,
+  WITH_ADVANCE,
+  WITH_EXISTING,
+} from '../../tools/bench/control/table-list.ts';
 import { TABLE_FORMATS } from '../../tools/bench/control/table-text.ts';
 import { listMissedTargets } from '../../tools/bench/control/targets.ts';
 import { openRunCache } from '../../tools/bench/run-cache.ts';

@@ -1,7 +1,8 @@
 /** Invented results of the corridor table. */
-import { WITH_ADVANCE, WITH_EXISTING } from '../../tools/bench/control/corridor-results.ts';
+
 import { CORRIDORS } from '../../tools/bench/control/networks.ts';
 import type { Row } from '../../tools/bench/control/results.ts';
+import { WITH_ADVANCE, WITH_EXISTING } from '../../tools/bench/control/table-list.ts';
 
 const DELAYS_S = { Existing: 100, Retimed: 80, [WITH_EXISTING]: 60, [WITH_ADVANCE]: 50 };
 

@@ -1,8 +1,8 @@
 /** The README's chart and sentences follow the results, whichever way they turn out. */
 import { expect, test } from 'vitest';
-import { WITH_EXISTING } from '../../tools/bench/control/corridor-results.ts';
 import { CORRIDORS } from '../../tools/bench/control/networks.ts';
 import type { Row } from '../../tools/bench/control/results.ts';
+import { WITH_EXISTING } from '../../tools/bench/control/table-list.ts';
 import { drawDelayChart, formatHeadline } from '../../tools/docs/traffic-headline.ts';
 import { createCorridorRows, editElliot, SHORTFALL } from './corridor-rows.ts';
 

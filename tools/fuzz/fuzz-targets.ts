@@ -4,8 +4,9 @@ import { importNetwork } from '../../formats/sumo/import/import-network.ts';
 import { readSumoConfig } from '../../formats/sumo/io/config.ts';
 import { SumoError } from '../../formats/sumo/io/error.ts';
 import { createNetworkReader, NetworkError } from '../../formats/sumo/network/sumo-network.ts';
-import { getVersion, parseResponses, stepTo } from '../../formats/sumo/traci/commands.ts';
+import { getVersion, parseResponses } from '../../formats/sumo/traci/commands.ts';
 import { TraciError } from '../../formats/sumo/traci/error.ts';
+import { stepTo } from '../../formats/sumo/traci/observations.ts';
 import { assert } from '../../protocol/assert.ts';
 import {
   parseLineFromDriver,

@@ -23,10 +23,9 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import type { DetectionState } from '../../protocol/journal/activity-lines.ts';
 import type { LogTail } from '../../protocol/journal/journal.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
-import type { Episode } from './episodes.ts';
+import type { Episode } from './episode-view.ts';
 import { faultFreeNetwork, type NetworkView } from './network-view.ts';
 import type { TrafficView } from './traffic-view.ts';
-import type { ViolationView } from './violation.ts';
 import { compareIds } from './wording.ts';
 
 /** Maximum numbers of log entries and notable events that are retained for display. */
@@ -210,6 +209,13 @@ export const extractStreets = ({ intersections, links, numbered }: District): St
 /** Formats an intersection for display: its id, followed by its name if it has one. */
 export const formatIntersection = ({ names = {} }: Streets, id: string): string =>
   Object.hasOwn(names, id) ? `${id} ${names[id]}` : id;
+
+export interface ViolationView {
+  readonly atMs: number;
+  /** A sentence that names the invariant, and says what broke it. */
+  readonly text: string;
+  readonly nodes: readonly string[];
+}
 
 export interface DistrictView {
   /** Timestamp of the latest applied journal line. */

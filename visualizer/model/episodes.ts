@@ -12,7 +12,8 @@ import { LEAVING } from '../../protocol/cluster/roster.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';
 import { type DistrictView, leaderOf, type NodeView, roleOf } from './district-view.ts';
-import { type Fault, findFault, isExpectedLoss, isOutage } from './faults.ts';
+import { EPISODE_KINDS, type Episode, type Fault, type Incident } from './episode-view.ts';
+import { findFault, isExpectedLoss, isOutage } from './faults.ts';
 import { formatIds, joinWithAnd } from './wording.ts';
 
 /** The owners of the requests that come from outside a node's machines. */
@@ -26,41 +27,6 @@ const TOGETHER_MS = 1000;
 const CONSEQUENCE_MS = 10_000;
 /** A leader's failure may be recorded this long after its followers have noticed it. */
 export const LATE_REPORT_MS = 4000;
-
-/**
- * The kinds of episode, from the weakest explanation to the strongest. An episode has the title of
- * the strongest that is recorded, so the loss of a leader is an election only once a term begins.
- * An `attempt` is an operator's command that is refused, or not committed so far. A `violation` is
- * not recorded, but spans the episodes that led to it (`violation.ts`).
- */
-const KINDS = [
-  'leaderLoss',
-  'election',
-  'transfer',
-  'fault',
-  'attempt',
-  'command',
-  'retirement',
-  'violation',
-] as const;
-
-/** What the title of an episode names. A retirement has the consequences of a fault. */
-type Incident = Fault | { readonly kind: 'retired'; readonly node: string };
-
-export interface Episode {
-  readonly kind: (typeof KINDS)[number];
-  /** Completes the words "Replay the". */
-  readonly title: string;
-  readonly fromMs: number;
-  /** The log index of the command. */
-  readonly index?: number;
-  /** When its last fault was recorded, its command was committed, or the violation occurred. */
-  readonly settledMs?: number;
-  /** The faults that the title names: the first of each node, and each kind of network fault. */
-  readonly faults?: readonly Incident[];
-  /** The node that is leaving. Its retirement, its transfer and its shutdown are one episode. */
-  readonly leaver?: string | undefined;
-}
 
 /** Returns the episodes after `line`. `before` is the district before that line. */
 export const updateEpisodes = (before: DistrictView, line: JournalLine): readonly Episode[] => {
@@ -85,7 +51,8 @@ const addEpisode = (episodes: readonly Episode[], found: Episode): readonly Epis
   const position = episodes.findLastIndex((known) => isSameEpisode(known, found));
   const known = episodes[position];
   if (!known) return [...episodes, found].sort((a, b) => a.fromMs - b.fromMs).slice(-EPISODES_MAX);
-  const cause = KINDS.indexOf(found.kind) > KINDS.indexOf(known.kind) ? found : known;
+  const cause =
+    EPISODE_KINDS.indexOf(found.kind) > EPISODE_KINDS.indexOf(known.kind) ? found : known;
   const faults = [...(known.faults ?? []), ...(found.faults ?? [])].filter(
     (fault, k, all) => k === all.findIndex((one) => subjectOf(one) === subjectOf(fault)),
   );

@@ -4,19 +4,9 @@
  */
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { DistrictView } from './district-view.ts';
+import type { Fault } from './episode-view.ts';
 import { type FaultNote, parseFaultNote } from './fault-notes.ts';
 import { isBlocked, type NetworkView } from './network-view.ts';
-
-export type Fault =
-  /** A node that is `lost` or `silent` may still run: only its connection or its lines have ended. */
-  | {
-      readonly kind: 'killed' | 'stopping' | 'exited' | 'lost' | 'suspended' | 'silent';
-      readonly node: string;
-      /** The length of an injected suspension. */
-      readonly forMs?: number;
-    }
-  | { readonly kind: 'restarted'; readonly node: string }
-  | { readonly kind: 'cut' | 'reconnected' };
 
 /** True if the node has fallen silent without notice. Such a fault may be recorded late. */
 export const isOutage = (fault: Fault): fault is Fault & { readonly node: string } =>

@@ -1,5 +1,5 @@
 /** Says which invariant was violated, and offers the steps that led there. */
-import { createViolationEpisode } from '../model/violation.ts';
+import { createViolationEpisode } from '../model/replay/violation-episode.ts';
 import type { PaneProps } from '../view-model/view-model.ts';
 
 export const ViolationBanner = ({ model }: PaneProps) => {

@@ -1,6 +1,6 @@
 /** Plays the steps of a replay at reading speed. It moves the displayed time, never the nodes'. */
 import { type Signal, signal } from '@preact/signals';
-import type { Episode } from '../model/episodes.ts';
+import type { Episode } from '../model/episode-view.ts';
 import type { History } from '../model/history.ts';
 import { type Replay, readReplay } from '../model/replay/replay.ts';
 import type { Step } from '../model/replay/step.ts';

@@ -10,7 +10,7 @@ import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
 import type { DistrictView } from '../model/district-view.ts';
-import type { Episode } from '../model/episodes.ts';
+import type { Episode } from '../model/episode-view.ts';
 import { History } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { ConnectionState, Source, SourceListener } from '../sources/source.ts';

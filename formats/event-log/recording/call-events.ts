@@ -10,7 +10,7 @@ import {
   PHASE_CALL_END,
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './log-event-source.ts';
 import { createPhaseLamps } from './phase-lamps.ts';
 
 export const createCallEvents = ({ intersection, numbers }: RecordingContext): LogEventSource => {

@@ -6,40 +6,16 @@
  * `lamp-events.ts` produces the signal changes, because the lamp driver knows the lamp states even
  * when no node is running. The termination reason of a green is backdated to its end.
  */
-import type { CallTiming } from '../../../machines/district/orders/active-calls.ts';
-import type { Fact } from '../../../protocol/cluster/event.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
-import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { ALARM_OFF, ALARM_ON } from '../event-codes.ts';
 import { createGapMarker } from '../log-gaps.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
 import { createCallEvents } from './call-events.ts';
 import { createDetectorEvents } from './detector-events.ts';
+import type { LogEventSource, RecordingContext } from './log-event-source.ts';
 import { createPlanEvents } from './plan-events.ts';
 import { createPreemptionEvents } from './preemption-events.ts';
 import { createTerminationEvents } from './termination-events.ts';
-
-/**
- * The intersection being recorded, with the numbers that identify its signal groups and detectors
- * in the event log.
- */
-export interface RecordingContext extends CallTiming {
-  readonly intersection: Intersection;
-  readonly numbers: IntersectionNumbers;
-  /** Returns the coordination pattern number to log for a plan id. */
-  readonly planNumber: (id: string) => number;
-  /** How far the time in which offsets count is ahead of the log's time of day. Default: 0. */
-  readonly clockLeadS?: number;
-}
-
-/** Generates the log events of one category, such as calls or plan changes. */
-export interface LogEventSource {
-  /** Handles a local event that occurred at `at`. The returned log events may be backdated. */
-  readonly handle: (fact: Fact, at: number) => CabinetEvent[];
-  /** Returns the log events that were scheduled for a later time and are due at `now`. */
-  readonly collectDue?: (now: number) => CabinetEvent[];
-}
 
 /**
  * Creates the generator of log events for `node`. If several nodes control the intersection, each

@@ -3,7 +3,8 @@
  * channel.
  */
 import type { Reading } from '../../../protocol/cabinet/sensor-readings.ts';
-import { type IntersectionNumbers, NUMBER_MAX } from '../../../protocol/district/numbers.ts';
+import { NUMBER_MAX } from '../../../protocol/district/number-limits.ts';
+import type { IntersectionNumbers } from '../../../protocol/district/numbers.ts';
 
 export interface DetectorChannels {
   /** Assigns a channel to each loop in the readings that does not have one yet. */

@@ -15,8 +15,8 @@ import {
   DETECTOR_STUCK_OFF,
   DETECTOR_STUCK_ON,
 } from '../event-codes.ts';
-import type { LogEventSource, RecordingContext } from './controller-events.ts';
 import { createDetectorChannels } from './detector-channels.ts';
+import type { LogEventSource, RecordingContext } from './log-event-source.ts';
 
 const FAULTS: Readonly<Record<SensorFault, number>> = {
   noActivity: DETECTOR_STUCK_OFF,

@@ -12,12 +12,9 @@ import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { LogEvent } from '../log-event.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import {
-  createControllerEvents,
-  type LogEventSource,
-  type RecordingContext,
-} from './controller-events.ts';
+import { createControllerEvents } from './controller-events.ts';
 import { createLampEvents, type LampEvents } from './lamp-events.ts';
+import type { LogEventSource, RecordingContext } from './log-event-source.ts';
 
 interface Cabinet {
   readonly device: string;

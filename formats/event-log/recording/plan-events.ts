@@ -12,7 +12,7 @@ import {
   SPLIT_CHANGE_FIRST,
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './log-event-source.ts';
 import { isProtectedTurn } from './phase-lamps.ts';
 
 /** The NTCIP 1202 pattern number for free operation, also used when no plan is active. */

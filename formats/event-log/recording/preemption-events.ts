@@ -19,7 +19,7 @@ import {
   TRANSIT_CALL_END,
 } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './log-event-source.ts';
 
 /**
  * A preemption or priority call from the replicated log is recorded only after it has been active

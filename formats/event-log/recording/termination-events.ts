@@ -8,7 +8,7 @@ import { isShared } from '../../../protocol/district/queries.ts';
 import type { Termination } from '../../../protocol/green-reasons.ts';
 import { FORCE_OFF, GAP_OUT, MAX_OUT } from '../event-codes.ts';
 import type { CabinetEvent } from './cabinet-event.ts';
-import type { LogEventSource, RecordingContext } from './controller-events.ts';
+import type { LogEventSource, RecordingContext } from './log-event-source.ts';
 import { createPhaseLamps } from './phase-lamps.ts';
 
 type Reason = Termination['reason'];

@@ -21,8 +21,8 @@ import type { Overlap } from '../../../protocol/district/overlaps.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { computeApproach } from '../network/approach-names.ts';
 import type { SumoNetwork } from '../network/sumo-network.ts';
-import type { SignalGroup } from './signal-groups.ts';
-import { type GroupedLight, hasInternalConflict, isAlwaysRed } from './stages.ts';
+import type { GroupedLight, SignalGroup } from './signal-groups.ts';
+import { hasInternalConflict, isAlwaysRed } from './stages.ts';
 
 /**
  * Maps each signal group that is green in a stage to true if its green is permissive, and to false

@@ -34,13 +34,14 @@ import {
 } from './ring-controller.ts';
 import {
   computeGroupRelations,
+  type GroupedLight,
   groupSignals,
   type Pair,
   type SignalGroup,
   withoutConflicts,
 } from './signal-groups.ts';
 import { computeGroupTimes, type TimingOverrides } from './signal-times.ts';
-import { buildStages, type GroupedLight } from './stages.ts';
+import { buildStages } from './stages.ts';
 import {
   findExistingTraps,
   findMaxWait,

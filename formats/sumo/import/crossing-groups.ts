@@ -15,9 +15,8 @@ import type { StatedCrossing } from '../programs/stated-times.ts';
 import { toUniqueIds } from './ids.ts';
 import type { CheckedPhase } from './phases.ts';
 import { modToMs } from './program-greens.ts';
-import type { Pair, SignalGroup } from './signal-groups.ts';
+import type { GroupedLight, Pair, SignalGroup } from './signal-groups.ts';
 import { BUFFER_S, RED_CLEARANCE_S_MAX } from './signal-times.ts';
-import type { GroupedLight } from './stages.ts';
 
 /** A longer gap between a crossing and conflicting traffic is not just a clearance. */
 export const CHANGE_S_MAX = 10;

@@ -6,8 +6,7 @@
 import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { GreenInterval, ProgramGreens } from './program-greens.ts';
-import type { SignalGroup } from './signal-groups.ts';
-import type { GroupedLight } from './stages.ts';
+import type { GroupedLight, SignalGroup } from './signal-groups.ts';
 
 /** A junction whose greens are all shorter than this releases vehicles one by one. */
 const METERED_GREEN_S = 5;

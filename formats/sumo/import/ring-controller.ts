@@ -18,7 +18,7 @@ import {
 } from '../programs/dual-ring.ts';
 import type { SumoPhase, SumoProgram } from '../programs/signal-programs.ts';
 import type { CheckedPhase } from './phases.ts';
-import type { GroupedLight } from './stages.ts';
+import type { GroupedLight } from './signal-groups.ts';
 
 export type Coordination = Pick<IntersectionPlan, 'coordinated' | 'fixedForceOffs'>;
 

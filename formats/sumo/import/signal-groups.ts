@@ -52,6 +52,12 @@ export interface GroupRelations {
 
 type Signals = readonly Signal[];
 
+export interface GroupedLight {
+  readonly light: Light;
+  readonly groups: readonly SignalGroup[];
+  readonly pairs: GroupRelations;
+}
+
 /** Returns the named signal groups of a traffic light, ordered by their first link index. */
 export const groupSignals = (
   light: Light,

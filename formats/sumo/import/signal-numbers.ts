@@ -2,7 +2,7 @@
  * Numbers signal groups as the network does: by the phase numbers that a program states or that a
  * NEMA program has, and otherwise by the signal group's first link index, counted from 1.
  */
-import { NUMBER_MAX } from '../../../protocol/district/numbers.ts';
+import { NUMBER_MAX } from '../../../protocol/district/number-limits.ts';
 import { findTimingPhases } from '../programs/dual-ring.ts';
 import { findLogNumbers } from '../programs/log-numbers.ts';
 import type { SumoPhase } from '../programs/signal-programs.ts';

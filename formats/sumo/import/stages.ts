@@ -12,7 +12,7 @@ import type { Warning } from '../../import/imported-district.ts';
 import type { Light } from './lights.ts';
 import { type CheckedPhase, type CheckedProgram, filterStagePhases } from './phases.ts';
 import { listRingSteps } from './ring-controller.ts';
-import type { GroupRelations, SignalGroup } from './signal-groups.ts';
+import type { GroupedLight, SignalGroup } from './signal-groups.ts';
 
 /** The longest green that a district file allows. */
 const GREEN_S_MAX = 600;
@@ -21,12 +21,6 @@ export interface Staging {
   readonly stages: Stage[];
   readonly programs: Program[];
   readonly warnings: Warning[];
-}
-
-export interface GroupedLight {
-  readonly light: Light;
-  readonly groups: readonly SignalGroup[];
-  readonly pairs: GroupRelations;
 }
 
 /** Builds the stages and programs of a traffic light from its validated phases. */

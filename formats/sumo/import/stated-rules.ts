@@ -20,8 +20,7 @@ import {
 } from '../../../protocol/district/signal-rules.ts';
 import { turnOf } from './lights.ts';
 import { modToMs } from './program-greens.ts';
-import type { Pair } from './signal-groups.ts';
-import type { GroupedLight } from './stages.ts';
+import type { GroupedLight, Pair } from './signal-groups.ts';
 
 const LEADING_INTERVAL_S_MAX = 30;
 const MAX_WAIT_S_MAX = 3600;

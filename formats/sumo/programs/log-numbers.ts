@@ -2,7 +2,7 @@
  * The numbers under which a controller on the street logs its events. `scenario` writes them as
  * `<param>` elements, which SUMO ignores, so that the event log of a study has the same numbers.
  */
-import { INTERSECTION_NUMBER_MAX, NUMBER_MAX } from '../../../protocol/district/numbers.ts';
+import { INTERSECTION_NUMBER_MAX, NUMBER_MAX } from '../../../protocol/district/number-limits.ts';
 
 export interface LogNumbers {
   readonly device?: number;

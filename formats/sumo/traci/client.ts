@@ -15,12 +15,11 @@ import {
   type OutcomesOf,
   parseResponses,
   setOrder,
-  stepTo,
   type Version,
 } from './commands.ts';
 import { TraciError } from './error.ts';
 import { encodeMessage, MessageReader } from './frames.ts';
-import type { Observations } from './observations.ts';
+import { type Observations, stepTo } from './observations.ts';
 
 /** A byte stream connection to SUMO. */
 export interface Pipe {

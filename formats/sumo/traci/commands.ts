@@ -5,7 +5,6 @@
  */
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { TraciError } from './error.ts';
-import { type Observations, readObservations } from './observations.ts';
 import { formatHex, readValue, writeValue } from './value-types.ts';
 import {
   type Domain,
@@ -104,14 +103,6 @@ export const setOrder = (order: number): Command<undefined> => ({
   code: 0x03,
   bytes: new ByteWriter().integer(order).block(0x03),
   read: readNothing,
-});
-
-/** Runs one simulation step, or all steps up to `timeS`. */
-export const stepTo = (timeS = 0): Command<Observations> => ({
-  name: timeS === 0 ? 'step' : `step to ${timeS} s`,
-  code: 0x02,
-  bytes: new ByteWriter().double(timeS).block(0x02),
-  read: readObservations,
 });
 
 /** Closes the simulation. */

@@ -1,7 +1,7 @@
 /**
  * Parses the subscription results that SUMO sends after a step or a subscribe command. A
  * `Subscription` is typed: it builds the subscribe commands and extracts its values from the
- * results.
+ * results. The step command is here too, because its response is these results.
  */
 import { type ByteReader, ByteWriter } from './bytes.ts';
 import type { Command } from './commands.ts';
@@ -189,3 +189,11 @@ const readValues = (
   }
   return values;
 };
+
+/** Runs one simulation step, or all steps up to `timeS`. */
+export const stepTo = (timeS = 0): Command<Observations> => ({
+  name: timeS === 0 ? 'step' : `step to ${timeS} s`,
+  code: 0x02,
+  bytes: new ByteWriter().double(timeS).block(0x02),
+  read: readObservations,
+});

@@ -8,7 +8,8 @@ import { formatList } from '../../../protocol/list-text.ts';
 import { pluralise } from '../../../runtime/pluralise.ts';
 import type { Warn } from '../utdf/cells.ts';
 import { readLaneColumns } from '../utdf/lanes.ts';
-import { type Records, SynchroError, type Tables } from '../utdf/tables.ts';
+import type { Records } from '../utdf/records.ts';
+import { SynchroError, type Tables } from '../utdf/tables.ts';
 import {
   type BusiestHour,
   selectBusiestDay,

@@ -12,7 +12,7 @@ import {
 } from '../../import/import-result.ts';
 import type { ImportedDistrict } from '../../import/imported-district.ts';
 import { isStreetMap } from '../../import/map-format.ts';
-import { readControllers } from '../utdf/controllers.ts';
+import { readControllers } from '../utdf/controller-reader.ts';
 import { listingAllDefects } from '../utdf/defects.ts';
 import { isUtdf, readTables, SynchroError, type Tables } from '../utdf/tables.ts';
 import { readUtdfText } from '../utdf/utdf-text.ts';

@@ -6,7 +6,7 @@ import {
   CITY_INTERSECTIONS_MAX,
   type NumberedIntersection,
 } from '../../../protocol/district/district.ts';
-import { INTERSECTION_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
+import { INTERSECTION_NUMBER_MAX } from '../../../protocol/district/number-limits.ts';
 import {
   buildImportedDistrict,
   type DistrictNameOptions,
@@ -14,7 +14,8 @@ import {
   type Warning,
 } from '../../import/imported-district.ts';
 import type { Warn } from '../utdf/cells.ts';
-import { type Controller, readControllers } from '../utdf/controllers.ts';
+import type { Controller } from '../utdf/controller.ts';
+import { readControllers } from '../utdf/controller-reader.ts';
 import { createRefusal, listingAllDefects } from '../utdf/defects.ts';
 import { findGreenConflicts } from '../utdf/green-conflicts.ts';
 import { formatMovement } from '../utdf/movements.ts';

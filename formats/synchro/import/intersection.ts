@@ -24,7 +24,7 @@ import {
 } from '../../../protocol/district/signal-rules.ts';
 import { addNearSidePairs, withoutOpposedArrows } from '../../import/near-side-rules.ts';
 import { addFlashFields, UNITED_STATES_FLASH } from '../../intersection-design/national-flash.ts';
-import { type Controller, isActuated } from '../utdf/controllers.ts';
+import { type Controller, isActuated } from '../utdf/controller.ts';
 import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
 import { changeOf, groupByBarrier, type Phase, selectPhases } from '../utdf/phases.ts';
 import { computeConflicts, computeIntergreens } from './conflicts.ts';

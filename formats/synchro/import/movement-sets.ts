@@ -5,7 +5,7 @@
  * against traps applies to signal groups.
  */
 import { appendTo } from '../../../protocol/collections.ts';
-import type { Controller } from '../utdf/controllers.ts';
+import type { Controller } from '../utdf/controller.ts';
 import { findGreenConflicts } from '../utdf/green-conflicts.ts';
 import { isLeftTurn, isOncoming, type Movement } from '../utdf/movements.ts';
 import { canOverlap, combinePhases } from '../utdf/phases.ts';

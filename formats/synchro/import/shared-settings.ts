@@ -5,7 +5,7 @@
 import { normaliseName } from '../../../protocol/csv-line.ts';
 import type { Control, Group } from '../../../protocol/district/district.ts';
 import { formatList } from '../../../protocol/list-text.ts';
-import { type Controller, isActuated } from '../utdf/controllers.ts';
+import { type Controller, isActuated } from '../utdf/controller.ts';
 import { type Phase, RECALL } from '../utdf/phases.ts';
 import type { Tables } from '../utdf/tables.ts';
 import { buildSignalGroups, type PhasedGroup, timingPhasesOf } from './signal-groups.ts';

@@ -7,7 +7,7 @@ import { RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
 import { DEFAULT_MIN_RED_S } from '../../../protocol/district/signal-rules.ts';
 import { numberDuplicates } from '../../import/group-names.ts';
-import type { Controller } from '../utdf/controllers.ts';
+import type { Controller } from '../utdf/controller.ts';
 import { sumSplits } from '../utdf/cycle-time.ts';
 import { defaultExitOf, HEADINGS, type Movement } from '../utdf/movements.ts';
 import { changeOf, type Phase, RECALL, selectPhases } from '../utdf/phases.ts';

@@ -4,7 +4,7 @@
  * position in the ring. Each interval becomes a stage.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
-import type { Controller } from '../utdf/controllers.ts';
+import type { Controller } from '../utdf/controller.ts';
 import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';
 import { areConcurrent, type Phase } from '../utdf/phases.ts';
 

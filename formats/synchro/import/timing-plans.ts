@@ -9,7 +9,8 @@ import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts'
 import { formatList } from '../../../protocol/list-text.ts';
 import { numberDuplicates } from '../../import/group-names.ts';
 import type { Warn } from '../utdf/cells.ts';
-import { type Controller, readControllers } from '../utdf/controllers.ts';
+import type { Controller } from '../utdf/controller.ts';
+import { readControllers } from '../utdf/controller-reader.ts';
 import { areConcurrent, type Phase } from '../utdf/phases.ts';
 import { SynchroError, type Tables } from '../utdf/tables.ts';
 import { findUnreadColumns } from '../utdf/unread-columns.ts';

@@ -2,7 +2,7 @@
 import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { hasGapReduction } from '../utdf/actuation.ts';
-import { isActuated } from '../utdf/controllers.ts';
+import { isActuated } from '../utdf/controller.ts';
 import { MOVEMENT_COLUMN } from '../utdf/movements.ts';
 import type { Phase } from '../utdf/phases.ts';
 import { type ControllerVersion, coordinates } from './shared-settings.ts';

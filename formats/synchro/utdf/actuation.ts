@@ -3,7 +3,8 @@
  * minimum splits, gap reduction and the detector positions.
  */
 import { readCells } from './cells.ts';
-import { type Controller, readControllers } from './controllers.ts';
+import type { Controller } from './controller.ts';
+import { readControllers } from './controller-reader.ts';
 import { listingAllDefects } from './defects.ts';
 import { type Phase, readPhaseCells } from './phases.ts';
 import { readUnits } from './streets.ts';

@@ -1,5 +1,5 @@
 /** Converts the columns of a Synchro approach into single lanes, from the right as SUMO counts. */
-import type { LaneColumn } from './lanes.ts';
+import type { LaneColumn } from './lane-column.ts';
 
 type ColumnLayout = Pick<LaneColumn, 'turn' | 'lanes' | 'sharesLeft' | 'sharesRight'> &
   Partial<Pick<LaneColumn, 'storageM' | 'storageLanes'>>;

@@ -1,6 +1,6 @@
 /** Reads the settings of an actuated controller that only the estimate of its greens needs. */
 import { integers, readCells, type Warn } from './cells.ts';
-import type { Controller } from './controllers.ts';
+import type { Controller } from './controller.ts';
 import { readPhaseCells } from './phases.ts';
 import type { Tables } from './tables.ts';
 

@@ -5,7 +5,8 @@
  */
 import { normaliseName } from '../../../protocol/csv-line.ts';
 import type { Warning } from '../../import/imported-district.ts';
-import { type Records, SynchroError, type Tables } from './tables.ts';
+import type { Records } from './records.ts';
+import { SynchroError, type Tables } from './tables.ts';
 
 export type Warn = (warning: Warning) => void;
 

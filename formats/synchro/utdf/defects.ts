@@ -11,14 +11,14 @@ import { formatList } from '../../../protocol/list-text.ts';
 import type { Warning } from '../../import/imported-district.ts';
 import { readCalls } from './calls.ts';
 import { DefectError, integers, REMEDY } from './cells.ts';
+import type { Controller } from './controller.ts';
 import {
-  type Controller,
   explainPlaceholder,
   listControllerIds,
   readController,
   readControllerNodes,
   readTimeplanCells,
-} from './controllers.ts';
+} from './controller-reader.ts';
 import { readLaneColumns } from './lanes.ts';
 import { ALL_HEADINGS } from './movements.ts';
 import { readOffsetReference } from './offset-reference.ts';

@@ -1,5 +1,5 @@
 /** Derives `Dest Node` for the nodes of [Lanes] that lack the record, from the streets of [Links]. */
-import type { Records } from './tables.ts';
+import type { Records } from './records.ts';
 
 /** The directions of travel, clockwise in steps of 45 degrees. */
 const DIRECTIONS = ['nb', 'ne', 'eb', 'se', 'sb', 'sw', 'wb', 'nw'];

@@ -4,7 +4,7 @@
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import type { Cells } from './cells.ts';
-import type { Controller } from './controllers.ts';
+import type { Controller } from './controller.ts';
 import { sumSplits, wrapToCycle } from './cycle-time.ts';
 import { findReferencePointS } from './offset-reference.ts';
 import { groupByBarrier, type Phase } from './phases.ts';

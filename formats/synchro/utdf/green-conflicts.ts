@@ -5,7 +5,7 @@
  */
 
 import { COMPASS } from '../../import/group-names.ts';
-import type { Controller } from './controllers.ts';
+import type { Controller } from './controller.ts';
 import { defaultExitOf, HEADINGS, type Movement } from './movements.ts';
 import { canOverlap } from './phases.ts';
 

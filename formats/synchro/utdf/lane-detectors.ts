@@ -1,7 +1,7 @@
 /** Reads the vehicle detectors of a column of [Lanes]. Every lane of the column has all of them. */
 import { roundToHundredths } from '../../../protocol/arithmetic.ts';
 import { integers, readCells, type Warn } from './cells.ts';
-import type { LaneColumn } from './lanes.ts';
+import type { LaneColumn } from './lane-column.ts';
 import { readUnits } from './streets.ts';
 import type { Tables } from './tables.ts';
 

@@ -1,6 +1,6 @@
 /** The point of a controller's cycle to which its offset refers (`Referenced To` in [Timeplans]). */
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
-import type { Controller } from './controllers.ts';
+import type { Controller } from './controller.ts';
 import { wrapToCycle } from './cycle-time.ts';
 import { changeOf, type Phase, selectPhases } from './phases.ts';
 import type { Tables } from './tables.ts';

@@ -1,7 +1,8 @@
 /** Selects the controllers of a UTDF file by street name or by node number. */
 
 import { formatList } from '../../../protocol/list-text.ts';
-import { type Controller, listControllerIds, readControllerNodes } from './controllers.ts';
+import type { Controller } from './controller.ts';
+import { listControllerIds, readControllerNodes } from './controller-reader.ts';
 import { ALL_HEADINGS } from './movements.ts';
 import { SynchroError, type Tables } from './tables.ts';
 

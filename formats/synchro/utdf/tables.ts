@@ -5,16 +5,12 @@
  */
 import { normaliseName, splitLine } from '../../../protocol/csv-line.ts';
 import { withDestinations } from './derived-destinations.ts';
+import type { Records, Row } from './records.ts';
 
 /** An error in a UTDF file. The message is intended to be printed after the file name. */
 export class SynchroError extends Error {
   override readonly name = 'SynchroError';
 }
-
-/** The values of a row, keyed by column name, such as `nbl`, `d1` or `data`. */
-export type Row = ReadonlyMap<string, string>;
-/** The rows of one node in a table, keyed by record name, such as `upid` or `mingreen`. */
-export type Records = ReadonlyMap<string, Row>;
 
 interface RowLocation {
   /** The index of the line, from 0. */

@@ -4,7 +4,7 @@
  */
 import type { Warn } from './cells.ts';
 import { pathsCross } from './green-conflicts.ts';
-import type { LaneColumn } from './lanes.ts';
+import type { LaneColumn } from './lane-column.ts';
 import { findExit } from './movements.ts';
 import type { Tables } from './tables.ts';
 

@@ -6,13 +6,7 @@ import { isUrgent, mergeAlarms } from '../../../protocol/alarm-rows.ts';
 import { summariseAlarms } from '../../../protocol/cluster/alarm-summary.ts';
 import type { Summary } from '../messages.ts';
 import type { DistrictUpdate } from './city-state.ts';
-import type { DeliveryAlarmKind } from './delivery-monitor.ts';
-
-/**
- * A district is considered unresponsive if it sends no status summary for this long, which is three
- * publishing intervals.
- */
-export const UNRESPONSIVE_AFTER_MS = 35_000;
+import { type DeliveryAlarmKind, UNRESPONSIVE_AFTER_MS } from './delivery-monitor.ts';
 
 /** District conditions, from worst to best. */
 export const CONDITIONS = ['urgent', 'trouble', 'silent', 'well'] as const;

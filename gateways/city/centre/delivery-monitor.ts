@@ -6,7 +6,12 @@
  * This module reads no clock. All times are monotonic, except those inside a summary.
  */
 import type { Summary } from '../messages.ts';
-import { UNRESPONSIVE_AFTER_MS } from './condition.ts';
+
+/**
+ * A district is considered unresponsive if it sends no status summary for this long, which is three
+ * publishing intervals.
+ */
+export const UNRESPONSIVE_AFTER_MS = 35_000;
 
 /** A failure must outlast this much of continued summaries, so that a restart raises no alarm. */
 const FAILURE_DELAY_MS = 10_000;

@@ -1,7 +1,8 @@
 /** Programs a virtual controller with the timing of one intersection of a Synchro UTDF file. */
 import type { JunctionMovement } from '../../../formats/sumo/junction-scenario.ts';
 import { integers, readCells, type Warn } from '../../../formats/synchro/utdf/cells.ts';
-import { type Controller, readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import {
   formatMovement,

@@ -7,7 +7,8 @@ import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import { type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { type DistrictNumbers, PLAN_NUMBER_MAX } from '../../../protocol/district/numbers.ts';
+import { PLAN_NUMBER_MAX } from '../../../protocol/district/number-limits.ts';
+import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import {
   type ConfiguredPlan,
   cycleTimingOf,

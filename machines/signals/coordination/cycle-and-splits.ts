@@ -20,7 +20,7 @@ import {
   type LaneGroup,
   START_UP_LOSS_S,
 } from '../intersection-model/lane-groups.ts';
-import { computeChangesS, computeMinSplitsS } from './minimum-splits.ts';
+import { computeChangesS, computeMinSplitsS, type TargetSplit } from './minimum-splits.ts';
 
 /**
  * Minimum cycle length. In shorter cycles, the delay caused by one slow-starting vehicle outweighs
@@ -38,12 +38,6 @@ const REFERENCE_CYCLE_S = 90;
 const DEGREE_MIN = 0.01;
 const DEGREE_MAX = 4;
 const BISECTION_STEPS = 14;
-
-export interface TargetSplit {
-  readonly stage: string;
-  readonly splitS: number;
-  readonly minS: number;
-}
 
 /** A stage with the duration of its change interval and its minimum split, in seconds. */
 interface StageTimes {

@@ -11,7 +11,12 @@ import { stageSecondsMin } from '../../../protocol/district/check-intersection.t
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import { listGreenWindows } from '../../../protocol/district/plan-windows.ts';
 import { plannedChangeOf } from '../signal-control/stages/splits.ts';
-import type { TargetSplit } from './cycle-and-splits.ts';
+
+export interface TargetSplit {
+  readonly stage: string;
+  readonly splitS: number;
+  readonly minS: number;
+}
 
 /** Shortest split of a computed plan. */
 const SPLIT_MIN_S = 1;

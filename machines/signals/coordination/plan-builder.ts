@@ -28,11 +28,15 @@ import {
   computeSaturation,
   computeWebsterCycle,
   computeWebsterSplits,
-  type TargetSplit,
 } from './cycle-and-splits.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import { computeStageWindows } from './green-windows.ts';
-import { computeChangesS, computeMinSplitsS, fitToCycle } from './minimum-splits.ts';
+import {
+  computeChangesS,
+  computeMinSplitsS,
+  fitToCycle,
+  type TargetSplit,
+} from './minimum-splits.ts';
 import { computePlanOffsets } from './offsets.ts';
 import { findCommonCycleS, rescaleOwnCycleS } from './own-cycle.ts';
 

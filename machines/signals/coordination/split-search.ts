@@ -11,7 +11,6 @@ import type { Intersection } from '../../../protocol/district/district.ts';
 import { existingTimingOf, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import { computeSplitCutsS } from '../signal-control/plans/stretched-program.ts';
 import { asRetimed, isStretchable } from './adjustable.ts';
-import type { TargetSplit } from './cycle-and-splits.ts';
 import type { Site } from './delay-estimate.ts';
 import { computeStageWindows } from './green-windows.ts';
 import {
@@ -20,7 +19,7 @@ import {
   findExistingShare,
   serveLanes,
 } from './lane-service.ts';
-import { fitToCycle } from './minimum-splits.ts';
+import { fitToCycle, type TargetSplit } from './minimum-splits.ts';
 
 /** The search takes at most this share of a stage's split, because it extrapolates measurements. */
 const SPLIT_CUT_MAX = 0.25;

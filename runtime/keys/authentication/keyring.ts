@@ -20,7 +20,7 @@ import {
   findLimitViolation,
   type OperatorLimits,
 } from '../../../protocol/cluster/operator-limits.ts';
-import type { SharedKeys } from '../../../transport/transport.ts';
+import type { HolderLinkKeys, SharedKeys } from '../../../transport/transport.ts';
 import type { HolderFile } from '../holders/holder-file.ts';
 import {
   encodeIntroductions,
@@ -28,12 +28,11 @@ import {
   learnIntroduction,
   listRevocationsOf,
 } from '../holders/introductions.ts';
-import { type KeyPair, toKeyPair } from '../holders/key-pair.ts';
+import { importPrivateKey, type KeyPair, keyIdOf, toKeyPair } from '../holders/key-pair.ts';
 import { KeyRegistry } from '../holders/key-registry.ts';
 import { LocalRecords } from '../holders/record-set.ts';
 import type { KeySet } from '../shared/shared-keyring.ts';
 import { HolderKeys } from './holder-keys.ts';
-import { createLinkKeys } from './link-keys.ts';
 import { MigratingKeys } from './migrating-keys.ts';
 
 /** The part of a holder's key file that a keyring needs. */
@@ -175,3 +174,36 @@ export class Keyring implements MessageAuthenticator, SharedKeys {
     return this.shared?.enabled?.of(identity);
   }
 }
+
+/** Presents the holders' keys of a keyring to the transport, which knows nothing about records. */
+const createLinkKeys = (keyring: Keyring): HolderLinkKeys => {
+  let own: HolderLinkKeys['own'];
+  return {
+    get acceptsSharedKey() {
+      return keyring.shared?.enabled !== undefined;
+    },
+    get own() {
+      const { holder, keyPair } = keyring;
+      if (!holder || !keyPair) return undefined;
+      const id = keyIdOf(holder.key);
+      if (own?.id === id) return own;
+      const pem = importPrivateKey(keyPair.private).export({ format: 'pem', type: 'pkcs8' });
+      own = { id, privateKeyPem: pem.toString() };
+      return own;
+    },
+    isValid: (key) => keyring.registry.find(key)?.isRevoked === false,
+    sign: (text) => keyring.signText(text),
+    verify: (text, signature, keyId) => {
+      const key = keyring.registry.find(keyId)?.key;
+      return key !== undefined && keyring.verifyHolder(text, signature, key) !== undefined;
+    },
+    introductions: () => keyring.introductions(),
+    revocationNotices: (keyId) => {
+      const holder = keyring.registry.find(keyId);
+      return holder?.isRevoked ? keyring.revocationNotices(holder) : [];
+    },
+    isIntroduction,
+    learn: (bytes) => void keyring.learn(bytes),
+    onChange: (listener) => keyring.registry.onChange(listener),
+  };
+};

@@ -14,8 +14,9 @@ import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { Disk } from '../disk-model.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
-import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
+import type { Bounds } from '../fault-budget.ts';
+import type { Model, StateSpaceSize } from '../model.ts';
+import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { leadersStepDownOnHigherTerm, votesAreUpToDate } from './protocol-rules.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 

@@ -19,8 +19,9 @@ import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Ballot } from '../../../protocol/cluster/membership-messages.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
-import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
+import type { Bounds } from '../fault-budget.ts';
+import type { Model, StateSpaceSize } from '../model.ts';
+import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
 
 const DISTRICT = 'd';
 const timing = lan();

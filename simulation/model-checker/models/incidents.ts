@@ -6,8 +6,8 @@
 import { assign, setup } from 'xstate';
 import type { Emitted, Stamped } from '../../../protocol/cluster/event.ts';
 import { noLog } from '../abstract-log.ts';
-import type { Model, Transition } from '../model.ts';
-import type { NodeView } from '../node-model.ts';
+import type { Model } from '../model.ts';
+import type { NodeView, Transition } from '../node-model.ts';
 import {
   type Cluster,
   COMMANDS,

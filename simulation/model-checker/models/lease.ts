@@ -16,8 +16,9 @@ import { type Context as Lease, leaseMachine } from '../../../machines/cluster/c
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, Model, StateSpaceSize, Transition } from '../model.ts';
-import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
+import type { Bounds } from '../fault-budget.ts';
+import type { Model, StateSpaceSize } from '../model.ts';
+import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { CLUSTER_ID, isWithinTermLimit, votersOf } from './election.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 

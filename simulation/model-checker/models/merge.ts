@@ -12,8 +12,8 @@ import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { recover } from '../disk-model.ts';
-import type { Model, Transition } from '../model.ts';
-import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
+import type { Model } from '../model.ts';
+import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
 
 const [HIGHER, LOWER] = ['1.1.a.0', '1.1.b.0'];
 /** The model's clocks stand still, so a node that loses its leader may move at once. */

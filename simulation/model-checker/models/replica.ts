@@ -12,8 +12,9 @@ import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Entry } from '../../../protocol/cluster/log-commands.ts';
 import { recover } from '../disk-model.ts';
-import type { Bounds, InitStep, Model, StateSpaceSize, Transition } from '../model.ts';
-import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
+import type { Bounds } from '../fault-budget.ts';
+import type { InitStep, Model, StateSpaceSize } from '../model.ts';
+import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { CLUSTER_ID, createNodeInput, isWithinTermLimit, votersOf } from './election.ts';
 import { commitsOwnTerm } from './protocol-rules.ts';
 import {

@@ -23,7 +23,8 @@ import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type { Group, Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
-import type { Bounds, Model, StateSpaceSize } from '../model.ts';
+import type { Bounds } from '../fault-budget.ts';
+import type { Model, StateSpaceSize } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf } from '../node-model.ts';
 import { CLUSTER_ID, votersOf } from './election.ts';
 import {

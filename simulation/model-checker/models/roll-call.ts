@@ -15,8 +15,8 @@ import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { BusEvent, Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { noLog } from '../abstract-log.ts';
-import type { Model, Transition } from '../model.ts';
-import { type Environment, type NodeView, storeOf } from '../node-model.ts';
+import type { Model } from '../model.ts';
+import { type Environment, type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { votersOf } from './election.ts';
 import { crossing } from './start-up-crossing.ts';
 

@@ -26,8 +26,8 @@ import { canonicalJson, digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import { noLog } from '../abstract-log.ts';
-import type { Model, Transition } from '../model.ts';
-import { type NodeView, storeOf } from '../node-model.ts';
+import type { Model } from '../model.ts';
+import { type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { votersOf } from './election.ts';
 import { promptLearners } from './electorate.ts';
 

@@ -27,8 +27,8 @@ import { digestOf } from '../../../protocol/digest.ts';
 import { mayHaveLostOrder } from '../../../protocol/startup-status.ts';
 import { noLog } from '../abstract-log.ts';
 import { type Disk, recover } from '../disk-model.ts';
-import type { Model, Transition } from '../model.ts';
-import { type Environment, type NodeView, storeOf } from '../node-model.ts';
+import type { Model } from '../model.ts';
+import { type Environment, type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { votersOf } from './election.ts';
 import { crossing as file } from './start-up-crossing.ts';
 

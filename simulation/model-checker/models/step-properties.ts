@@ -12,7 +12,7 @@ import type { Replica } from '../../../machines/cluster/consensus/replica-state.
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Entry } from '../../../protocol/cluster/log-commands.ts';
 import type { Disk } from '../disk-model.ts';
-import type { Transition } from '../model.ts';
+import type { Transition } from '../node-model.ts';
 
 interface Vote {
   readonly term: number;

@@ -11,8 +11,9 @@
  * four voters.
  */
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Bounds, InitStep, Model, StateSpaceSize, Transition } from '../model.ts';
-import type { NodeView } from '../node-model.ts';
+import type { Bounds } from '../fault-budget.ts';
+import type { InitStep, Model, StateSpaceSize } from '../model.ts';
+import type { NodeView, Transition } from '../node-model.ts';
 import { votersOf } from './election.ts';
 import { admitRequest, electionOf, replicaModel, replicaOf } from './replica.ts';
 

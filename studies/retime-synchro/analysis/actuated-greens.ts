@@ -7,10 +7,11 @@
  * Coordinated phases end on time, and so get what the others leave. Without coordination, the cycle
  * is the time that the phases take.
  */
+
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import { changeOf, type Phase, RECALL } from '../../../formats/synchro/utdf/phases.ts';
 import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
-import type { Timing } from './capacity-profiles.ts';
 import { type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 
 export interface RunningPhase extends Phase {

@@ -3,9 +3,9 @@
  * evaluation of `machines/signals/coordination` takes. An actuated phase has its average green. Permitted
  * turns and turns on red use the gaps in the conflicting traffic once its queue has cleared.
  */
-import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
-import type { LaneColumn } from '../../../formats/synchro/utdf/lanes.ts';
+import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
 import { defaultExitOf, HEADINGS } from '../../../formats/synchro/utdf/movements.ts';
 import { changeOf, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
 import {
@@ -19,8 +19,6 @@ import { isLeft, isRight, type LaneGroup, sumFlows } from './lane-groups.ts';
 import { groupsOf, isActuated, type Signal } from './network.ts';
 import { type LaneDemand, listPhaseDemands, type PhaseDemand, SNEAKERS } from './phase-demand.ts';
 import { computeFlowOnRed } from './turns-on-red.ts';
-
-export type Timing = Pick<Controller, 'cycleS' | 'offsetS' | 'phases'>;
 
 /** What a timing offers to a lane group. It does not depend on the offset. */
 export interface Service {

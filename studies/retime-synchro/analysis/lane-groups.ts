@@ -4,8 +4,9 @@
  * Source: Highway Capacity Manual 2000, chapter 16. Lane utilisation, and turns that have both their
  * own and a shared lane, follow Synchro's results. None of Synchro's computed columns is read.
  */
-import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
-import { type LaneColumn, STANDARD_LANE_WIDTH_M } from '../../../formats/synchro/utdf/lanes.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
+import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
+import { STANDARD_LANE_WIDTH_M } from '../../../formats/synchro/utdf/lanes.ts';
 import { ALL_HEADINGS } from '../../../formats/synchro/utdf/movements.ts';
 import { changeOf, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';

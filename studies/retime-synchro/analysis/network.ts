@@ -3,8 +3,9 @@
 import { NEIGHBOUR_DISTANCE_MAX_M, traceUpstream } from '../../../formats/synchro/import/links.ts';
 import { type Calls, readCalls } from '../../../formats/synchro/utdf/calls.ts';
 import type { Warn } from '../../../formats/synchro/utdf/cells.ts';
-import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
-import { type LaneColumn, readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
+import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
+import { readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
 import { ALL_HEADINGS, type Heading } from '../../../formats/synchro/utdf/movements.ts';
 import { selectPhases } from '../../../formats/synchro/utdf/phases.ts';
 import type { Streets } from '../../../formats/synchro/utdf/streets.ts';

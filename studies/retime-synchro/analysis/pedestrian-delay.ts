@@ -1,6 +1,7 @@
 /** The mean wait at a crossing, after the Highway Capacity Manual 2000, equation 18-5. */
+
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { changeOf, RECALL } from '../../../formats/synchro/utdf/phases.ts';
-import type { Timing } from './capacity-profiles.ts';
 
 /** People still start to cross in the first seconds of the pedestrian clearance. */
 const LATE_START_S = 4;

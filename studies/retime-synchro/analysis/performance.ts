@@ -4,7 +4,7 @@
  * Source: Highway Capacity Manual 2000, chapter 16. The uniform delay comes from the arrival profile
  * instead of a progression factor. With even arrivals and one green, it equals the manual's d1.
  */
-import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
 import { RECALL, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
 import { computeIncrementalDelayS } from '../../../machines/signals/coordination/lane-service.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';

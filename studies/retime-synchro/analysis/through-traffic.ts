@@ -5,13 +5,13 @@
 
 import { buildCycleGreens } from '../../../formats/synchro/import/cycle-greens.ts';
 import { buildTimeline } from '../../../formats/synchro/import/timeline.ts';
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import type { GreenWindow } from '../../../machines/signals/coordination/bandwidth.ts';
 import { findCommonCycleS } from '../../../machines/signals/coordination/own-cycle.ts';
 import { mod, sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { BAND_MS_MIN } from '../../../simulation/time-space/green-band.ts';
 import type { ThroughStop } from './arterials.ts';
-import type { Timing } from './capacity-profiles.ts';
 import { runsFree } from './network.ts';
 import type { Traffic } from './platoons.ts';
 import { followThroughTrip, type ThroughTrip } from './through-trip.ts';

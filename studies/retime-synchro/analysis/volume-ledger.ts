@@ -5,8 +5,9 @@
  */
 
 import type { SynchroInput } from '../../../formats/synchro/synchro-input.ts';
-import { readControllerNodes } from '../../../formats/synchro/utdf/controllers.ts';
-import { type LaneColumn, readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
+import { readControllerNodes } from '../../../formats/synchro/utdf/controller-reader.ts';
+import type { LaneColumn } from '../../../formats/synchro/utdf/lane-column.ts';
+import { readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { isUnsignalised } from './capacity-profiles.ts';

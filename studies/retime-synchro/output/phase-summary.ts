@@ -1,5 +1,5 @@
 /** The settings of each phase of a retimed signal, and what an engineer must check about them. */
-import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import { formatMovement, isLeftTurn, isOncoming } from '../../../formats/synchro/utdf/movements.ts';
 import { changeOf, type Phase } from '../../../formats/synchro/utdf/phases.ts';

@@ -5,7 +5,7 @@
  * own. The order may therefore change only on a side of the barrier where no left turn is permitted,
  * which also holds if an actuated controller skips phases.
  */
-import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import type { Controller } from '../../../formats/synchro/utdf/controller.ts';
 import { isLeftTurn, isOncoming } from '../../../formats/synchro/utdf/movements.ts';
 import type { Phase } from '../../../formats/synchro/utdf/phases.ts';
 import type { PhasePair, Rings } from './rings.ts';

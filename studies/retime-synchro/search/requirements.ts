@@ -2,9 +2,10 @@
  * The requirements that come before any gain, in their order of precedence: the user's limits, the
  * coordination that exists today, and the crossings.
  */
+
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { findCommonCycleS } from '../../../machines/signals/coordination/own-cycle.ts';
 import type { CycleRange } from '../../retime-sumo/timing.ts';
-import type { Timing } from '../analysis/capacity-profiles.ts';
 import type { Signal } from '../analysis/network.ts';
 import type { SplitLimit } from './split-limits.ts';
 

@@ -1,8 +1,9 @@
 /** Lays out splits in the rings and barriers of a controller. */
+
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { wrapToCycle } from '../../../formats/synchro/utdf/cycle-time.ts';
 import { combinePhases, groupByBarrier, type Phase } from '../../../formats/synchro/utdf/phases.ts';
 import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
-import type { Timing } from '../analysis/capacity-profiles.ts';
 
 /** One time in seconds for each phase, in the order of the controller's phases. */
 export type Splits = readonly number[];

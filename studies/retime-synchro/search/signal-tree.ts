@@ -4,13 +4,14 @@
  * the system is a grid.
  */
 
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { changeOf, selectPhases } from '../../../formats/synchro/utdf/phases.ts';
 import {
   type GreenWindow,
   maximiseBandwidth,
 } from '../../../machines/signals/coordination/bandwidth.ts';
 import { findCommonCycleS } from '../../../machines/signals/coordination/own-cycle.ts';
-import { phaseNumbersOf, type Timing } from '../analysis/capacity-profiles.ts';
+import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
 import { type LaneGroup, sumFlows } from '../analysis/lane-groups.ts';
 import type { Approach, Feeder, Signal } from '../analysis/network.ts';
 

@@ -1,10 +1,8 @@
 /** Finds the splits of one signal for a given cycle, by moving time between its phases. */
+
+import type { Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { roundToMs, sumOf } from '../../../protocol/arithmetic.ts';
-import {
-  createServiceModel,
-  type ServedTiming,
-  type Timing,
-} from '../analysis/capacity-profiles.ts';
+import { createServiceModel, type ServedTiming } from '../analysis/capacity-profiles.ts';
 import type { Signal } from '../analysis/network.ts';
 import { computeApproachCost, isOverloaded } from './objective.ts';
 import {

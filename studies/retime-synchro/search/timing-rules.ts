@@ -7,11 +7,10 @@ import { buildCycleGreens } from '../../../formats/synchro/import/cycle-greens.t
 import { convertController } from '../../../formats/synchro/import/intersection.ts';
 import { buildSignalGroups } from '../../../formats/synchro/import/signal-groups.ts';
 import { buildTimeline, findTimelineProblem } from '../../../formats/synchro/import/timeline.ts';
-import type { Controller } from '../../../formats/synchro/utdf/controllers.ts';
+import type { Controller, Timing } from '../../../formats/synchro/utdf/controller.ts';
 import { checkCycleGreens } from '../../../protocol/district/cycle-greens.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { findBrokenRule } from '../../retime-sumo/timing-check.ts';
-import type { Timing } from '../analysis/capacity-profiles.ts';
 
 /** Both methods return the first violation, if there is one. */
 export interface TimingRules {

@@ -3,8 +3,9 @@ import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
 import { renderTrace } from '../../../simulation/model-checker/counterexample-diagram.ts';
-import type { Model, Transition } from '../../../simulation/model-checker/model.ts';
+import type { Model } from '../../../simulation/model-checker/model.ts';
 import { electionModel } from '../../../simulation/model-checker/models/election.ts';
+import type { Transition } from '../../../simulation/model-checker/node-model.ts';
 
 const bounds = {
   crashes: 1,

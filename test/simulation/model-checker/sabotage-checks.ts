@@ -7,7 +7,8 @@
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
-import type { Bounds, Model } from '../../../simulation/model-checker/model.ts';
+import type { Bounds } from '../../../simulation/model-checker/fault-budget.ts';
+import type { Model } from '../../../simulation/model-checker/model.ts';
 import type * as All from '../../../simulation/model-checker/models/all-models.ts';
 import type * as Election from '../../../simulation/model-checker/models/election.ts';
 import type * as Electorate from '../../../simulation/model-checker/models/electorate.ts';

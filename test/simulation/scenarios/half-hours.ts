@@ -3,12 +3,8 @@
  * are spread over several test files, because files run in parallel.
  */
 import { expect } from 'vitest';
-import {
-  generateFaults,
-  type Outcome,
-  type SimulateOptions,
-  simulate,
-} from '../../../simulation/scenarios/run-seed.ts';
+import { generateFaults, type Outcome, simulate } from '../../../simulation/scenarios/run-seed.ts';
+import type { SimulateOptions } from '../../../simulation/scenarios/simulate-options.ts';
 
 const MINUTES = 30;
 const FAULTS = 'heavy' as const;

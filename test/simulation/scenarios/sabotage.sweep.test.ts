@@ -6,6 +6,7 @@
 import { expect, test } from 'vitest';
 import type * as Cities from '../../../simulation/district/simulation.ts';
 import type * as Simulate from '../../../simulation/scenarios/run-seed.ts';
+import type { SimulateOptions } from '../../../simulation/scenarios/simulate-options.ts';
 import type * as Loads from '../../../simulation/scenarios/workload.ts';
 import { type Copy, copyOf, original } from '../model-checker/sabotaged-copy.ts';
 
@@ -43,7 +44,7 @@ test('without a pre-vote, an isolated node that rejoins deposes the leader', asy
  */
 const violatedBySeeds = async (
   { load }: Copy,
-  options: Partial<Simulate.SimulateOptions> = {},
+  options: Partial<SimulateOptions> = {},
 ): Promise<string[]> => {
   const { simulate } = (await load('simulation/scenarios/run-seed.ts')) as typeof Simulate;
   for (const seed of [1, 2, 3]) {

@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { parseSynchroInput } from '../../../formats/synchro/synchro-input.ts';
-import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readStreets } from '../../../formats/synchro/utdf/streets.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { buildNetwork } from '../../../studies/retime-synchro/analysis/network.ts';

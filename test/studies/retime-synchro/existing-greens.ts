@@ -1,5 +1,5 @@
 /** Compares the estimated greens of a file with its `ActGreen`, which is removed from the input. */
-import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readStreets } from '../../../formats/synchro/utdf/streets.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { buildNetwork } from '../../../studies/retime-synchro/analysis/network.ts';

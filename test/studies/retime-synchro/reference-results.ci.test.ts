@@ -1,7 +1,7 @@
 /** Compares the analysis with Synchro's own columns and with the manual's worked examples. */
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readLaneColumns } from '../../../formats/synchro/utdf/lanes.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { buildLaneGroups } from '../../../studies/retime-synchro/analysis/lane-groups.ts';

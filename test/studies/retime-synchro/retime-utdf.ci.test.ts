@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { formatSheet } from '../../../cli/output/retime-utdf-text.ts';
 import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
-import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { buildAnalysisSheet } from '../../../studies/retime-synchro/output/analysis-sheet.ts';

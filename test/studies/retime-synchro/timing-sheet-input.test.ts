@@ -1,7 +1,7 @@
 /** A file needs only what a timing sheet, a count and a map state. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { withRows } from '../../formats/synchro/utdf-fixture.ts';
 import { corridor } from '../scenario/corridor-fixture.ts';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { formatUtdfRetiming } from '../../../cli/output/retime-utdf-text.ts';
-import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { retime } from './street-fixture.ts';
 

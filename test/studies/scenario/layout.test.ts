@@ -1,7 +1,7 @@
 /** The roads and routes of a SUMO scenario follow the lanes and volumes of its Synchro file. */
 import { expect, test } from 'vitest';
 import type { Warn } from '../../../formats/synchro/utdf/cells.ts';
-import { readControllers } from '../../../formats/synchro/utdf/controllers.ts';
+import { readControllers } from '../../../formats/synchro/utdf/controller-reader.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { buildRoutes } from '../../../studies/scenario/demand.ts';
 import { buildLayout } from '../../../studies/scenario/layout.ts';

@@ -8,7 +8,7 @@ import { leaderOf } from '../../../simulation/scenarios/workload.ts';
 import { extractStreets } from '../../../visualizer/model/district-view.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { readReplay } from '../../../visualizer/model/replay/replay.ts';
-import { createViolationEpisode } from '../../../visualizer/model/violation.ts';
+import { createViolationEpisode } from '../../../visualizer/model/replay/violation-episode.ts';
 
 /** Runs five nodes for which two votes are a majority. The first leader is killed during a cut. */
 const simulateWithBug = async () => {

@@ -2,7 +2,8 @@
  * Tests that compiled machines and XState produce the same result for every event in a simulation.
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type SimulateOptions, simulate } from '../../../simulation/scenarios/run-seed.ts';
+import { simulate } from '../../../simulation/scenarios/run-seed.ts';
+import type { SimulateOptions } from '../../../simulation/scenarios/simulate-options.ts';
 import { compiledNodeMachines } from '../../../xstate-tools/compiler/compiled-copies.ts';
 import { type Comparison, compareSteps } from './step-comparison.ts';
 

@@ -8,6 +8,7 @@
 import type { Comparison } from './comparison.ts';
 import { CORRIDORS, type Corridor } from './networks.ts';
 import type { Row } from './results.ts';
+import { WITH_ADVANCE, WITH_EXISTING } from './table-list.ts';
 
 /** With fewer streets that are not overloaded, further ones must be listed. */
 export const COUNTED_CORRIDORS_MIN = 8;
@@ -19,9 +20,6 @@ export interface AdaptiveControl {
   readonly detection: string;
   readonly legend: string;
 }
-
-export const WITH_EXISTING = 'Adaptive (existing)';
-export const WITH_ADVANCE = 'Adaptive (existing+advance)';
 
 export const ADAPTIVE_CONTROLS: readonly AdaptiveControl[] = [
   { control: WITH_EXISTING, detection: 'the existing detectors', legend: 'existing detectors' },

@@ -4,6 +4,7 @@ import { readScenario } from '../../../formats/sumo/scenario.ts';
 import {
   performRun,
   type StudyFigures,
+  type StudyOptions,
   type StudyRun,
   toBaselineOptions,
 } from '../../../studies/comparison/study-run.ts';
@@ -16,7 +17,16 @@ import {
 import { runBaselinePrograms } from '../../../studies/random-towns/baseline-run.ts';
 import { countJunctionEvents, type JunctionEvents } from './junction-events.ts';
 import { runWithLog } from './run-log.ts';
-import type { Control } from './table-list.ts';
+
+export interface Control {
+  readonly options: StudyOptions;
+  /** Also counts stranded turns, and collisions by their place. */
+  readonly countsEvents?: true;
+  /** A corridor has the timing that `greenwave retime` finds, instead of the file's own. */
+  readonly isRetimed?: true;
+  /** The nodes run the district that `greenwave import` writes for a corridor's Synchro file. */
+  readonly isImported?: true;
+}
 
 export type RunRequest = StudyRun & Control;
 

@@ -6,8 +6,16 @@ import { groupBy } from '../../../protocol/collections.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import type { UnservedCount } from '../../../studies/comparison/unserved-counts.ts';
 import type { RunFigure } from './run-figures.ts';
-import type { RetimingFigure } from './synchro-retiming.ts';
 import type { TableName } from './table-list.ts';
+
+/**
+ * A direction is `forward` from the street's first signal. The last two figures do not depend on the
+ * seed, and have one value.
+ */
+export type RetimingFigure =
+  | `${'forward' | 'backward'}${'Stops' | 'TripS'}`
+  | 'predictedChangePercent'
+  | 'fixedTimeSignals';
 
 export type Figure = RunFigure | RetimingFigure;
 

@@ -8,15 +8,6 @@ import type { Row } from './results.ts';
 import { readCorridor } from './scenarios.ts';
 import { SYNCHRO_TABLE } from './table-list.ts';
 
-/**
- * A direction is `forward` from the street's first signal. The last two figures do not depend on the
- * seed, and have one value.
- */
-export type RetimingFigure =
-  | `${'forward' | 'backward'}${'Stops' | 'TripS'}`
-  | 'predictedChangePercent'
-  | 'fixedTimeSignals';
-
 export const SYNCHRO_SEED_COUNT = 5;
 
 /** Returns no row for the new timing if `retime` keeps the existing one. */

@@ -4,7 +4,7 @@
  */
 
 import type { StudyOptions } from '../../../studies/comparison/study-run.ts';
-import { WITH_ADVANCE, WITH_EXISTING } from './corridor-results.ts';
+import type { Control } from './measure-run.ts';
 import {
   CORRIDORS,
   GENERATED_MAPS,
@@ -16,15 +16,9 @@ import {
 import type { RunFigure } from './run-figures.ts';
 import { PRETIMED_DEMAND_S } from './scenarios.ts';
 
-export interface Control {
-  readonly options: StudyOptions;
-  /** Also counts stranded turns, and collisions by their place. */
-  readonly countsEvents?: true;
-  /** A corridor has the timing that `greenwave retime` finds, instead of the file's own. */
-  readonly isRetimed?: true;
-  /** The nodes run the district that `greenwave import` writes for a corridor's Synchro file. */
-  readonly isImported?: true;
-}
+export const WITH_EXISTING = 'Adaptive (existing)';
+
+export const WITH_ADVANCE = 'Adaptive (existing+advance)';
 
 export interface Table {
   readonly networks: readonly Network[];

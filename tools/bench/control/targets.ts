@@ -9,12 +9,16 @@ import {
   COUNTED_CORRIDORS_MIN,
   compareCounted,
   listMeasuredCorridors,
-  WITH_ADVANCE,
-  WITH_EXISTING,
 } from './corridor-results.ts';
 import { CORRIDORS, RETIMED_CORRIDORS } from './networks.ts';
 import type { Figure, Row } from './results.ts';
-import { STUDY_TABLES, SYNCHRO_TABLE, type TableName } from './table-list.ts';
+import {
+  STUDY_TABLES,
+  SYNCHRO_TABLE,
+  type TableName,
+  WITH_ADVANCE,
+  WITH_EXISTING,
+} from './table-list.ts';
 
 /**
  * The mean gain in per cent that each kind of detection must keep on the corridors. It is the measured

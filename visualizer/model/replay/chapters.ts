@@ -2,7 +2,7 @@
  * Divides the steps of a replay into chapters. The two sides of a cut act in turns, so a chapter
  * does not follow every step: it ends only when the story advances, or begins anew.
  */
-import type { Episode } from '../episodes.ts';
+import type { Episode } from '../episode-view.ts';
 import { isExpectedLoss } from '../faults.ts';
 import type { Step } from './step.ts';
 

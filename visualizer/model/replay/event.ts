@@ -5,7 +5,7 @@ import type {
   VoteRefusalCode,
 } from '../../../protocol/cluster/reason-codes.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
-import type { Fault } from '../faults.ts';
+import type { Fault } from '../episode-view.ts';
 
 /** What nodes do in response to others, in the order in which one node usually does it. */
 export const RESPONSES = [

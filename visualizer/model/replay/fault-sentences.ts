@@ -1,7 +1,7 @@
 /** Makes the text of a fault or a repair. That of the network says what is blocked afterwards. */
 import { appendTo } from '../../../protocol/collections.ts';
 import type { DistrictView } from '../district-view.ts';
-import type { Fault } from '../faults.ts';
+import type { Fault } from '../episode-view.ts';
 import { findPartitions, listKnownVoters } from '../groups.ts';
 import { isSevered } from '../network-view.ts';
 import { compareIds, formatDelay, formatIds } from '../wording.ts';

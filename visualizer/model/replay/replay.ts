@@ -9,7 +9,8 @@
  */
 import { applyNextLine } from '../apply-line.ts';
 import { copyView, type DistrictView } from '../district-view.ts';
-import { type Episode, findEpisodeEnd, formatTitle, isLeaving } from '../episodes.ts';
+import type { Episode } from '../episode-view.ts';
+import { findEpisodeEnd, formatTitle, isLeaving } from '../episodes.ts';
 import type { History } from '../history.ts';
 import { markSilent } from '../silence.ts';
 import { sortCausally, type Transition } from './causal-order.ts';

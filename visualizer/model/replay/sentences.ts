@@ -3,7 +3,7 @@ import { appendTo } from '../../../protocol/collections.ts';
 import { describeClusters, listClusters, logOf, viewCluster } from '../clusters.ts';
 import type { DistrictView } from '../district-view.ts';
 import { formatEntry } from '../entry-text.ts';
-import type { Fault } from '../faults.ts';
+import type { Fault } from '../episode-view.ts';
 import { listHolders } from '../log-cells.ts';
 import { formatDelay, formatIds, formatSubject, joinWithAnd } from '../wording.ts';
 import { type Entry, type EventKind, isMajority, type ReplayEvent } from './event.ts';

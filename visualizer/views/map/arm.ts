@@ -2,7 +2,7 @@
  * The parts of an intersection's schematic plan: arms with their lanes, signals and crossings.
  * Lengths are in lane widths, so that the same plan serves every zoom level.
  */
-import type { TurnDirection } from '../../../simulation/traffic/roads.ts';
+import type { TurnDirection } from '../../../simulation/traffic/road-network.ts';
 import type { Vector } from '../../model/geometry.ts';
 import { move } from './curve.ts';
 import type { Movement } from './junction-approaches.ts';

@@ -3,10 +3,9 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import { drawBadge, measureBadge } from '../../elements/badge.ts';
 import { font, type Paint } from '../../elements/paint.ts';
 import { listLeaders } from '../../model/district-view.ts';
-import type { Size, Vector } from '../../model/geometry.ts';
+import type { Vector } from '../../model/geometry.ts';
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import { formatPreemption, listPreemptions } from '../../model/preemptions.ts';
-import type { PlaybackFrame, Selection } from '../../view-model/view-model.ts';
 import { tracePoints } from './canvas-paths.ts';
 import { drawCloseUp } from './close-up.ts';
 import { clamp } from './curve.ts';
@@ -15,29 +14,13 @@ import { drawGroupLabels, MIN_LABELLED_LANE_PX } from './group-labels.ts';
 import { LabelSpace } from './label-space.ts';
 import { drawLabels } from './labels.ts';
 import { drawLayers, type LayerState } from './layers.ts';
-import type { MapProjection } from './map-projector.ts';
 import { drawMessages } from './messages.ts';
 import { drawNetworkFaults } from './network-faults.ts';
 import { drawPreemptionRing } from './preemptions.ts';
 import { type Box, isInside, type PlacedSite } from './projection.ts';
-import type { MapScene, Site } from './scene.ts';
+import type { MapRenderState } from './render-state.ts';
+import type { Site } from './scene.ts';
 import { readTraffic } from './traffic.ts';
-
-export interface MapRenderState {
-  readonly scene: MapScene;
-  readonly playback: PlaybackFrame;
-  readonly projection: MapProjection;
-  readonly size: Size;
-  readonly paint: Paint;
-  readonly selection: Selection;
-  /** Endpoints of the line that the user is drawing to partition the network, in pixels. */
-  readonly line: readonly [Vector, Vector] | undefined;
-  /** False during the half of each period in which flashing lamps are dimmed. */
-  readonly isLit: boolean;
-  readonly closeUps: readonly CloseUp[];
-  /** The panels that lie over the canvas, under which no label is placed. */
-  readonly panels: readonly Box[];
-}
 
 export const drawMap = (context: CanvasRenderingContext2D, state: MapRenderState): void => {
   const { scene, playback, projection, size, paint, selection, isLit, closeUps } = state;

@@ -9,7 +9,7 @@ import { type Geometry, recoverGeometry } from '../../../protocol/district/movem
 import { streetOf } from '../../../protocol/district/queries.ts';
 import { dot, findApproaches, type Surroundings } from '../../../simulation/traffic/approaches.ts';
 import type { TurnDraft } from '../../../simulation/traffic/lane-geometry.ts';
-import type { TurnDirection } from '../../../simulation/traffic/roads.ts';
+import type { TurnDirection } from '../../../simulation/traffic/road-network.ts';
 import type { Vector } from '../../model/geometry.ts';
 import { findBest, toScreen } from './curve.ts';
 import { hasOnlyPhaseNumbers, placePhase } from './nema-layout.ts';

@@ -6,7 +6,7 @@
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Paint } from '../../elements/paint.ts';
 import { toPane } from '../../model/geometry.ts';
-import type { MapRenderState } from './draw.ts';
+import type { MapRenderState } from './render-state.ts';
 
 /** Duration for which a message stays visible on the map, in journal time. */
 const FADE_DURATION_MS = 450;

@@ -7,7 +7,7 @@ import { font, type Paint } from '../../elements/paint.ts';
 import { type Camera, direction, toPane, type Vector } from '../../model/geometry.ts';
 import { isCut } from '../../model/network-view.ts';
 import type { PlaybackFrame } from '../../view-model/view-model.ts';
-import type { MapRenderState } from './draw.ts';
+import type { MapRenderState } from './render-state.ts';
 import type { MapScene, Site } from './scene.ts';
 
 type FaultRenderState = Pick<MapRenderState, 'scene' | 'size' | 'paint' | 'playback'> & {

@@ -5,7 +5,8 @@
  */
 import type { RoadRecord } from '../../../protocol/journal/traffic-lines.ts';
 import { dot } from '../../../simulation/traffic/approaches.ts';
-import { buildRoadNetwork, type Lane } from '../../../simulation/traffic/roads.ts';
+import type { Lane } from '../../../simulation/traffic/road-network.ts';
+import { buildRoadNetwork } from '../../../simulation/traffic/roads.ts';
 import { type Arm, listSignals } from './arm.ts';
 import { findBest, toScreen } from './curve.ts';
 import type { MapScene, Site } from './scene.ts';

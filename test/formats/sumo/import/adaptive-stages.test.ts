@@ -1,7 +1,7 @@
 /** Tests the additional stages that the importer generates for adaptive control. */
 import { expect, test } from 'vitest';
 import { generateAdaptiveStages } from '../../../../formats/sumo/import/adaptive-stages.ts';
-import type { GroupedLight } from '../../../../formats/sumo/import/stages.ts';
+import type { GroupedLight } from '../../../../formats/sumo/import/signal-groups.ts';
 import type { SumoEdge } from '../../../../formats/sumo/network/sumo-network.ts';
 import { checkDistrict } from '../../../../protocol/district/check-district.ts';
 import { conflictsOf } from '../../../../protocol/district/check-intersection.ts';

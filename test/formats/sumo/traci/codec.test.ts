@@ -10,11 +10,10 @@ import {
   parseResponses as readAnswers,
   setOrder,
   setTrafficLight,
-  stepTo,
 } from '../../../../formats/sumo/traci/commands.ts';
 import { TraciError } from '../../../../formats/sumo/traci/error.ts';
 import { encodeMessage, MessageReader } from '../../../../formats/sumo/traci/frames.ts';
-import type { Observations } from '../../../../formats/sumo/traci/observations.ts';
+import { type Observations, stepTo } from '../../../../formats/sumo/traci/observations.ts';
 import { junction, lane, trafficLight } from '../../../../formats/sumo/traci/variables.ts';
 import {
   areas,

@@ -9,9 +9,8 @@ import {
   getVersion,
   setOrder,
   setTrafficLight,
-  stepTo,
 } from '../../../../formats/sumo/traci/commands.ts';
-import { createSubscription } from '../../../../formats/sumo/traci/observations.ts';
+import { createSubscription, stepTo } from '../../../../formats/sumo/traci/observations.ts';
 import {
   inductionLoop,
   junction,

@@ -3,11 +3,8 @@
  * summary.
  */
 import { expect, test } from 'vitest';
-import {
-  classifyCondition,
-  describeProblems,
-  UNRESPONSIVE_AFTER_MS,
-} from '../../../../gateways/city/centre/condition.ts';
+import { classifyCondition, describeProblems } from '../../../../gateways/city/centre/condition.ts';
+import { UNRESPONSIVE_AFTER_MS } from '../../../../gateways/city/centre/delivery-monitor.ts';
 import type { Summary } from '../../../../gateways/city/messages.ts';
 import { NOW_MS, summary } from './district-messages.ts';
 

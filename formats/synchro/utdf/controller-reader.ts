@@ -4,40 +4,20 @@
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { type Cells, integers, readCells, type Warn } from './cells.ts';
+import { CONTROL_TYPES, type Controller, isActuated } from './controller.ts';
 import { deriveStarts } from './derived-starts.ts';
-import { type Movement, readMovements } from './movements.ts';
+import { readMovements } from './movements.ts';
 import {
   CYCLE_TIME_S,
   changeOf,
   hasNoPhaseTimes,
   hasPhaseStarts,
-  type Phase,
   ROUNDING_S,
   readPhaseCells,
   readPhases,
   selectPhases,
 } from './phases.ts';
 import type { Tables } from './tables.ts';
-
-/** The control mode for each value of `Control Type`. The value 1 means semi-actuated. */
-const CONTROL_TYPES = ['fixed', 'actuated', 'actuated', 'coordinated'] as const;
-
-export interface Controller {
-  readonly id: string;
-  readonly nodes: readonly string[];
-  /** Undefined if the file has no `Control Type`. */
-  readonly control: (typeof CONTROL_TYPES)[number] | undefined;
-  readonly cycleS: number;
-  readonly offsetS: number;
-  /** The phases to which the offset is referenced, which are the coordinated phases. */
-  readonly referencePhases: readonly number[];
-  readonly phases: readonly Phase[];
-  readonly movements: readonly Movement[];
-}
-
-/** True if detectors time a controller's greens, whether it runs free or is coordinated. */
-export const isActuated = ({ control }: Pick<Controller, 'control'>): boolean =>
-  control === 'actuated' || control === 'coordinated';
 
 /** The cycle lengths that a district plan allows. */
 export const CYCLE_RANGE_S = { min: 5, max: 600 };
