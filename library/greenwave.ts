@@ -33,8 +33,9 @@ export { joinCluster } from '../runtime/cluster-member/join-cluster.ts';
 export { createNode } from '../runtime/create-node.ts';
 export { readDistrict } from '../runtime/files/district-file.ts';
 export { OperatorError } from '../runtime/files/operator-error.ts';
-export type { ExitReason, RunNodeOptions, RunningNode } from '../runtime/host/run-node.ts';
+export type { RunningNode } from '../runtime/host/node-host.ts';
 export { runNode } from '../runtime/host/run-node.ts';
+export type { ExitReason, RunNodeOptions } from '../runtime/host/run-node-options.ts';
 export { newIncarnation, newStoreId } from '../runtime/store/level-store.ts';
 export { openLevelStore } from '../runtime/store/store-opening.ts';
 

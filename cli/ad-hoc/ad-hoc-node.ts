@@ -7,7 +7,7 @@ import {
   runAdHocNode,
 } from '../../runtime/ad-hoc/run-ad-hoc-node.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
-import type { ExitReason } from '../../runtime/host/run-node.ts';
+import type { ExitReason } from '../../runtime/host/run-node-options.ts';
 import { closeLog, liveJsonPrinter } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { formatJournalLine } from '../output/journal-text.ts';

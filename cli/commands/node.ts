@@ -15,7 +15,8 @@ import { openFaultChannel } from '../../runtime/fault-injection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import { latchFolder } from '../../runtime/files/state-folder.ts';
-import { type RunNodeOptions, runNode } from '../../runtime/host/run-node.ts';
+import { runNode } from '../../runtime/host/run-node.ts';
+import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { requestStop } from '../../runtime/io/child-processes.ts';
 import {
   closeLog,

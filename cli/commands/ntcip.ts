@@ -25,7 +25,7 @@ import { relativeSchemaPath, writeDistrict } from '../../runtime/files/district-
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
-import type { RunNodeOptions } from '../../runtime/host/run-node.ts';
+import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { detectorLengthOption } from '../options/detector-length-option.ts';

@@ -25,12 +25,12 @@ import { withoutEchoes } from '../../transport/echo-filter.ts';
 import { depart } from '../departure/depart.ts';
 import {
   type CreateNode,
-  type HostedNode,
   type HostSystem,
   openHost,
+  type RunningNode,
   startNode,
 } from '../host/node-host.ts';
-import type { RunNodeOptions } from '../host/run-node.ts';
+import type { RunNodeOptions } from '../host/run-node-options.ts';
 import type { KeyOptions } from '../keys/keyring.ts';
 import { FaultWatch } from './fault-watch.ts';
 import { createMemberEvents } from './member-events.ts';
@@ -130,7 +130,7 @@ const findOtherOwner = ({ id: store, recovered }: Store, id: string): string | u
  * const isLeader = member.currentNode.getSnapshot('election')?.matches('leader');
  * ```
  */
-export const joinCluster = (options: JoinClusterOptions): Promise<HostedNode> =>
+export const joinCluster = (options: JoinClusterOptions): Promise<RunningNode> =>
   startMember(options, options.onError ?? console.error);
 
 /** Like `joinCluster`, but calls `onFailed` instead of `onError` when the member stops for good. */
@@ -138,7 +138,7 @@ export const startMember = async (
   options: JoinClusterOptions,
   onFailed: (reason: string) => void,
   system: HostSystem = {},
-): Promise<HostedNode> => {
+): Promise<RunningNode> => {
   const { id, data, onError = console.error } = options;
   const { clock = realClock } = system;
   assertValid(options, hostValidator);
@@ -172,7 +172,7 @@ export const startMember = async (
   const isLeaving = () => left !== undefined;
   const faults = new FaultWatch(clock, (message) => isLeaving() || onError(message));
   let supervisor: AnyActorRef;
-  const started: Promise<HostedNode> = startNode(host, {
+  const started: Promise<RunningNode> = startNode(host, {
     create,
     configure: ({ store }) => ({
       lamps: noLamps,

@@ -12,7 +12,7 @@ import { lampsAt } from '../lamp-driver/lamp-driver-client.ts';
 import { canRunCutOff, withLateAddress } from '../late-address.ts';
 import { sensorsAt } from '../sockets/sensor-socket.ts';
 import type { Host, IncarnationIo } from './node-host.ts';
-import type { RunNodeOptions } from './run-node.ts';
+import type { RunNodeOptions } from './run-node-options.ts';
 
 export class CabinetIo {
   /** The latest contents of the district file. */

@@ -15,7 +15,7 @@ import { NodeStatusCollector } from '../node-status.ts';
 import { serveForecast } from '../sockets/forecast-socket.ts';
 import { serveStatus } from '../sockets/status-socket.ts';
 import type { Host } from './node-host.ts';
-import type { RunNodeOptions } from './run-node.ts';
+import type { RunNodeOptions } from './run-node-options.ts';
 
 export const createCabinetMonitoring = (
   { address, reporter: { report } }: Host,

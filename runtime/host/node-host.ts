@@ -27,7 +27,7 @@ import { createNetworkWarnings } from './network-warnings.ts';
 import { adoptKeys, watchKeys } from './node-keys.ts';
 import { NodeReporter } from './node-reporter.ts';
 import { createNodeStores } from './node-stores.ts';
-import type { ExitReason, RunNodeOptions, RunningNode } from './run-node.ts';
+import type { ExitReason, RunNodeOptions } from './run-node-options.ts';
 
 export type CreateNode = (options: NodeOptions) => GreenwaveNode;
 
@@ -77,7 +77,20 @@ export interface NodeParts {
   readonly lateness?: TimerLag;
 }
 
-export type HostedNode = Pick<RunningNode, 'currentNode' | 'stop'>;
+/** A handle to a node from `runNode` or `joinCluster`. It stays valid across incarnations. */
+export interface RunningNode {
+  /**
+   * Returns the running instance (incarnation) of the node. Do not cache the result: the node
+   * restarts as a new incarnation when its cluster merges into another, or when peers have seen a
+   * newer incarnation.
+   */
+  readonly currentNode: GreenwaveNode;
+  /**
+   * Stops the node gracefully: transfers leadership, leaves the district and brings the lamps to
+   * red. Resolves when the node has stopped.
+   */
+  stop(): Promise<void>;
+}
 
 /**
  * Checks the options, loads the keys and opens the store. Pass the result to {@link startNode}.
@@ -103,7 +116,7 @@ export const openHost = async (options: HostOptions): Promise<Host> => {
 };
 
 /** Runs the incarnations of a node until it is stopped. If this throws, the store is closed. */
-export const startNode = async (host: Host, parts: NodeParts): Promise<HostedNode> => {
+export const startNode = async (host: Host, parts: NodeParts): Promise<RunningNode> => {
   const { options, keyring, reporter, stores, firstStore } = host;
   const { id, data, clock = realClock, ended } = options;
   let unwatchKeys = () => {};

@@ -7,7 +7,7 @@ import type { Replica } from '../../../machines/cluster/consensus/replica-state.
 import type { Fact } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { startMember } from '../../../runtime/cluster-member/join-cluster.ts';
-import type { HostedNode } from '../../../runtime/host/node-host.ts';
+import type { RunningNode } from '../../../runtime/host/node-host.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { decodeOnce } from '../../../simulation/district/decode-cache.ts';
 import { createRandom } from '../../../simulation/district/random.ts';
@@ -54,7 +54,7 @@ export interface Member {
   leader: string | null;
   /** The last voter set in the member's log, which is also known after its exit. */
   lastVoters: readonly Voter[];
-  handle?: HostedNode;
+  handle?: RunningNode;
 }
 
 export const isUp = ({ status }: Member): boolean => status === 'running' || status === 'stopping';

@@ -1,0 +1,102 @@
+/** The options of `runNode`, which the parts of a host share. */
+import type { Clock } from '../../actors/bus/clock.ts';
+import type { OpenLamps } from '../../actors/io/lamps.ts';
+import type { OpenSensors } from '../../actors/io/sensors.ts';
+import type { Store } from '../../actors/io/storage.ts';
+import type { GreenwaveNode, NodeOptions } from '../../actors/node/node.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
+import type { JournalLine } from '../../protocol/journal/journal.ts';
+import type { Transport } from '../../transport/transport.ts';
+import type { KeyOptions } from '../keys/keyring.ts';
+
+/** Options for {@link runNode}. The defaults match those of `greenwave node`. */
+export interface RunNodeOptions extends KeyOptions {
+  /** The district that the node belongs to. */
+  readonly district: District;
+  /** The path of the district file. If set, the node follows changes to its intersection there. */
+  readonly file?: string;
+  /** A known problem of `file`. It raises `descriptionDiffers` until the file is corrected. */
+  readonly fileProblem?: string | undefined;
+  /** The node's id, which must appear in the district. */
+  readonly id: string;
+  /**
+   * The IPv4 address of the network interface to use. Defaults to 127.0.0.1. A non-loopback address
+   * requires `keyFile` or `insecure`. If the host does not have the address yet, the node waits for
+   * it. Meanwhile it runs its signals only if its store has the district's log, if the
+   * district has no other node, or if a technician has ended its wait.
+   */
+  readonly interface?: string;
+  /**
+   * The multicast time to live: the number of routers that a packet may cross, plus one. Defaults
+   * to 1.
+   */
+  readonly ttl?: number;
+  /**
+   * Seed peers for a network without multicast, each an IPv4 address or a DNS name with an optional
+   * `:PORT`. One reachable seed is enough. Every node of the district then needs this option.
+   */
+  readonly peers?: readonly string[] | undefined;
+  /** The first TCP port to try. Defaults to the district's `discovery.tcpPort`. */
+  readonly tcpPort?: number;
+  /**
+   * The directory of the node's store. If omitted, the node loses its state when the process exits,
+   * and rejoins as a new voter.
+   */
+  readonly data?: string;
+  /**
+   * If true, the node offers no file and shows no green until it has once compared its file with the
+   * running district, and never bootstraps a cluster. Set it on a replacement board. By default, a
+   * node that reaches nobody follows its file.
+   */
+  readonly waitForDistrict?: boolean;
+  /**
+   * Connects the node to its lamps. By default, the node connects to the lamp driver (`runLamps` or
+   * `greenwave lamps`) on the intersection's socket, and retries until the driver is available.
+   */
+  readonly lamps?: OpenLamps;
+  /**
+   * Connects the node to its sensors. By default, the node uses the intersection's sensor socket,
+   * if it exists.
+   */
+  readonly sensors?: OpenSensors;
+  /**
+   * If true, a silent sensor socket is a failure from the start. By default, it is one only if sensors
+   * have reported before, which the node remembers in `data`, or if `INTERSECTION.wiring.json` lies
+   * beside `file`.
+   */
+  readonly expectSensors?: boolean;
+  /** Replaces the stage controller, for an intersection with an external signal controller. */
+  readonly signalControl?: NodeOptions['signalControl'];
+  /** Features that the node's cabinet lacks. The district refuses commands that need them. */
+  readonly lacks?: NodeOptions['lacks'];
+  /** Called with each journal line. */
+  readonly journal?: (line: JournalLine) => void;
+  /** If true, the journal includes message payloads. */
+  readonly hasContents?: boolean;
+  /** Called before each incarnation starts, so that you can subscribe to its events. */
+  readonly began?: (node: GreenwaveNode, store: Store) => void;
+  /**
+   * Called when the node exits without a call to `stop`. Its lamps are left at red. You must still
+   * call `stop` to release the node's resources.
+   */
+  readonly ended: (end: ExitReason) => void;
+  /** The node's clock. Defaults to the host's clock. */
+  readonly clock?: Clock;
+  /** Wraps the node's transport. Called again each time the node restarts. */
+  readonly through?: (transport: Transport) => Transport;
+  /** The WebSocket URL of an inspector to which the node streams its statecharts. */
+  readonly inspect?: string;
+}
+
+/** Describes why a node exited without being stopped. */
+export interface ExitReason {
+  /**
+   * The category of the exit:
+   * - `failed`: the node failed.
+   * - `duplicate`: another node is using the same id.
+   * - `refused`: the store, the network, a key or the lamp driver cannot be used.
+   */
+  readonly why: 'failed' | 'duplicate' | 'refused';
+  /** A human-readable explanation of why the node exited. */
+  readonly reason: string;
+}
