@@ -1,16 +1,14 @@
 /** Decides which orders a cabinet follows. Pure helper functions for `command-verifier.ts`. */
 
 import {
+  identifyOrder,
   isLampOrder,
   replaces,
-  withSuspended,
-} from '../../machines/district/commands/overrides.ts';
-import {
-  identifyOrder,
   selectOrder,
   stopsSignals,
   toOrder,
-} from '../../machines/district/registers/order-values.ts';
+  withSuspended,
+} from '../../machines/district/commands/overrides.ts';
 import { hasEnded, toValues } from '../../machines/district/registers/register-values.ts';
 import type { Followed, FollowedOrder } from '../../machines/followed-commands.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';

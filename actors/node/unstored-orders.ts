@@ -10,13 +10,12 @@
  */
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
-import { withSuspended } from '../../machines/district/commands/overrides.ts';
+import { identifyOrder, withSuspended } from '../../machines/district/commands/overrides.ts';
 import type { Context as Startup } from '../../machines/district/description/startup-state.ts';
 import { findOrdersAhead } from '../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../machines/district/orders/countdowns.ts';
 import type { Context as Orders } from '../../machines/district/orders/orders.ts';
 import { pendingAdded, recoverOrders } from '../../machines/district/orders/stored-orders.ts';
-import { identifyOrder } from '../../machines/district/registers/order-values.ts';
 import type { LogPosition } from '../../machines/district/replicated-state/log-replay.ts';
 import type { Followed } from '../../machines/followed-commands.ts';
 import type { Stored } from '../../machines/stored-state.ts';

@@ -1,9 +1,9 @@
 /** Reads from a leader's machines which plan is due, and which intersections do not follow it. */
 
 import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
-import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
 import { isSamePlan, selectDuePlan } from '../../machines/signals/coordination/plan-selection.ts';
 import { planOf } from '../../protocol/cluster/free-plans.ts';
+import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import { findScheduledPlan, listScheduledPlans } from '../../protocol/district/schedule.ts';
 import { listUncoordinated, type ScheduleStatus } from '../../protocol/district/schedule-status.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';

@@ -1,9 +1,9 @@
 /** Formats the timetable that `greenwave timetable` shows. */
 
 import { operatorPlanOf } from '../../machines/district/commands/plan-ids.ts';
-import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
 import { findTimingProblem } from '../../machines/signals/coordination/configured-plans.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import { followsPlan } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { listScheduledPlans, resolveSchedule } from '../../protocol/district/schedule.ts';

@@ -51,7 +51,8 @@ export type DecodedCommand =
   | Meaning<Encoded<'priority.call'>, 'priority.request', never, 'checksOut'>
   | Meaning<Encoded<'priority.call'>, 'priority.checkOut', never, 'checksOut'>;
 
-export type Decoded<K extends DecodedCommand['kind']> = Extract<DecodedCommand, { kind: K }>;
+export type DecodedKind = DecodedCommand['kind'];
+export type Decoded<K extends DecodedKind> = Extract<DecodedCommand, { kind: K }>;
 
 export const decodeCommand = (command: Command): DecodedCommand => {
   switch (command.kind) {

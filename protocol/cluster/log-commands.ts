@@ -443,6 +443,18 @@ export const memberSchema = Type.Object({
 });
 export type Member = Static<typeof memberSchema>;
 
+/** The kinds of register (`registers.ts`). A merge puts them in force in this order. */
+export const REGISTER_KINDS = [
+  'node',
+  'order',
+  'description',
+  'plan',
+  'timetable',
+  'timing',
+  'preemption',
+] as const;
+export type RegisterKind = (typeof REGISTER_KINDS)[number];
+
 export const stateSchema = Type.Object(
   {
     voters: Type.Array(voterSchema),

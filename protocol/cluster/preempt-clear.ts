@@ -9,12 +9,11 @@
  * `./decoded-command.ts` tells them apart.
  */
 import type { Audit } from './audit.ts';
-import type { Decoded } from './decoded-command.ts';
 import type { Command } from './log-commands.ts';
 import type { MergeRecord } from './merge-record.ts';
 
-const ACKNOWLEDGEMENT_ID = '(acknowledgement)';
-const MERGE_STEP_ID = '(merge)';
+export const ACKNOWLEDGEMENT_ID = '(acknowledgement)';
+export const MERGE_STEP_ID = '(merge)';
 
 export const buildAcknowledgementRecord = (about: string, by: Audit): Command => ({
   kind: 'preempt.clear',
@@ -28,12 +27,3 @@ export const buildMergeStep = (merge: MergeRecord): Command => ({
   id: MERGE_STEP_ID,
   merge,
 });
-
-/** Refuses any other id than the reserved one, because an earlier release would end that preemption. */
-export const validateReservedId = ({
-  kind,
-  id,
-}: Decoded<'alarm.acknowledge' | 'merge.step'>): string[] => {
-  if (kind === 'merge.step') return id === MERGE_STEP_ID ? [] : ['a merge ends no preemption'];
-  return id === ACKNOWLEDGEMENT_ID ? [] : ['an acknowledgement ends no preemption'];
-};

@@ -3,6 +3,7 @@
  * can merge without guessing. Each thing, such as the override of an intersection's lamps, is a
  * multi-value register (Shapiro and others, 2011). `machines/district/registers/register-values.ts` has the rule.
  */
+
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
 import type { Command } from './log-commands.ts';
@@ -30,27 +31,6 @@ const targetSchema = Type.Array(Type.String({ maxLength: 210 }), {
     'Names a register: `description` and an intersection; `order`, an intersection, and `lamps` or a kind with its target; `node`, a node and a store; `preemption` and an id; `plan`; `timetable`; or `timing`.',
 });
 export type Target = Static<typeof targetSchema>;
-
-/**
- * The kinds of register, in the order in which each needs the previous ones to be in force. A new
- * kind does not compile until every table and switch over them has an entry for it.
- */
-export const REGISTER_KINDS = [
-  'node',
-  'order',
-  'description',
-  'plan',
-  'timetable',
-  'timing',
-  'preemption',
-] as const;
-export type RegisterKind = (typeof REGISTER_KINDS)[number];
-
-/** A target that this release writes. One from another cluster may name any kind. */
-export type KnownTarget = [RegisterKind, ...string[]];
-
-export const kindOf = ([name]: Target): RegisterKind | undefined =>
-  REGISTER_KINDS.find((kind) => kind === name);
 
 const writeSchema = Type.Object({
   target: targetSchema,

@@ -23,6 +23,7 @@
  * configuration.
  */
 import type { Problem } from '../assert.ts';
+import { digestOf } from '../digest.ts';
 import { checkTiming, type Timing, timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 
@@ -152,3 +153,16 @@ export const checkTimingChange = (from: Timing, to: Timing): Problem[] => {
   checkMixedTimeout('leaderSilenceMs', 3);
   return problems;
 };
+
+export const isSameTiming = (a: Timing, b: Timing): boolean => digestOf(a) === digestOf(b);
+
+/**
+ * Checks that `from` is the active cluster configuration. Returns an error that lists the
+ * differences, or an empty list.
+ */
+export const validateActiveContract = (active: Timing, from: Timing): string[] =>
+  isSameTiming(active, from)
+    ? []
+    : [
+        `the district uses a different cluster configuration: ${listTimingChanges(from, active).join(', ')}`,
+      ];

@@ -8,18 +8,15 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import {
-  descriptionOf,
-  doesPlanFit,
-  findChangeover,
-} from '../../machines/district/commands/intersection-change.ts';
+import { findChangeover } from '../../machines/district/commands/changeovers.ts';
+import { doesPlanFit } from '../../machines/district/commands/intersection-change.ts';
 import { isDisputed, mergesOf } from '../../machines/district/commands/merge-records.ts';
 import { validateCommand } from '../../machines/district/replicated-state/apply-command.ts';
 import { type Difference, listDifferences } from '../../protocol/change/differences.ts';
 import { hasSameWiring } from '../../protocol/change/wiring.ts';
 import { findUnsupported, listRemovedMembers } from '../../protocol/cluster/features.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { listOutdatedMembers } from '../../protocol/cluster/roster.ts';
+import { descriptionOf, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';

@@ -4,9 +4,9 @@
  */
 
 import { isAutomaticPlan } from '../../machines/district/commands/plan-ids.ts';
-import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
 import { createAdoptCommand, planOf } from '../../protocol/cluster/free-plans.ts';
 import { type Command, requestIdOf, type State } from '../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { checkPlan } from '../../protocol/district/check-intersection.ts';
 import type { Control, Group, Intersection } from '../../protocol/district/district.ts';

@@ -5,7 +5,6 @@
 
 import { isAutomaticPlan, markPlanReleased } from '../../machines/district/commands/plan-ids.ts';
 import { deriveFrom } from '../../machines/district/proposals/derived-commands.ts';
-import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
 import {
   applyPlanChanges,
   isIneffectiveCycleChange,
@@ -14,6 +13,7 @@ import {
 import type { Problem } from '../../protocol/assert.ts';
 import { createAdoptCommand, planOf } from '../../protocol/cluster/free-plans.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { pluralise } from '../pluralise.ts';

@@ -4,10 +4,10 @@
  * their leases expired, and when the requested lamps turned green.
  */
 
-import { intersectionsOf } from '../../machines/district/replicated-state/apply-command.ts';
 import { findBlockingNodes } from '../../machines/signals/shared-intersection/preemptions.ts';
 import type { Audit } from '../../protocol/cluster/audit.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import { createPreemptCommand, type Leg } from '../../protocol/cluster/route.ts';
 import type { Dispatch } from './command-runner.ts';
 import { listServingNodes } from './command-targets.ts';

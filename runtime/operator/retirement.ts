@@ -4,15 +4,11 @@
  */
 
 import { listRetirableNodes } from '../../machines/district/commands/roster.ts';
-import {
-  apply,
-  intersectionsOf,
-  validateCommand,
-} from '../../machines/district/replicated-state/apply-command.ts';
+import { apply, validateCommand } from '../../machines/district/replicated-state/apply-command.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
 import type { Retirement, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/operator-orders.ts';
-import { buildRetireCommand, isRetired } from '../../protocol/cluster/roster.ts';
+import { buildRetireCommand, intersectionsOf, isRetired } from '../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';

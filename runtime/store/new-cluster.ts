@@ -13,11 +13,14 @@
 
 import type { Snapshot } from '../../machines/cluster/consensus/replica-state.ts';
 import { replayLog } from '../../machines/cluster/consensus/stored-log.ts';
-import { isTimed, withSuspended } from '../../machines/district/commands/overrides.ts';
+import {
+  identifyOrder,
+  isTimed,
+  withSuspended,
+} from '../../machines/district/commands/overrides.ts';
 import { toStartupPuts } from '../../machines/district/description/startup-status.ts';
 import { findOrdersAhead } from '../../machines/district/merge/carried.ts';
 import { recoverState } from '../../machines/district/merge/transfer/recovered-state.ts';
-import { identifyOrder } from '../../machines/district/registers/order-values.ts';
 import { apply } from '../../machines/district/replicated-state/apply-command.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import { createClusterName, parseClusterRank } from '../../protocol/cluster/cluster-name.ts';

@@ -4,12 +4,11 @@
  */
 import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/command-submitter.ts';
 import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
-import { descriptionOf } from '../../machines/district/commands/intersection-change.ts';
 import { buildPlan } from '../../machines/signals/coordination/plan-builder.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import { buildRetireCommand } from '../../protocol/cluster/roster.ts';
+import { buildRetireCommand, descriptionOf } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { listCurrent, type Setting } from '../checks/command-ledger.ts';
 import type { InvariantName } from '../checks/invariants.ts';

@@ -1,8 +1,8 @@
 /** What technicians and operators do to a simulated district: replace boards, change and retire. */
-import { descriptionOf } from '../../machines/district/commands/intersection-change.ts';
+
 import { assert } from '../../protocol/assert.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand, isRetired } from '../../protocol/cluster/roster.ts';
+import { buildRetireCommand, descriptionOf, isRetired } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf, isShared, nodesOf } from '../../protocol/district/queries.ts';

@@ -10,12 +10,12 @@
  * releases would reject log entries with that field.
  */
 
-import { intersectionsOf } from '../../../machines/district/replicated-state/apply-command.ts';
 import { findCorridors } from '../../../machines/signals/coordination/corridors.ts';
 import { applyPlanChanges } from '../../../machines/signals/coordination/plan-changes.ts';
 import { selectNextPlan } from '../../../machines/signals/coordination/plan-selection.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Border, Link } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan, IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';

@@ -6,7 +6,6 @@
 
 import { isAutomaticPlan, markPlanReleased } from '../../../machines/district/commands/plan-ids.ts';
 import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
-import { intersectionsOf } from '../../../machines/district/replicated-state/apply-command.ts';
 import {
   applyPlanChanges,
   isIneffectiveCycleChange,
@@ -14,6 +13,7 @@ import {
 } from '../../../machines/signals/coordination/plan-changes.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';

@@ -40,9 +40,9 @@
  * keep their original duration.
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
-import { findUnreadyMembers } from '../../../protocol/cluster/contract-commands.ts';
 import type { Emitted, Fact, FactOf, Only } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { findUnreadyMembers } from '../../../protocol/cluster/roster.ts';
 import { type ContractState, listTimingChanges } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';

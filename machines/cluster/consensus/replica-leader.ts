@@ -11,7 +11,6 @@ import {
   CHUNK_CHARS_MAX,
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
-import { validateActiveContract } from '../../../protocol/cluster/contract-commands.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import {
   type Command,
@@ -22,6 +21,7 @@ import {
 } from '../../../protocol/cluster/log-commands.ts';
 import type { Origin } from '../../../protocol/cluster/registers.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
+import { validateActiveContract } from '../../../protocol/cluster/timing-change.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { lookUp, withKey } from '../../collections/immutable-map.ts';
 import {

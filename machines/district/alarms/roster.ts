@@ -11,10 +11,9 @@ import {
   hasFallbackCycle,
 } from '../../../protocol/cabinet/fallback-notice.ts';
 import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
-import { isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
+import { intersectionsOf, isRetired, isVacant } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import {
   end,
   endOthers,

@@ -1,8 +1,7 @@
 /**
- * Validates and applies the flash intervals (`right.rest`) of shared intersections. Pure helper
- * functions for `apply-command.ts`. A flash interval is a period in which the lamps flash amber or
- * are dark because of an operator override. No signal group has a steady signal, so the road signs
- * apply.
+ * Validates and applies the flash intervals (`right.rest`) of shared intersections. A flash interval
+ * is a period in which the lamps flash amber or are dark because of an operator override. No signal
+ * group has a steady signal, so the road signs apply.
  *
  * A flash interval is treated as one right-of-way lease for all signal groups (`right-of-way.ts`).
  * It conflicts with every green, including greens of the same signal group. The rules that separate
@@ -20,11 +19,12 @@
 
 import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
-import type { Order } from '../../../protocol/cluster/operator-orders.ts';
-import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
+import { type Order, orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import type { Interval } from '../../../protocol/cluster/right-of-way.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
+import { validateNoChangeover } from './changeovers.ts';
+import type { CommandHandlers } from './command-handler.ts';
 import {
   computeClearTimeMs,
   isEmptyInterval,
@@ -53,7 +53,7 @@ export const isReadyToFlash = (state: State, intersection: string, node: string)
     (one) => one.node === node && one.incarnation === registeredIncarnationOf(state, node),
   ) === true;
 
-export const validateOrderReady = (
+const validateOrderReady = (
   state: State,
   { intersection, node, incarnation }: OrderReadyCommand,
 ): string[] => {
@@ -64,7 +64,7 @@ export const validateOrderReady = (
     : [`this incarnation of ${node} is not registered`];
 };
 
-export const applyOrderReady = (
+const applyOrderReady = (
   state: State,
   { intersection, node, incarnation }: OrderReadyCommand,
 ): State => {
@@ -103,11 +103,8 @@ export const computeGreensClearTimeMs = (state: State, intersection: string): nu
       .map((one) => computeClearTimeMs(state, one)),
   );
 
-export const validateFlashInterval = (
-  state: State,
-  command: FlashIntervalCommand,
-  intersection: Intersection | undefined,
-): string[] => {
+const validateFlashInterval = (state: State, command: FlashIntervalCommand): string[] => {
+  const intersection = descriptionOf(state, command.intersection);
   const { term, nowMs, fromMs, untilMs, present } = command;
   const newest = newestTimescaleOf(state);
   if (!intersection || !isShared(intersection))
@@ -140,12 +137,9 @@ export const validateFlashInterval = (
   return problems;
 };
 
-export const applyFlashInterval = (
-  state: State,
-  command: FlashIntervalCommand,
-  { id, groups, nodes }: Intersection,
-): State => {
-  const { term, fromMs, untilMs } = command;
+const applyFlashInterval = (state: State, command: FlashIntervalCommand): State => {
+  const { intersection: id, term, fromMs, untilMs } = command;
+  const { groups = [], nodes } = descriptionOf(state, id) ?? {};
   const right = rightOf(state, id);
   const retained = (right?.intervals ?? []).filter(
     (one) =>
@@ -168,4 +162,16 @@ export const applyFlashInterval = (
   // ends.
   const last = right?.last ?? { stage: id, fromMs, greenUntilMs: fromMs, plannedMs: fromMs, term };
   return withRight(state, { intersection: id, last, intervals: [...retained, ...added] });
+};
+
+export const flashIntervalHandlers: CommandHandlers<'flash.ready' | 'right.rest'> = {
+  'flash.ready': { validate: validateOrderReady, apply: applyOrderReady, writes: null },
+  'right.rest': {
+    validate: (state, command) => [
+      ...validateNoChangeover(state, command.intersection),
+      ...validateFlashInterval(state, command),
+    ],
+    apply: applyFlashInterval,
+    writes: null,
+  },
 };

@@ -1,6 +1,5 @@
 /**
- * Validates and applies changes to the description of an intersection. Pure helper functions for
- * `apply-command.ts`.
+ * Changes the description of an intersection, by a command or by a merge.
  *
  * One log entry, `description.change`, replaces the description. It names the digest of the
  * description that it replaces, so the operator has seen and confirmed exactly this difference.
@@ -34,37 +33,24 @@ import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
 import type { Changeover } from '../../../protocol/cluster/intersection-change.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { formatOverride } from '../../../protocol/cluster/order-text.ts';
+import { byNode, descriptionOf, VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { checkIntersection, checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { greenGroupsOf, isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { suggestCommand } from '../../../protocol/suggested-command.ts';
+import type { Problems, Register } from '../registers/register-definition.ts';
+import { includesVersion, isFile, rankValues, type Value } from '../registers/register-values.ts';
+import { findChangeover, withChangeovers } from './changeovers.ts';
+import type { CommandHandlers } from './command-handler.ts';
+import { digestDescription, toDescription } from './file-values.ts';
 import { findFlashOrder } from './flash-intervals.ts';
+import { endDispute, mergesOf } from './merge-records.ts';
 import { computeSettlingTimeMs } from './right-of-way.ts';
-import { applyNodeChange, validateNodeChange } from './roster.ts';
+import { applyNodeChange, listRetiredOnlyIn, validateNodeChange, withMembers } from './roster.ts';
 
 type ChangeCommand = Pick<Decoded<'description.change'>, 'change' | 'intersection'>;
-type ReadyCommand = Decoded<'changeover.ready'>;
-
-/** Returns the description of an intersection that the district has agreed on. */
-export const descriptionOf = ({ members }: State, id: string): Intersection | undefined =>
-  members.find(({ intersection }) => intersection?.id === id)?.intersection;
-
-/**
- * Returns the pending changeover of a shared intersection. A node that no longer serves the
- * intersection is not waited for.
- */
-export const findChangeover = (state: State, id: string): Changeover | undefined => {
-  const changeover = state.changeovers?.find(({ intersection }) => intersection === id);
-  const agreed = changeover && descriptionOf(state, id);
-  const isPending = agreed && nodesOf(agreed).some((node) => changeover.waiting.includes(node));
-  return isPending ? changeover : undefined;
-};
-
-/** Returns the reason why no lease may be granted at an intersection, if it is being changed. */
-export const validateNoChangeover = (state: State, id: string): string[] =>
-  findChangeover(state, id) ? [`${id} is changing over to a new description`] : [];
 
 /** Returns the longest time from the end of a green until any green may start. */
 const computeLongestClearanceMs = ({ groups, intergreensS = {} }: Intersection): number =>
@@ -76,10 +62,7 @@ const computeLongestClearanceMs = ({ groups, intergreensS = {} }: Intersection):
     ...Object.values(intergreensS).flatMap((row) => Object.values(row)),
   );
 
-export const validateChange = (
-  state: State,
-  { change, intersection: to }: ChangeCommand,
-): string[] => {
+const validateChange = (state: State, { change, intersection: to }: ChangeCommand): string[] => {
   if (!to) return ['a change needs the new description of the intersection'];
   const { id } = to;
   const agreed = descriptionOf(state, id);
@@ -130,7 +113,7 @@ export const doesPlanFit = (plan: Plan, before: Intersection, after: Intersectio
   );
 };
 
-export const applyChange = (state: State, { change, intersection: to }: ChangeCommand): State => {
+const applyChange = (state: State, { change, intersection: to }: ChangeCommand): State => {
   const agreed = to && descriptionOf(state, to.id);
   if (!agreed || digestOf(agreed) === digestOf(to)) return state;
   const { plan, preemptions = [], rights, ...rest } = state;
@@ -182,18 +165,90 @@ const computeLeaseExpiryMs = ({ timescales = [] }: State): number =>
     ),
   );
 
-/** A confirmation of a changeover that has ended or was replaced has no effect. */
-export const applyReady = (state: State, { change: id, node }: ReadyCommand): State =>
-  withChangeovers(
-    state,
-    (state.changeovers ?? [])
-      .map((one) =>
-        one.id === id ? { ...one, waiting: one.waiting.filter((other) => other !== node) } : one,
-      )
-      .filter(({ waiting }) => waiting.length > 0),
-  );
+export const changeHandlers: CommandHandlers<'description.change'> = {
+  'description.change': {
+    validate: validateChange,
+    apply: (state, command) => applyChange(endDispute(state, command.intersection?.id), command),
+    writes: {
+      listTargets: ({ intersection }, { before, after }) => [
+        ['description', intersection?.id ?? ''],
+        ...listRetiredOnlyIn(after, before),
+        ...listRetiredOnlyIn(before, after),
+      ],
+      contentOf: ({ intersection }) => intersection && digestDescription(intersection),
+    },
+  },
+};
 
-const withChangeovers = (state: State, changeovers: Changeover[]): State => {
-  const { changeovers: _, ...rest } = state;
-  return changeovers.length > 0 ? { ...rest, changeovers } : rest;
+/** Returns the values that may describe an intersection. There is none if it is retired. */
+export const listCandidates = (values: readonly Value[]): Value[] => {
+  const commands = rankValues(values.filter((value) => !isFile(value)));
+  const [first] = commands;
+  if (first && toDescription(first)) return commands.filter(toDescription);
+  const hasSeenAll = ({ version }: Value) =>
+    commands.every((one) => includesVersion(version, one.version));
+  return values.filter((one) => isFile(one) && hasSeenAll(one));
+};
+
+const withDisputes = (state: State, id: string, rivals: Intersection[], isFile: boolean): State => {
+  const merges = mergesOf(state);
+  const others = merges.disputes.filter(({ description }) => description.id !== id);
+  const disputes = rivals.map((description) => {
+    const digest = digestDescription(description);
+    const known = merges.disputes.find((one) => digestDescription(one.description) === digest);
+    return { group: VACANT, description, nodes: known?.nodes ?? [], ...(isFile && { isFile }) };
+  });
+  return { ...state, merges: { ...merges, disputes: [...others, ...disputes] } };
+};
+
+const withDescription = (state: State, intersection: Intersection): State => {
+  const placeholder = {
+    node: nodesOf(intersection)[0] ?? '',
+    store: VACANT,
+    intersection,
+    links: [],
+  };
+  const present = descriptionOf(state, intersection.id);
+  if (!present) return { ...state, members: [...state.members, placeholder].sort(byNode) };
+  const change = { id: `merge.${mergesOf(state).records}`, from: digestDescription(present) };
+  return applyChange(state, { intersection, change });
+};
+
+/**
+ * Returns the state with the description that a register's values select, or why that is invalid.
+ *
+ * | An intersection's register holds  | Result                                             |
+ * |-----------------------------------|----------------------------------------------------|
+ * | an operator's description         | it is agreed, whatever the files say               |
+ * | several of them, which differ     | a dispute: each cabinet keeps its own              |
+ * | only files, which differ          | a dispute: the intersection shows no green         |
+ * | a retirement, and a description   | the one with the higher command id                 |
+ */
+export const putDescriptionInForce = (
+  state: State,
+  { target: [, id = ''], values }: Register,
+): State | Problems => {
+  const candidates = listCandidates(values);
+  const descriptions = new Map(
+    candidates
+      .flatMap((value) => toDescription(value) ?? [])
+      .map((one) => [digestDescription(one), one]),
+  );
+  const present = descriptionOf(state, id);
+  const kept = present && descriptions.get(digestDescription(present));
+  const [agreed] = kept ? [kept] : descriptions.values();
+  const rivals = [...descriptions.values()].filter((one) => one !== agreed);
+  const disputed = withDisputes(state, id, rivals, candidates.some(isFile));
+  if (!agreed) {
+    const members = state.members.filter(({ intersection }) => intersection?.id !== id);
+    return withMembers(disputed, members);
+  }
+  if (kept) return disputed;
+  const problems = [
+    ...checkIntersection(agreed).map(
+      ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
+    ),
+    ...new Set(validateNodeChange(state, agreed)),
+  ].map((problem) => `${id}: ${problem}`);
+  return problems.length > 0 ? { problems } : withDescription(disputed, agreed);
 };

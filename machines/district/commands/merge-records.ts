@@ -1,4 +1,5 @@
 /** Applies and queries merge records (`protocol/cluster/merge-record.ts`). */
+
 import { HISTORY_MAX } from '../../../protocol/cluster/audit.ts';
 import { MEMBERS_MAX, type State } from '../../../protocol/cluster/log-commands.ts';
 import {
@@ -9,8 +10,10 @@ import {
   type Merges,
   type Receipt,
 } from '../../../protocol/cluster/merge-record.ts';
+import { ACKNOWLEDGEMENT_ID, MERGE_STEP_ID } from '../../../protocol/cluster/preempt-clear.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import type { CommandHandlers } from './command-handler.ts';
 
 const NO_MERGES: Merges = { records: 0, directions: [], receipts: [], disputes: [], conflicts: [] };
 
@@ -65,7 +68,22 @@ export const endDispute = (state: State, id = ''): State => {
   return { ...state, merges: { ...merges, disputes } };
 };
 
-export const acknowledgeConflicts = (state: State, about: string): State =>
+const acknowledgeConflicts = (state: State, about: string): State =>
   about === MERGE_SUBJECT && state.merges
     ? { ...state, merges: { ...state.merges, conflicts: [] } }
     : state;
+
+/** Both refuse any other id than the reserved one, because an earlier release would end that preemption. */
+export const mergeRecordHandlers: CommandHandlers<'merge.step' | 'alarm.acknowledge'> = {
+  'merge.step': {
+    validate: (_, { id }) => (id === MERGE_STEP_ID ? [] : ['a merge ends no preemption']),
+    apply: (state, { merge }) => applyMergeRecord(state, merge),
+    writes: null,
+  },
+  'alarm.acknowledge': {
+    validate: (_, { id }) =>
+      id === ACKNOWLEDGEMENT_ID ? [] : ['an acknowledgement ends no preemption'],
+    apply: (state, { acknowledges }) => acknowledgeConflicts(state, acknowledges),
+    writes: null,
+  },
+};

@@ -1,9 +1,11 @@
 /**
- * Validates and applies operator overrides (`protocol/cluster/operator-orders.ts`). Pure helper functions
- * for `apply-command.ts`.
+ * Gives and ends operator overrides (`protocol/cluster/operator-orders.ts`), and converts between
+ * them and the values of their registers. After a merge, a timed override suspends the concurrent
+ * ones that rank below it.
  */
+
 import { readAudit } from '../../../protocol/cluster/audit.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { type Command, MEMBERS_MAX, type State } from '../../../protocol/cluster/log-commands.ts';
 import {
   ORDERS_MAX,
   type Order,
@@ -13,7 +15,19 @@ import {
   targetsOf,
 } from '../../../protocol/cluster/operator-orders.ts';
 import { formatTargets } from '../../../protocol/cluster/order-text.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
+import { omit } from '../../../protocol/collections.ts';
+import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { nodesOf } from '../../../protocol/district/queries.ts';
+import type { Register } from '../registers/register-definition.ts';
+import {
+  type KnownTarget,
+  rankValues,
+  registerKeyOf,
+  type Value,
+} from '../registers/register-values.ts';
+import { type CommandHandlers, validateIntersection } from './command-handler.ts';
 
 export type GiveOrderCommand = Extract<Command, { kind: 'order.give' }>;
 type EndOrderCommand = Extract<Command, { kind: 'order.end' }>;
@@ -127,7 +141,7 @@ export const endOrders = (state: State, command: EndOrderCommand): State => {
   return withOrders(state, remaining);
 };
 
-export const validateOrderEnd = ({ orders = [] }: State, command: EndOrderCommand): string[] => {
+const validateOrderEnd = ({ orders = [] }: State, command: EndOrderCommand): string[] => {
   if (orders.some(isEndedBy(command))) return [];
   const kind = command.alsoEnds ? undefined : command.order;
   return [`no active ${kind ?? 'operator'} override at ${formatTargets(command)}`];
@@ -176,4 +190,117 @@ export const validateOrder = (
   if (activeOrders.length >= ORDERS_MAX)
     problems.push(`the intersection already has the maximum of ${ORDERS_MAX} active overrides`);
   return problems;
+};
+
+/** Checks an override at every intersection that it names. One problem invalidates the command. */
+const validateOrderTargets = (state: State, command: GiveOrderCommand): string[] => {
+  const targets = targetsOf(command);
+  if ((state.orders?.length ?? 0) + targets.length > MEMBERS_MAX * ORDERS_MAX) {
+    return ['the district already has the maximum number of active overrides'];
+  }
+  return targets.flatMap((intersection) => {
+    const found = descriptionOf(state, intersection);
+    return found || command.allowsAbsent
+      ? validateOrder(state, { ...command, intersection }, found)
+      : validateIntersection(state, { intersection });
+  });
+};
+
+export const orderTargetOf = (order: Pick<Order, 'intersection' | 'order' | 'of'>): KnownTarget =>
+  isLampOrder(order)
+    ? ['order', order.intersection, 'lamps']
+    : ['order', order.intersection, order.order, order.of ?? ''];
+
+export const overrideHandlers: CommandHandlers<'order.give' | 'order.end'> = {
+  'order.give': {
+    validate: validateOrderTargets,
+    apply: applyOrder,
+    writes: {
+      listTargets: (command) =>
+        targetsOf(command).map((intersection) => orderTargetOf({ ...command, intersection })),
+      contentOf: ({ order, of, on, value, untilMs }) => [order, of, on, value, untilMs],
+    },
+  },
+  'order.end': {
+    validate: validateOrderEnd,
+    apply: endOrders,
+    writes: {
+      // An expiry is no operator's command, so it only marks the value as ended.
+      listTargets: (command, { before: { orders = [] } }) =>
+        command.untilMs === undefined ? orders.filter(isEndedBy(command)).map(orderTargetOf) : [],
+      contentOf: () => undefined,
+    },
+  },
+};
+
+/** Returns the override that a value sets, or undefined for a cancellation. */
+export const toOrder = ({ command, target, leftMs }: Value): Order | undefined => {
+  if (command.kind !== 'order.give') return undefined;
+  const { by, ...fields } = omit(command, ['kind', 'alsoAt', 'allowsAbsent', 'suspends']);
+  return {
+    ...fields,
+    intersection: target[1] ?? '',
+    ...(by !== undefined && { by: readAudit(by) }),
+    ...(leftMs !== undefined && { forMs: leftMs }),
+  };
+};
+
+/** Identifies an override, whatever remains of its duration and whatever it suspends. */
+export const identifyOrder = (order: Order): string => {
+  const { intersection, of, on, value, untilMs, requestId } = order;
+  return canonicalJson([intersection, order.order, of, on, value, untilMs, requestId]);
+};
+
+/** Returns a predicate for the values that set one of `orders`. */
+export const setsAnyOf = (orders: readonly Order[]) => {
+  const identities = new Set(orders.map(identifyOrder));
+  return (value: Value): boolean => {
+    const order = toOrder(value);
+    return order !== undefined && identities.has(identifyOrder(order));
+  };
+};
+
+export const stopsSignals = ({ command }: Value): boolean =>
+  command.kind === 'order.give' && orderedLamps([command]) !== undefined;
+
+/** Returns the overrides in the order in which they apply, each until it expires. */
+const stackOrders = (values: readonly Value[]): Order[] => {
+  const [first] = rankValues(values);
+  const order = first && toOrder(first);
+  if (!order) return [];
+  return isTimed(order) ? [order, ...stackOrders(values.filter((one) => one !== first))] : [order];
+};
+
+/**
+ * Returns the override that the values of a register put in force.
+ *
+ * @param present The override that is in force now, whose countdowns and confirmations continue.
+ */
+export const selectOrder = (values: readonly Value[], present?: Order): Order | undefined => {
+  const running = present ? withSuspended(present) : [];
+  const [top, ...below] = stackOrders(values).map((order) => {
+    const same = running.find((one) => identifyOrder(one) === identifyOrder(order));
+    const { suspended: _, ready: __, ...fields } = same ?? order;
+    return fields;
+  });
+  if (!top) return undefined;
+  return {
+    ...top,
+    ...(below.length > 0 && { suspended: below.toReversed().slice(0, SUSPENDED_MAX) }),
+    ...(orderedLamps([top]) && present?.ready && { ready: present.ready }),
+  };
+};
+
+export const putOrderInForce = (state: State, { target, values, held }: Register): State => {
+  const description = descriptionOf(state, target[1] ?? '');
+  const nodes = description ? nodesOf(description) : [];
+  const kept = held.filter(({ keptBy }) => keptBy?.some((node) => nodes.includes(node)));
+  const { orders = [] } = state;
+  const key = registerKeyOf({ target });
+  const present = orders.find(
+    (order) =>
+      order.intersection === target[1] && registerKeyOf({ target: orderTargetOf(order) }) === key,
+  );
+  const order = selectOrder([...values, ...kept], present);
+  return withOrders(state, [...orders.filter((one) => one !== present), ...(order ? [order] : [])]);
 };

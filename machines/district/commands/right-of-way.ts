@@ -1,9 +1,8 @@
 /**
- * Validates and applies the commands for right-of-way leases. Pure helper functions for
- * `apply-command.ts`. A lease is a time interval, on the clock of the leader that granted it,
- * during which a signal group of a shared intersection may show green or amber. It includes the
- * green, the amber and the red clearance. The horizon (`horizonMs`) limits how far into the future
- * a lease may extend.
+ * Validates and applies the commands for right-of-way leases. A lease is a time interval, on the
+ * clock of the leader that granted it, during which a signal group of a shared intersection may show
+ * green or amber. It includes the green, the amber and the red clearance. The horizon (`horizonMs`)
+ * limits how far into the future a lease may extend.
  *
  * Safety: two conflicting signal groups are never green or amber together. Let `a` and `b` be
  * committed leases of conflicting signal groups at one intersection, with `b` committed later.
@@ -42,7 +41,6 @@
  * - Recording early releases on the leaseholder's disk. The disk may be lost, and the record would
  *   not account for messages that are still in flight.
  */
-
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { orderedLamps } from '../../../protocol/cluster/operator-orders.ts';
 import type {
@@ -52,11 +50,13 @@ import type {
   RightOfWay,
   Timescale,
 } from '../../../protocol/cluster/right-of-way.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
-import { maxDriftMs } from '../../../protocol/district/timing.ts';
+import { maxDriftMs, type Timing } from '../../../protocol/district/timing.ts';
+import { validateNoChangeover } from './changeovers.ts';
+import type { CommandHandlers } from './command-handler.ts';
 import { computeIntergreenGapMs, computeLongestGapMs } from './lease-gaps.ts';
 
 type OpenTimescaleCommand = Extract<Command, { kind: 'timescale.open' }>;
@@ -74,9 +74,6 @@ export const newestTimescaleOf = ({ timescales = [] }: State): Timescale | undef
 /** Returns the node that controls a signal group. */
 const leaseholderOf = (intersection: Intersection | undefined, group: string): string =>
   intersection?.nodes?.[group] ?? '';
-
-const intersectionOf = ({ members }: State, id: string): Intersection | undefined =>
-  members.find(({ intersection }) => intersection?.id === id)?.intersection;
 
 export const rightOf = ({ rights = [] }: State, id: string): RightOfWay | undefined =>
   rights.find(({ intersection }) => intersection === id);
@@ -154,7 +151,7 @@ const buildOverlapCheck = (intersection: ConflictSource): OverlapCheck => {
 };
 type GreenKind = Pick<Interval, 'group' | 'permissive' | 'byOrder'>;
 
-export const validateTimescaleOpening = (state: State, opening: OpenTimescaleCommand): string[] => {
+const validateTimescaleOpening = (state: State, opening: OpenTimescaleCommand): string[] => {
   const { term, to } = opening;
   const newest = newestTimescaleOf(state);
   const problems: string[] = [];
@@ -178,10 +175,7 @@ export const validateTimescaleOpening = (state: State, opening: OpenTimescaleCom
   return problems;
 };
 
-export const openTimescale = (
-  state: State,
-  { kind: _, to, ...opened }: OpenTimescaleCommand,
-): State => {
+const openTimescale = (state: State, { kind: _, to, ...opened }: OpenTimescaleCommand): State => {
   const referencedTerms = new Set(
     state.rights?.flatMap(({ intervals }) => intervals.map((i) => i.term)),
   );
@@ -199,10 +193,7 @@ export const openTimescale = (
   return { ...state, timescales: [...older, { ...opened, related }] };
 };
 
-export const validateRegistration = (
-  state: State,
-  { node, incarnation }: RegisterCommand,
-): string[] => {
+const validateRegistration = (state: State, { node, incarnation }: RegisterCommand): string[] => {
   const intersection = state.members.find((member) => member.node === node)?.intersection;
   const registration = state.entered?.find((entered) => entered.node === node);
   if (!intersection || !isShared(intersection))
@@ -213,16 +204,16 @@ export const validateRegistration = (
   return [];
 };
 
-export const registerNode = (state: State, { node, incarnation }: RegisterCommand): State => {
+const registerNode = (state: State, { node, incarnation }: RegisterCommand): State => {
   const others = (state.entered ?? []).filter((entered) => entered.node !== node);
   const entered = [...others, { node, incarnation }];
   return { ...state, entered: entered.sort((a, b) => (a.node < b.node ? -1 : 1)) };
 };
 
-export const validateGrantCommand = (state: State, command: GrantCommand): string[] => {
+const validateGrantCommand = (state: State, command: GrantCommand): string[] => {
   const { term, nowMs, grants } = command;
   const newest = newestTimescaleOf(state);
-  const intersection = intersectionOf(state, command.intersection);
+  const intersection = descriptionOf(state, command.intersection);
   if (!intersection || !isShared(intersection)) {
     return [`no shared intersection ${command.intersection}`];
   }
@@ -351,12 +342,12 @@ export const isRetained = (
   interval: Interval,
   { intersection, nowMs }: { readonly intersection: string; readonly nowMs: number },
 ): boolean => {
-  const served = intersectionOf(state, intersection);
+  const served = descriptionOf(state, intersection);
   const gapMs = served ? computeLongestGapMs(served, interval.group) : 0;
   return computeClearTimeMs(state, interval) + gapMs > nowMs;
 };
 
-export const grantRights = (state: State, command: GrantCommand): State => {
+const grantRights = (state: State, command: GrantCommand): State => {
   const { intersection, term, grants, last } = command;
   const grantKeys = new Set(grants.map((one) => `${one.group} ${one.fromMs}`));
   const retained = (rightOf(state, intersection)?.intervals ?? []).filter(
@@ -366,7 +357,7 @@ export const grantRights = (state: State, command: GrantCommand): State => {
         interval.term !== term ||
         !grantKeys.has(`${interval.group} ${interval.fromMs}`)),
   );
-  const served = intersectionOf(state, intersection);
+  const served = descriptionOf(state, intersection);
   const added = grants.map((one) => {
     const node = leaseholderOf(served, one.group);
     return { ...one, node, term, released: false };
@@ -384,7 +375,7 @@ export const withRight = (state: State, right: RightOfWay): State => {
   return { ...state, rights: rights.sort((a, b) => (a.intersection < b.intersection ? -1 : 1)) };
 };
 
-export const validateRelease = (state: State, command: ReleaseCommand): string[] => {
+const validateRelease = (state: State, command: ReleaseCommand): string[] => {
   const { node, incarnation, group } = command;
   const registeredIncarnation = state.entered?.find(
     (entered) => entered.node === node,
@@ -394,14 +385,14 @@ export const validateRelease = (state: State, command: ReleaseCommand): string[]
   const intervals = rightOf(state, command.intersection)?.intervals;
   const target = intervals?.find((interval) => matchesRelease(interval, command));
   const leaseholder =
-    target?.node ?? leaseholderOf(intersectionOf(state, command.intersection), group);
+    target?.node ?? leaseholderOf(descriptionOf(state, command.intersection), group);
   return leaseholder === node ? [] : [`${node} is not the holder of signal group ${group}`];
 };
 
 const matchesRelease = (interval: Interval, { group, term, fromMs }: ReleaseCommand): boolean =>
   interval.group === group && interval.term === term && interval.fromMs === fromMs;
 
-export const releaseRight = (state: State, command: ReleaseCommand): State => {
+const releaseRight = (state: State, command: ReleaseCommand): State => {
   const right = rightOf(state, command.intersection);
   if (!right) return state;
   const intervals = right.intervals.map((interval) =>
@@ -428,4 +419,20 @@ export const removeRegistration = (
     intervals.some(({ node }) => node === dismissedNode),
   );
   return isLeaseholder ? entered : entered?.filter(({ node }) => node !== dismissedNode);
+};
+
+export const rightOfWayHandlers: CommandHandlers<
+  'timescale.open' | 'right.enter' | 'right.grant' | 'right.release'
+> = {
+  'timescale.open': { validate: validateTimescaleOpening, apply: openTimescale, writes: null },
+  'right.enter': { validate: validateRegistration, apply: registerNode, writes: null },
+  'right.grant': {
+    validate: (state, command) => [
+      ...validateNoChangeover(state, command.intersection),
+      ...validateGrantCommand(state, command),
+    ],
+    apply: grantRights,
+    writes: null,
+  },
+  'right.release': { validate: validateRelease, apply: releaseRight, writes: null },
 };

@@ -1,5 +1,5 @@
 /**
- * Removes nodes and intersections from the roster. Pure helper functions for `apply-command.ts`.
+ * Removes nodes and intersections from the roster.
  *
  * Only an operator removes anything: a node that stops stays a member, like one that crashed.
  * - Retiring an intersection removes its nodes, description, overrides and part of the plan.
@@ -9,6 +9,7 @@
  * Joining is automatic, so the state remembers the stores of removed nodes and refuses them. The
  * same id joins again with an empty store. Right-of-way leases are irrevocable, and stay.
  */
+
 import {
   MEMBERS_MAX,
   type Member,
@@ -17,6 +18,7 @@ import {
   type Voter,
 } from '../../../protocol/cluster/log-commands.ts';
 import {
+  byNode,
   isRetired,
   isSameVoter,
   isVacant,
@@ -25,27 +27,30 @@ import {
 } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { withOrders } from './overrides.ts';
+import type { Register } from '../registers/register-definition.ts';
+import {
+  type KnownTarget,
+  rankValues,
+  registerKeyOf,
+  type Value,
+} from '../registers/register-values.ts';
+import type { CommandHandlers } from './command-handler.ts';
+import { toDescription } from './file-values.ts';
+import { endDispute } from './merge-records.ts';
+import { orderTargetOf, withOrders } from './overrides.ts';
+import { REGISTERS } from './register-table.ts';
 import { removeRegistration } from './right-of-way.ts';
 
-export const byNode = (a: Voter, b: Voter): number => (a.node < b.node ? -1 : 1);
-
-/** Replaces the members, and drops the timings and calls of intersections that have none left. */
+/** Replaces the members, and drops the data of intersections that have none left. */
 export const withMembers = (state: State, members: Member[]): State => {
-  const served = new Set(members.map(({ intersection }) => intersection?.id));
-  const { plan, preemptions = [], ...rest } = state;
-  const active = preemptions.filter(({ intersection }) => served.has(intersection));
-  return {
-    ...rest,
-    members,
-    ...(active.length > 0 && { preemptions: active }),
-    ...(plan && {
-      plan: { ...plan, intersections: plan.intersections.filter(({ id }) => served.has(id)) },
-    }),
-  };
+  const served = new Set(members.flatMap(({ intersection }) => intersection?.id ?? []));
+  return Object.values(REGISTERS).reduce<State>(
+    (next, { retire }) => retire?.(next, served) ?? next,
+    { ...state, members },
+  );
 };
 
-export const unregister = (state: State, { node }: Pick<Voter, 'node'>): State => {
+const unregister = (state: State, { node }: Pick<Voter, 'node'>): State => {
   const entered = removeRegistration(state, node);
   return entered ? { ...state, entered } : state;
 };
@@ -78,7 +83,7 @@ const withRetired = (state: State, added: readonly Voter[]): State => {
 };
 
 /** Retires one store, which another cluster of the district has retired. */
-export const retireStore = (state: State, voter: Voter): State => {
+const retireStore = (state: State, voter: Voter): State => {
   const removed = state.members.filter((member) => isSameVoter(member, voter));
   return withRetired(removeMembers(state, removed), [voter]);
 };
@@ -90,7 +95,7 @@ export const listRetirableNodes = (state: State): string[] => {
   return [...new Set(current.map(({ node }) => node))].sort();
 };
 
-export const validateRetirement = (state: State, retire: Retirement): string[] => {
+const validateRetirement = (state: State, retire: Retirement): string[] => {
   const nodes = listRetirableNodes(state);
   const unknown = [
     ...retire.nodes.filter((node) => !nodes.includes(node)),
@@ -103,7 +108,7 @@ export const validateRetirement = (state: State, retire: Retirement): string[] =
     : [];
 };
 
-export const applyRetirement = (state: State, retire: Retirement): State => {
+const applyRetirement = (state: State, retire: Retirement): State => {
   const { nodes, intersections } = retire;
   const next = withRetired(
     removeMembers(state, listRetiring(state, retire), intersections),
@@ -131,4 +136,60 @@ export const applyNodeChange = (state: State, from: Intersection, to: Intersecti
     ({ node, intersection }) => intersection?.id === to.id && !nodes.includes(node),
   );
   return removeMembers({ ...state, retired }, removed);
+};
+
+const nodeTargetOf = ({ node, store }: Voter): KnownTarget => ['node', node, store];
+
+/** Returns the retired stores that `state` has and `other` lacks. */
+export const listRetiredOnlyIn = (state: State, other: State): KnownTarget[] => {
+  if (state.retired === other.retired) return [];
+  const keys = new Set(other.retired?.map((one) => registerKeyOf({ target: nodeTargetOf(one) })));
+  return (state.retired ?? [])
+    .map(nodeTargetOf)
+    .filter((target) => !keys.has(registerKeyOf({ target })));
+};
+
+export const rosterHandlers: CommandHandlers<'roster.retire' | 'member.dismiss'> = {
+  'roster.retire': {
+    validate: (state, { retire }) => validateRetirement(state, retire),
+    apply: (state, { retire }) =>
+      applyRetirement(retire.intersections.reduce(endDispute, state), retire),
+    writes: {
+      listTargets: ({ retire: { intersections } }, { before, after }) => [
+        ...intersections.map((id): KnownTarget => ['description', id]),
+        ...(before.orders ?? [])
+          .filter((one) => intersections.includes(one.intersection))
+          .map(orderTargetOf),
+        ...listRetiredOnlyIn(after, before),
+      ],
+      contentOf: () => undefined,
+    },
+  },
+  'member.dismiss': {
+    validate: ({ members }, { node }) =>
+      members.some((member) => member.node === node) ? [] : [`${node} is not a member`],
+    // Overrides stay, because crews may still be working in the intersection.
+    apply: (state, { node }) =>
+      withMembers(
+        unregister(state, { node }),
+        state.members.filter((member) => member.node !== node),
+      ),
+    // It retires no store.
+    writes: null,
+  },
+};
+
+/** A retirement, or a change that drops a node, retires its store. A change that names it undoes that. */
+export const isRetiring = (value: Value): boolean => {
+  const description = toDescription(value);
+  return !description || !nodesOf(description).includes(value.target[1] ?? '');
+};
+
+export const putRetirementInForce = (state: State, { target, values }: Register): State => {
+  const [, node = '', store = ''] = target;
+  const [first] = rankValues(values);
+  if (!first) return state;
+  if (isRetiring(first)) return retireStore(state, { node, store });
+  const retired = (state.retired ?? []).filter((one) => !isSameVoter(one, { node, store }));
+  return { ...state, retired };
 };

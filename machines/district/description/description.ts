@@ -21,7 +21,7 @@ import type { Changeover } from '../../../protocol/cluster/intersection-change.t
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { type LossStatus, mayHaveLostOrder } from '../../../protocol/startup-status.ts';
-import { findChangeover } from '../commands/intersection-change.ts';
+import { findChangeover } from '../commands/changeovers.ts';
 import type { AgreedDescription } from './description-choice.ts';
 import {
   compareWithState,

@@ -19,12 +19,11 @@ import { and, assertEvent, assign, emit, not, setup } from 'xstate';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
-import { isRetired } from '../../../protocol/cluster/roster.ts';
+import { descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
-import { descriptionOf } from '../commands/intersection-change.ts';
 import { type StatusInput, type StoreStatus, withholdsFile } from './startup-status.ts';
 
 export interface EnrolmentInput extends StatusInput {

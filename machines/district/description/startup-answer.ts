@@ -4,9 +4,8 @@ import { type Order, orderedLamps } from '../../../protocol/cluster/operator-ord
 import type { Snapshot } from '../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { isUndecided, keptDescriptionOf } from '../commands/merge-records.ts';
-import { withSuspended } from '../commands/overrides.ts';
+import { setsAnyOf, stopsSignals, withSuspended } from '../commands/overrides.ts';
 import { keyOf, type StoredCountdowns } from '../orders/countdowns.ts';
-import { setsAnyOf, stopsSignals } from '../registers/order-values.ts';
 import { hasEnded, toRecords, toValues, type Value } from '../registers/register-values.ts';
 import { findAssignment } from './description-choice.ts';
 import type { StoreStatus } from './startup-status.ts';

@@ -1,14 +1,13 @@
 /** What a cabinet follows when its node moves, and keeps until the new cluster's log arrives. */
 import { FOLLOWED_MAX } from '../../../protocol/cluster/merge-record.ts';
 import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { descriptionOf } from '../commands/intersection-change.ts';
+import { digestDescription } from '../commands/file-values.ts';
 import { keptDescriptionOf } from '../commands/merge-records.ts';
-import { withSuspended } from '../commands/overrides.ts';
+import { setsAnyOf, stopsSignals, withSuspended } from '../commands/overrides.ts';
 import { pendingAdded, type StoredOrders } from '../orders/stored-orders.ts';
-import { digestDescription } from '../registers/file-values.ts';
-import { setsAnyOf, stopsSignals } from '../registers/order-values.ts';
 import { listCommandValues, type Source } from './transfer/state-transfer.ts';
 
 /** What a node keeps about its own intersection when a merge resets its store. */

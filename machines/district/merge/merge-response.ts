@@ -5,12 +5,11 @@ import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Merges } from '../../../protocol/cluster/merge-record.ts';
 import type { CommandRecord } from '../../../protocol/cluster/registers.ts';
-import { isRetired } from '../../../protocol/cluster/roster.ts';
+import { intersectionsOf, isRetired } from '../../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { digestDescription } from '../registers/file-values.ts';
-import { stopsSignals } from '../registers/order-values.ts';
+import { digestDescription } from '../commands/file-values.ts';
+import { stopsSignals } from '../commands/overrides.ts';
 import { toRecords, toValues } from '../registers/register-values.ts';
-import { intersectionsOf } from '../replicated-state/apply-command.ts';
 import { buildMergeRecord, mayYield } from './transfer/merge-without-registers.ts';
 import { inferFollowed } from './transfer/state-offer.ts';
 import {

@@ -10,11 +10,10 @@
 import type { FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/operator-orders.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { replaces } from '../commands/overrides.ts';
-import { identifyOrder } from '../registers/order-values.ts';
-import { intersectionsOf } from '../replicated-state/apply-command.ts';
+import { identifyOrder, replaces } from '../commands/overrides.ts';
 
 /** The leader's commit index, and the digests of the overrides that are in force there. */
 export type Backlog = Pick<FactOf<'replica.behind'>, 'index' | 'term' | 'orders'>;

@@ -8,8 +8,12 @@
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { formatTargets } from '../../../protocol/cluster/order-text.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { type GiveOrderCommand, listReplacedOrders, withSuspended } from '../commands/overrides.ts';
-import { identifyOrder } from '../registers/order-values.ts';
+import {
+  type GiveOrderCommand,
+  identifyOrder,
+  listReplacedOrders,
+  withSuspended,
+} from '../commands/overrides.ts';
 
 /** Returns the field with which a command says that it was derived from `value`. */
 export const deriveFrom = (value: State['plan' | 'timetable']): { basedOn: string } => ({

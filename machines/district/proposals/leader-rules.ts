@@ -14,8 +14,8 @@ import { canonicalJson } from '../../../protocol/digest.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { findRenewal } from '../orders/call-entries.ts';
 import { listOrdersInForce, mayChangeOrders } from '../orders/missed-orders.ts';
-import { buildRegistersBegin, mayEndUpgrade } from '../registers/register-upgrade.ts';
 import { validateCommand } from '../replicated-state/apply-command.ts';
+import { buildRegistersBegin, mayEndUpgrade } from '../replicated-state/register-upgrade.ts';
 import { findOutdatedBase, isOutdatedOrder, ORDERS_CHANGED } from './derived-commands.ts';
 
 interface Leader {

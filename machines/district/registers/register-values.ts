@@ -12,7 +12,11 @@
  */
 
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
-import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import {
+  type Command,
+  REGISTER_KINDS,
+  type RegisterKind,
+} from '../../../protocol/cluster/log-commands.ts';
 import type {
   CommandRecord,
   Position,
@@ -25,6 +29,12 @@ export interface Value extends Write {
   readonly id: string;
   readonly command: Command;
 }
+
+/** A target that this release writes. One from another cluster may name any kind. */
+export type KnownTarget = [RegisterKind, ...string[]];
+
+export const kindOf = ([name]: Target): RegisterKind | undefined =>
+  REGISTER_KINDS.find((kind) => kind === name);
 
 type Version = readonly Position[];
 
@@ -57,7 +67,21 @@ const replaces = (value: Value, other: Value): boolean =>
   !includesVersion(other.version, value.version) &&
   !value.suspends?.includes(other.id);
 
-export const byDescendingId = (a: Value, b: Value): number => (a.id < b.id ? 1 : -1);
+const byDescendingId = (a: Value, b: Value): number => (a.id < b.id ? 1 : -1);
+
+const rankOf = ({ command }: Value): number =>
+  command.kind === 'order.give' ? ['flash', 'dark'].indexOf(command.order) : -1;
+
+/**
+ * Returns the values that have not ended and that no other one suspends, the prevailing one first:
+ * dark, then flash, then the highest command id.
+ */
+export const rankValues = (values: readonly Value[]): Value[] => {
+  const running = values.filter((value) => !hasEnded(value));
+  return running
+    .filter(({ id }) => !running.some(({ suspends }) => suspends?.includes(id)))
+    .sort((a, b) => rankOf(b) - rankOf(a) || byDescendingId(a, b));
+};
 
 /** Returns the values of each register, by {@link registerKeyOf}. */
 export const groupByRegister = (values: readonly Value[]): Map<string, Value[]> => {

@@ -10,6 +10,7 @@
 import { findUnsupported } from '../../../protocol/cluster/features.ts';
 import { createAdoptCommand, planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -17,7 +18,6 @@ import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts'
 import { findScheduledPlan } from '../../../protocol/district/schedule.ts';
 import { isSelectionOf } from '../../district/commands/plan-ids.ts';
 import type { PlanSources } from '../../district/commands/plan-sources.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import { existingTimingOf } from '../signal-control/plans/existing-timing.ts';
 import { buildPlan } from './plan-builder.ts';
 import { applyPlanChanges } from './plan-changes.ts';

@@ -15,10 +15,10 @@
 
 import { mod, sumOf } from '../../../protocol/arithmetic.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Group, Intersection, Link } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { streetOf } from '../../../protocol/district/queries.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import type { Flows, LaneGroup } from '../intersection-model/lane-groups.ts';
 import { listTimings, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
 import {

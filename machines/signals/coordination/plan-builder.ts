@@ -11,13 +11,13 @@
  */
 
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
 import { resolvePlanStages } from '../../../protocol/district/plan-windows.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { findStageTraps, opposingPairsOf } from '../../../protocol/district/signal-rules.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import { ALL_RED } from '../intersection-model/transition.ts';
 import { PLAN_CYCLE_S } from '../signal-control/plans/existing-timing.ts';

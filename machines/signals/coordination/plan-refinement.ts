@@ -13,9 +13,9 @@
  */
 import { mod } from '../../../protocol/arithmetic.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../../protocol/district/signal-rules.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import type { Flows } from '../intersection-model/lane-groups.ts';
 import {
   assemblePlan,

@@ -18,6 +18,7 @@ import type { FactOf } from '../../../protocol/cluster/event.ts';
 import { isCommonFeature } from '../../../protocol/cluster/features.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
@@ -37,7 +38,6 @@ import {
   suffixOf,
 } from '../../district/commands/plan-ids.ts';
 import type { PlanSources } from '../../district/commands/plan-sources.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import {
   assemblePlan,
   existingTimingOf,

@@ -9,6 +9,7 @@ import { ALARMS_MAX } from '../../../protocol/alarms.ts';
 import { findUnsupported, listLacking } from '../../../protocol/cluster/features.ts';
 import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { followsPlan, isShared } from '../../../protocol/district/queries.ts';
@@ -16,7 +17,6 @@ import { listScheduledPlans } from '../../../protocol/district/schedule.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { endOthers, type NodeView, raise, type Watcher } from '../../district/alarms/watcher.ts';
 import type { PlanSources } from '../../district/commands/plan-sources.ts';
-import { intersectionsOf } from '../../district/replicated-state/apply-command.ts';
 import { findTimingProblem, restrictPlan } from './configured-plans.ts';
 
 /** Delay between a change and the review, which batches the admissions of a starting district. */

@@ -16,12 +16,10 @@ import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import { MEMBERS_MAX, type Member, type State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { IntersectionPlan, Plan } from '../../../protocol/district/plan.ts';
-import {
-  applyEventToState,
-  intersectionsOf,
-} from '../../district/replicated-state/apply-command.ts';
+import { applyEventToState } from '../../district/replicated-state/apply-command.ts';
 
 /**
  * A member that has left the cluster. It may have rejoined since, but its intersection has not been

@@ -9,15 +9,12 @@
  */
 
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { StoredLog } from '../../../protocol/cluster/stored-log.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
-import {
-  apply,
-  initialState,
-  intersectionsOf,
-} from '../../district/replicated-state/apply-command.ts';
+import { apply, initialState } from '../../district/replicated-state/apply-command.ts';
 
 /**
  * Returns the last plan in a stored log. Returns null if there is none, or if the plan was made for

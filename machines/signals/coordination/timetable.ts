@@ -16,16 +16,13 @@ import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import { isCommonFeature, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { ConfiguredPlan, Plan } from '../../../protocol/district/plan.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { resolveSchedule } from '../../../protocol/district/schedule.ts';
-import {
-  applyEventToState,
-  initialState,
-  intersectionsOf,
-} from '../../district/replicated-state/apply-command.ts';
+import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
 import { type LogPosition, skipReplay } from '../../district/replicated-state/log-replay.ts';
 import {
   isTimedChangeDue,

@@ -24,20 +24,16 @@
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
-import type { Timing } from '../../../protocol/district/timing.ts';
-import { maxDriftMs } from '../../../protocol/district/timing.ts';
+import { maxDriftMs, type Timing } from '../../../protocol/district/timing.ts';
 import { lookUp, withoutKey } from '../../collections/immutable-map.ts';
+import { findChangeover } from '../../district/commands/changeovers.ts';
 import { findFlashOrder } from '../../district/commands/flash-intervals.ts';
-import { findChangeover } from '../../district/commands/intersection-change.ts';
 import { newestTimescaleOf } from '../../district/commands/right-of-way.ts';
 import type { CallTiming } from '../../district/orders/active-calls.ts';
-import {
-  applyEventToState,
-  initialState,
-  intersectionsOf,
-} from '../../district/replicated-state/apply-command.ts';
+import { applyEventToState, initialState } from '../../district/replicated-state/apply-command.ts';
 import type { ScheduleView } from './grant.ts';
 import { computeNextFlashInterval } from './next-flash-interval.ts';
 import { computeNextGrant } from './next-grant.ts';

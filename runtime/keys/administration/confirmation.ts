@@ -1,9 +1,9 @@
 /** Decides from their reports which nodes, lamp drivers and gateways have stored all key records. */
 
 import { listRetirableNodes } from '../../../machines/district/commands/roster.ts';
-import { intersectionsOf } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import type { KeyRegistry } from '../holders/key-registry.ts';

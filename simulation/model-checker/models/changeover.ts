@@ -7,10 +7,7 @@
  * both nodes a lease that never expires. Only loading a description discards a driver's sequence.
  */
 import { assign, emit, setup } from 'xstate';
-import {
-  descriptionOf,
-  validateNoChangeover,
-} from '../../../machines/district/commands/intersection-change.ts';
+import { validateNoChangeover } from '../../../machines/district/commands/changeovers.ts';
 import {
   type Context as Description,
   descriptionMachine,
@@ -19,6 +16,7 @@ import { reloadMachine } from '../../../machines/district/description/reload.ts'
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import type { BusEvent, Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import type { AbstractLog } from '../abstract-log.ts';

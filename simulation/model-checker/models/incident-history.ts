@@ -4,7 +4,6 @@
  * stands the list of commands that its cluster knows, from which alone the expected lamps follow.
  */
 
-import { descriptionOf } from '../../../machines/district/commands/intersection-change.ts';
 import { isDisputed, isUndecided } from '../../../machines/district/commands/merge-records.ts';
 import { buildEntry } from '../../../machines/district/merge/transfer/part-entry.ts';
 import { recoverState } from '../../../machines/district/merge/transfer/recovered-state.ts';
@@ -12,6 +11,7 @@ import { buildParts } from '../../../machines/district/merge/transfer/state-tran
 import { apply, initialState } from '../../../machines/district/replicated-state/apply-command.ts';
 import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 

@@ -12,12 +12,12 @@ import {
   electorateMachine,
 } from '../../../machines/cluster/consensus/electorate.ts';
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
-import { descriptionOf } from '../../../machines/district/commands/intersection-change.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import {
   buildRetireCommand,
+  descriptionOf,
   isRetired,
   isSameVoter,
   VOLATILE_STORE,

@@ -25,14 +25,14 @@ test.each([
   },
   {
     fault: 'a command does not record what it has seen',
-    file: 'machines/district/registers/register-writes.ts',
+    file: 'machines/district/replicated-state/register-writes.ts',
     replace: '[[position], ...former.map((one) => one.version)]',
     by: '[[position]]',
     found: /instead of|alarm/,
   },
   {
     fault: 'different files do not stop their intersection',
-    file: 'machines/district/merge/outcome/description-values.ts',
+    file: 'machines/district/commands/intersection-change.ts',
     replace: 'candidates.some(isFile)',
     by: 'false',
     found: /must stop/,

@@ -49,7 +49,7 @@ test.each([
   },
   {
     fault: 'a retired store may join',
-    file: 'machines/district/replicated-state/apply-command.ts',
+    file: 'machines/district/commands/admission.ts',
     replace: 'isRetired(state, { node, store })',
     by: 'false',
     found: 'although it is retired',

@@ -1,13 +1,11 @@
 /** Two operators who start from the same value do not overwrite each other. */
 import { expect, test } from 'vitest';
 import { deriveFrom } from '../../../machines/district/proposals/derived-commands.ts';
-import {
-  apply,
-  intersectionsOf,
-} from '../../../machines/district/replicated-state/apply-command.ts';
+import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { applyPlanChanges } from '../../../machines/signals/coordination/plan-changes.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
 import { startDistrict } from './order-district.ts';

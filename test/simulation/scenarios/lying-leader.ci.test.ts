@@ -2,11 +2,10 @@
 import { expect, test } from 'vitest';
 import { listSignedCommands, signCommand } from '../../../actors/wire/command-signature.ts';
 import { operatorTools } from '../../../cli/options/simulated-operator-tools.ts';
-import { descriptionOf } from '../../../machines/district/commands/intersection-change.ts';
 import type { Context as Orders } from '../../../machines/district/orders/orders.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
+import { buildRetireCommand, descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { intersectionOf } from '../../../protocol/district/queries.ts';

@@ -2,10 +2,9 @@
  * Tests that merges keep what operators committed, with complete nodes in virtual time.
  */
 import { expect, test } from 'vitest';
-import { descriptionOf } from '../../../machines/district/commands/intersection-change.ts';
 import { isDisputed, isUndecided } from '../../../machines/district/commands/merge-records.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/cluster/preempt-clear.ts';
-import { buildRetireCommand } from '../../../protocol/cluster/roster.ts';
+import { buildRetireCommand, descriptionOf } from '../../../protocol/cluster/roster.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { buildRecoveredStore } from '../../../runtime/store/new-cluster.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';

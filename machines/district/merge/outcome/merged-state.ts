@@ -6,67 +6,45 @@
  * With keys, a value that could not be verified is *held back*: it replaces nothing, and raises an
  * alarm. Only a flash or dark override stays in force, at a cabinet that already followed it.
  */
+
 import { HISTORY_MAX, type HistoryEntry, readAudit } from '../../../../protocol/cluster/audit.ts';
 import {
   type Command,
   commandSchema,
   MEMBERS_MAX,
   type MergedMember,
+  REGISTER_KINDS,
   type State,
 } from '../../../../protocol/cluster/log-commands.ts';
-import {
-  kindOf,
-  REGISTER_KINDS,
-  type Registers,
-  type Target,
-} from '../../../../protocol/cluster/registers.ts';
-import { isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
+import type { Registers, Target } from '../../../../protocol/cluster/registers.ts';
+import { byNode, descriptionOf, isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../../protocol/digest.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';
 import type { Timing } from '../../../../protocol/district/timing.ts';
 import { schemaCheck } from '../../../../protocol/schema-check.ts';
-import { descriptionOf } from '../../commands/intersection-change.ts';
+import { digestDescription, listFileValues, toDescription } from '../../commands/file-values.ts';
+import { putDescriptionInForce } from '../../commands/intersection-change.ts';
 import { applyMergeRecord, mergesOf } from '../../commands/merge-records.ts';
-import { withOrders } from '../../commands/overrides.ts';
-import { byNode } from '../../commands/roster.ts';
-import { digestDescription, listFileValues, toDescription } from '../../registers/file-values.ts';
-import {
-  orderTargetOf,
-  rankValues,
-  selectOrder,
-  stopsSignals,
-} from '../../registers/order-values.ts';
+import { putOrderInForce, stopsSignals } from '../../commands/overrides.ts';
+import { withUnplanned } from '../../commands/plans.ts';
+import { REGISTERS } from '../../commands/register-table.ts';
+import { putRetirementInForce } from '../../commands/roster.ts';
+import type { Problems, Register } from '../../registers/register-definition.ts';
 import {
   groupByRegister,
   isFile,
+  kindOf,
   listNewValues,
   mergeValues,
+  rankValues,
   registerKeyOf,
   toRecords,
   toValues,
   type Value,
 } from '../../registers/register-values.ts';
-import { selectAgreed, selectRetirement } from './description-values.ts';
 import { describeConflict } from './register-conflicts.ts';
-import {
-  selectPlan,
-  selectPreemption,
-  selectTimetable,
-  selectTiming,
-  withUnplanned,
-} from './setting-values.ts';
 
 export type MergeCommand = Extract<Command, { kind: 'merge.record' }>;
-
-interface Problems {
-  readonly problems: string[];
-}
-
-interface Register {
-  readonly target: Target;
-  readonly values: readonly Value[];
-  readonly held: readonly Value[];
-}
 
 const rankOf = ([name = '']: Target): number => (REGISTER_KINDS as readonly string[]).indexOf(name);
 
@@ -82,42 +60,24 @@ export const isWellFormed = (value: Value): boolean => {
   return kind !== 'description' || (toDescription(value)?.id ?? id) === id;
 };
 
-const putOrderInForce = (state: State, { target, values, held }: Register): State => {
-  const description = descriptionOf(state, target[1] ?? '');
-  const nodes = description ? nodesOf(description) : [];
-  const kept = held.filter(({ keptBy }) => keptBy?.some((node) => nodes.includes(node)));
-  const { orders = [] } = state;
-  const key = registerKeyOf({ target });
-  const present = orders.find(
-    (order) =>
-      order.intersection === target[1] && registerKeyOf({ target: orderTargetOf(order) }) === key,
-  );
-  const order = selectOrder([...values, ...kept], present);
-  return withOrders(state, [...orders.filter((one) => one !== present), ...(order ? [order] : [])]);
-};
+/** The other cluster may not know that the intersection of its command has been retired. */
+const isOrphaned = (state: State, command: Command | undefined): boolean =>
+  command !== undefined &&
+  'intersection' in command &&
+  typeof command.intersection === 'string' &&
+  !descriptionOf(state, command.intersection);
 
 const putInForce = (state: State, register: Register, timing?: Timing): State | Problems => {
   const { target, values } = register;
-  const [kind, subject = '', store = ''] = target;
-  const command = rankValues(values)[0]?.command;
-  switch (kindOf(target)) {
-    case 'node':
-      return selectRetirement(state, { node: subject, store }, values);
-    case 'order':
-      return putOrderInForce(state, register);
-    case 'description':
-      return selectAgreed(state, subject, values);
-    case 'plan':
-      return selectPlan(state, command);
-    case 'timetable':
-      return selectTimetable(state, command);
-    case 'timing':
-      return timing ? selectTiming(state, command, timing) : state;
-    case 'preemption':
-      return selectPreemption(state, subject, command);
-    case undefined:
-      return { problems: [`unknown register ${kind}`] };
-  }
+  const kind = kindOf(target);
+  if (kind === undefined) return { problems: [`unknown register ${target[0]}`] };
+  if (kind === 'node') return putRetirementInForce(state, register);
+  if (kind === 'order') return putOrderInForce(state, register);
+  if (kind === 'description') return putDescriptionInForce(state, register);
+  const definition = REGISTERS[kind];
+  const first = rankValues(values)[0]?.command;
+  const command = definition.retire && isOrphaned(state, first) ? undefined : first;
+  return definition.putInForce(state, { target, command, timing });
 };
 
 /** Adds a node that the roster lacks, so that it can be reported as lost and be retired. */
@@ -254,10 +214,4 @@ export const mergeIntoState = (before: State, command: MergeCommand): State | Pr
       conflicts,
     },
   };
-};
-
-/** Returns the state after a `merge.record` entry. An invalid entry changes nothing. */
-export const applyMerge = (state: State, command: MergeCommand): State => {
-  const merged = mergeIntoState(state, command);
-  return 'problems' in merged ? state : merged;
 };

@@ -3,15 +3,15 @@
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
 import { formatLogCommand } from '../../../../protocol/cluster/command-text.ts';
 import { decodeCommand } from '../../../../protocol/cluster/decoded-command.ts';
-import { planOf } from '../../../../protocol/cluster/free-plans.ts';
 import { formatOverride } from '../../../../protocol/cluster/order-text.ts';
 import type { Target } from '../../../../protocol/cluster/registers.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
-import { isPlanReleased } from '../../commands/plan-ids.ts';
-import { digestDescription, toDescription } from '../../registers/file-values.ts';
-import { rankValues, toOrder } from '../../registers/order-values.ts';
-import { hasEnded, isFile, type Value } from '../../registers/register-values.ts';
-import { isRetiring, listCandidates } from './description-values.ts';
+import { toDescription } from '../../commands/file-values.ts';
+import { handlerOf } from '../../commands/handler-table.ts';
+import { listCandidates } from '../../commands/intersection-change.ts';
+import { toOrder } from '../../commands/overrides.ts';
+import { isRetiring } from '../../commands/roster.ts';
+import { hasEnded, isFile, rankValues, type Value } from '../../registers/register-values.ts';
 
 /** Maximum length of the description of a conflict. */
 const CONFLICT_CHARS_MAX = 180;
@@ -21,45 +21,9 @@ const contentOf = (value: Value | undefined): object | string | true | undefined
   if (!value || hasEnded(value)) return undefined;
   if (value.target[0] === 'node') return isRetiring(value) || undefined;
   const command = decodeCommand(value.command);
-  switch (command.kind) {
-    case 'member.admit':
-    case 'description.change':
-      return command.intersection && digestDescription(command.intersection);
-    case 'order.give':
-      return [command.order, command.of, command.on, command.value, command.untilMs];
-    case 'plan.adopt':
-      return isPlanReleased(command.plan) ? undefined : planOf(command);
-    case 'timetable.set':
-      return command.timetable;
-    case 'contract.prepare':
-      return command.to;
-    case 'preempt.call':
-      return [command.intersection, command.group];
-    // These end a value, or set no register.
-    case 'order.end':
-    case 'flash.ready':
-    case 'changeover.ready':
-    case 'member.dismiss':
-    case 'roster.retire':
-    case 'contract.withdraw':
-    case 'contract.ready':
-    case 'contract.switch':
-    case 'preempt.end':
-    case 'alarm.acknowledge':
-    case 'merge.step':
-    case 'priority.request':
-    case 'priority.checkOut':
-    case 'right.enter':
-    case 'right.grant':
-    case 'right.release':
-    case 'right.rest':
-    case 'timescale.open':
-    case 'term.open':
-    case 'voters.change':
-    case 'registers.begin':
-    case 'merge.record':
-      return undefined;
-  }
+  return command.kind === 'merge.record'
+    ? undefined
+    : handlerOf(command).writes?.contentOf(command);
 };
 
 const differs = (a: Value, b: Value | undefined): boolean =>

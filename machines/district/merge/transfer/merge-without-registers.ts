@@ -6,9 +6,8 @@
 import type { Command, Member, State } from '../../../../protocol/cluster/log-commands.ts';
 import type { MergeRecord } from '../../../../protocol/cluster/merge-record.ts';
 import { buildMergeStep } from '../../../../protocol/cluster/preempt-clear.ts';
-import { listOutdatedMembers, VACANT } from '../../../../protocol/cluster/roster.ts';
-import { descriptionOf } from '../../commands/intersection-change.ts';
-import { digestDescription, toDescription } from '../../registers/file-values.ts';
+import { descriptionOf, listOutdatedMembers, VACANT } from '../../../../protocol/cluster/roster.ts';
+import { digestDescription, toDescription } from '../../commands/file-values.ts';
 import { isFile, toValues, type Value } from '../../registers/register-values.ts';
 import type { ReceivedPart } from './part-entry.ts';
 

@@ -4,7 +4,7 @@
 import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import type { StateTransferVersion } from '../../../../protocol/cluster/merge-record.ts';
 import { isVacant } from '../../../../protocol/cluster/roster.ts';
-import { listFileValues, toDescription, toFileValue } from '../../registers/file-values.ts';
+import { listFileValues, toDescription, toFileValue } from '../../commands/file-values.ts';
 import {
   isFile,
   listNewValues,

@@ -14,13 +14,12 @@ import type {
 import type { CommandRecord } from '../../../../protocol/cluster/registers.ts';
 import type { Snapshot } from '../../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
+import { listFileValues } from '../../commands/file-values.ts';
 import { mergesOf } from '../../commands/merge-records.ts';
-import { isTimed, withSuspended } from '../../commands/overrides.ts';
+import { identifyOrder, isTimed, toOrder, withSuspended } from '../../commands/overrides.ts';
 import { keyOf, type StoredCountdowns } from '../../orders/countdowns.ts';
-import { listFileValues } from '../../registers/file-values.ts';
-import { identifyOrder, toOrder } from '../../registers/order-values.ts';
-import { inheritValues } from '../../registers/register-upgrade.ts';
 import { hasEnded, toRecords, toValues, type Value } from '../../registers/register-values.ts';
+import { inheritValues } from '../../replicated-state/register-upgrade.ts';
 import { byKind } from '../outcome/merged-state.ts';
 import { selectTransferredStore } from './merge-without-registers.ts';
 

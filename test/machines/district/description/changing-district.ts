@@ -11,7 +11,6 @@ import { type DescriptionSource, loadDescription } from '../../../../cabinet/des
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';
 import { memoryLatch } from '../../../../cabinet/latch.ts';
 import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
-import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
 import type { AgreedDescription } from '../../../../machines/district/description/description-choice.ts';
 import { toStartupPuts } from '../../../../machines/district/description/startup-status.ts';
 import { DRIVER_COMMANDS, DRIVER_FEATURES } from '../../../../protocol/cabinet/driver-features.ts';
@@ -20,6 +19,7 @@ import type { LampObservation } from '../../../../protocol/cabinet/lamp-safety-c
 import { parseRefusalCode } from '../../../../protocol/cabinet/latch-refusal.ts';
 import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../../../protocol/cluster/message-authentication.ts';
+import { descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type { DistrictFile, Intersection } from '../../../../protocol/district/district.ts';
 import { intersectionOf, nodesOf } from '../../../../protocol/district/queries.ts';

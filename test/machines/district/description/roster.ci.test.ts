@@ -2,9 +2,8 @@
 import { describe, expect, test } from 'vitest';
 import { readQuorumStatus } from '../../../../actors/observability/roster-view.ts';
 import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
-import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand } from '../../../../protocol/cluster/roster.ts';
+import { buildRetireCommand, descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import { formatVoters } from '../../../../protocol/quorum-status.ts';
 import { resolveRetirement } from '../../../../runtime/operator/retirement.ts';
 import { crossroads } from '../../../e2e/crossroads.ts';

@@ -1,7 +1,7 @@
 /** Tests boards that run with `--wait-for-district` and have a store, in virtual time. */
 import { describe, expect, test } from 'vitest';
-import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
 import { isDisputed } from '../../../../machines/district/commands/merge-records.ts';
+import { descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import type { DistrictFile } from '../../../../protocol/district/district.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import { countGreens } from './changeover-judge.ts';

@@ -1,6 +1,5 @@
 /** Builds replicated states of one district, for tests of what clusters believe after a merge. */
 
-import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
 import { buildEntry } from '../../../../machines/district/merge/transfer/part-entry.ts';
 import { recoverState } from '../../../../machines/district/merge/transfer/recovered-state.ts';
 import {
@@ -14,6 +13,7 @@ import {
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import { descriptionOf } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { createDistrict } from '../../../../simulation/district/generated-district.ts';

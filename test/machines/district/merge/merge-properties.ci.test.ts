@@ -1,18 +1,17 @@
 /** Tests that the merge is commutative, associative and idempotent, on states that histories reach. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { listFileValues } from '../../../../machines/district/commands/file-values.ts';
 import { isUndecided, mergesOf } from '../../../../machines/district/commands/merge-records.ts';
 import { withSuspended } from '../../../../machines/district/commands/overrides.ts';
 import {
   markPlanReleased,
   operatorPlanOf,
 } from '../../../../machines/district/commands/plan-ids.ts';
-import { listFileValues } from '../../../../machines/district/registers/file-values.ts';
 import { mergeValues, toValues } from '../../../../machines/district/registers/register-values.ts';
-import { intersectionsOf } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
-import { buildRetireCommand } from '../../../../protocol/cluster/roster.ts';
+import { buildRetireCommand, intersectionsOf } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 import { admit, change, found, merge, recover, run, x1, x2, x3 } from './clusters.ts';

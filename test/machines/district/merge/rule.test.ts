@@ -1,6 +1,5 @@
 /** Tests the rule: what an operator has set is replaced only by a command that has seen it. */
 import { describe, expect, test } from 'vitest';
-import { descriptionOf } from '../../../../machines/district/commands/intersection-change.ts';
 import {
   isDisputed,
   isUndecided,
@@ -22,10 +21,7 @@ import {
   versionOf,
 } from '../../../../machines/district/merge/transfer/state-transfer.ts';
 import { keyOf } from '../../../../machines/district/orders/countdowns.ts';
-import {
-  intersectionsOf,
-  validateCommand,
-} from '../../../../machines/district/replicated-state/apply-command.ts';
+import { validateCommand } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
 import { coversDistrict } from '../../../../machines/signals/coordination/plan-selection.ts';
 import { HISTORY_MAX } from '../../../../protocol/cluster/audit.ts';
@@ -36,7 +32,12 @@ import {
 } from '../../../../protocol/cluster/log-commands.ts';
 import type { StateTransferVersion } from '../../../../protocol/cluster/merge-record.ts';
 import { buildAcknowledgementRecord } from '../../../../protocol/cluster/preempt-clear.ts';
-import { buildRetireCommand, isRetired } from '../../../../protocol/cluster/roster.ts';
+import {
+  buildRetireCommand,
+  descriptionOf,
+  intersectionsOf,
+  isRetired,
+} from '../../../../protocol/cluster/roster.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 import { receivedFrom } from '../../machine-runner.ts';
 import {

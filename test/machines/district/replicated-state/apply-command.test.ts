@@ -4,7 +4,6 @@ import {
   apply,
   applyEventToState,
   initialState,
-  intersectionsOf,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import {
@@ -12,6 +11,7 @@ import {
   PREEMPTIONS_MAX,
   type State,
 } from '../../../../protocol/cluster/log-commands.ts';
+import { intersectionsOf } from '../../../../protocol/cluster/roster.ts';
 import { collectGarbage } from '../../../collect-garbage.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';
 import {

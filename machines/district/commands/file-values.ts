@@ -4,14 +4,14 @@ import type { Position } from '../../../protocol/cluster/registers.ts';
 import { VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
-import { mergesOf } from '../commands/merge-records.ts';
 import {
   groupByRegister,
   joinVersions,
   registerKeyOf,
   toValues,
   type Value,
-} from './register-values.ts';
+} from '../registers/register-values.ts';
+import { mergesOf } from './merge-records.ts';
 
 const digests = new WeakMap<Intersection, string>();
 

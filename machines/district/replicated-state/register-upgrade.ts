@@ -5,39 +5,45 @@
  */
 
 import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
-import { type Command, requestIdOf, type State } from '../../../protocol/cluster/log-commands.ts';
+import {
+  type Command,
+  type RegisterKind,
+  requestIdOf,
+  type State,
+} from '../../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type {
   Origin,
   Position,
-  RegisterKind,
   Registers,
   SuspendedRegisters,
   Target,
 } from '../../../protocol/cluster/registers.ts';
-import { kindOf } from '../../../protocol/cluster/registers.ts';
 import { supportsRegisters, VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
-import { withSuspended } from '../commands/overrides.ts';
+import { digestDescription } from '../commands/file-values.ts';
+import { orderTargetOf, withSuspended } from '../commands/overrides.ts';
 import { markPlanReleased, operatorPlanOf } from '../commands/plan-ids.ts';
-import { digestDescription } from './file-values.ts';
-import { orderTargetOf } from './order-values.ts';
 import {
   groupByRegister,
   joinVersions,
+  kindOf,
   registerKeyOf,
   toRecords,
   toValues,
   type Value,
-} from './register-values.ts';
+} from '../registers/register-values.ts';
 
 const toCommand = ({ suspended: _, ready: __, ...fields }: Order): Command => ({
   ...fields,
   kind: 'order.give',
 });
 
-/** For each kind of register, the commands that would put a state's settings in force. */
-const SETTINGS: Record<RegisterKind, (state: State) => [Target, Command][]> = {
+/**
+ * The commands that would put a state's settings in force. `inheritValues` adds the overrides, and
+ * descriptions count as files. Later kinds of register never occur in a state without registers.
+ */
+const SETTINGS: Record<string, (state: State) => [Target, Command][]> = {
   node: ({ retired = [] }) =>
     retired.map(({ node, store }) => [
       ['node', node, store],
@@ -58,9 +64,6 @@ const SETTINGS: Record<RegisterKind, (state: State) => [Target, Command][]> = {
     const { timing: from, next } = contract;
     return [[['timing'], { kind: 'contract.prepare', from, to: next?.timing ?? from }]];
   },
-  // `inheritValues` adds the overrides, which suspend each other. Descriptions count as files.
-  order: () => [],
-  description: () => [],
 };
 
 /** Returns what is in force in a state without registers, as if it had been set at `position`. */
@@ -111,14 +114,11 @@ const restateDescription: Restatement = (state, id) => {
 };
 
 /** Defined for the kinds whose former values matter, and whose number the roster bounds. */
-const RESTATEMENTS: Record<RegisterKind, Restatement | undefined> = {
+const RESTATEMENTS: Partial<Record<RegisterKind, Restatement>> = {
   order: (_, intersection) => ({ kind: 'order.end', intersection }),
   description: restateDescription,
   plan: ({ plan }) => ({ kind: 'plan.adopt', plan: markPlanReleased(plan ?? NO_PLAN) }),
   timetable: () => ({ kind: 'timetable.set' }),
-  node: undefined,
-  timing: undefined,
-  preemption: undefined,
 };
 
 const findRestatement = (target: Target): Restatement | undefined => {

@@ -9,107 +9,37 @@ import {
   PREEMPTIONS_MAX,
   requestIdOf,
   type State,
-  type Voter,
 } from '../../../protocol/cluster/log-commands.ts';
 import { MERGE_SUBJECT } from '../../../protocol/cluster/merge-record.ts';
-import { targetsOf } from '../../../protocol/cluster/operator-orders.ts';
-import type { KnownTarget, Registers } from '../../../protocol/cluster/registers.ts';
+import type { Registers } from '../../../protocol/cluster/registers.ts';
 import { omit } from '../../../protocol/collections.ts';
-import { isEndedBy } from '../commands/overrides.ts';
-import { isPlanReleased, operatorPlanOf } from '../commands/plan-ids.ts';
-import { orderTargetOf, setsAnyOf } from './order-values.ts';
-import { beginRegisters, mayKeepRegisters, suspendRegisters } from './register-upgrade.ts';
+import type { StateChange } from '../commands/command-handler.ts';
+import { handlerOf } from '../commands/handler-table.ts';
+import { isEndedBy, setsAnyOf } from '../commands/overrides.ts';
+import { REGISTERS } from '../commands/register-table.ts';
+import { listRetiredOnlyIn } from '../commands/roster.ts';
 import {
   groupByRegister,
   hasEnded,
   joinVersions,
+  type KnownTarget,
   registerKeyOf,
   toRecords,
   toValues,
   type Value,
-} from './register-values.ts';
+} from '../registers/register-values.ts';
+import { beginRegisters, mayKeepRegisters, suspendRegisters } from './register-upgrade.ts';
 
 /** A valid command, with the states before and after it. */
-interface Transition {
-  readonly before: State;
+export interface Transition extends StateChange {
   readonly command: Command;
   readonly decoded: DecodedCommand;
-  readonly after: State;
 }
 
-const nodeTargetOf = ({ node, store }: Voter): KnownTarget => ['node', node, store];
-
-/** Returns the retired stores that `state` has and `other` lacks. */
-const listRetiredOnlyIn = (state: State, other: State): KnownTarget[] => {
-  if (state.retired === other.retired) return [];
-  const keys = new Set(other.retired?.map((one) => registerKeyOf({ target: nodeTargetOf(one) })));
-  return (state.retired ?? [])
-    .map(nodeTargetOf)
-    .filter((target) => !keys.has(registerKeyOf({ target })));
-};
-
-/**
- * Returns the registers that a command sets. Only operators' commands set any. The switch has no
- * default, so a new kind of command does not compile until it says what a merge does with it.
- */
-const listTargets = ({ before, decoded: command, after }: Transition): KnownTarget[] => {
-  const { orders = [] } = before;
-  switch (command.kind) {
-    case 'order.give':
-      return targetsOf(command).map((intersection) => orderTargetOf({ ...command, intersection }));
-    case 'order.end':
-      return command.untilMs === undefined
-        ? orders.filter(isEndedBy(command)).map(orderTargetOf)
-        : [];
-    case 'description.change':
-      if (!command.intersection) return [];
-      return [
-        ['description', command.intersection.id],
-        ...listRetiredOnlyIn(after, before),
-        ...listRetiredOnlyIn(before, after),
-      ];
-    case 'member.dismiss':
-      return listRetiredOnlyIn(after, before);
-    case 'roster.retire': {
-      const { intersections } = command.retire;
-      return [
-        ...intersections.map((id): KnownTarget => ['description', id]),
-        ...orders.filter((one) => intersections.includes(one.intersection)).map(orderTargetOf),
-        ...listRetiredOnlyIn(after, before),
-      ];
-    }
-    case 'plan.adopt':
-      return operatorPlanOf(after) || isPlanReleased(command.plan) ? [['plan']] : [];
-    case 'timetable.set':
-      return [['timetable']];
-    case 'contract.prepare':
-    case 'contract.withdraw':
-      return [['timing']];
-    case 'preempt.call':
-      return command.isLocal ? [] : [['preemption', command.id]];
-    // These only end a value (`findEnding`), are short-lived, or concern one cluster alone.
-    case 'preempt.end':
-    case 'alarm.acknowledge':
-    case 'priority.request':
-    case 'priority.checkOut':
-    case 'member.admit':
-    case 'flash.ready':
-    case 'changeover.ready':
-    case 'contract.ready':
-    case 'contract.switch':
-    case 'right.enter':
-    case 'right.grant':
-    case 'right.release':
-    case 'right.rest':
-    case 'timescale.open':
-    case 'term.open':
-    case 'voters.change':
-    case 'registers.begin':
-    case 'merge.record':
-    case 'merge.step':
-      return [];
-  }
-};
+const listTargets = ({ decoded, before, after }: Transition): KnownTarget[] =>
+  decoded.kind === 'merge.record'
+    ? []
+    : (handlerOf(decoded).writes?.listTargets(decoded, { before, after }) ?? []);
 
 /** Replaces the values that a command has seen, including those that are held back. */
 const write = (registers: Registers, transition: Transition): Registers => {
@@ -144,13 +74,11 @@ const findEnding = ({ before, command, after }: Transition) => {
   if (command.kind === 'order.end' && command.untilMs !== undefined) {
     return setsAnyOf((before.orders ?? []).filter(isEndedBy(command)));
   }
-  const isPlanDropped = operatorPlanOf(before) !== undefined && !operatorPlanOf(after);
-  const calls = (before.preemptions ?? [])
-    .filter(({ id, isLocal }) => !isLocal && !after.preemptions?.some((call) => call.id === id))
-    .map(({ id }) => id);
-  if (!isPlanDropped && calls.length === 0) return undefined;
-  return ({ target: [kind, id = ''] }: Value) =>
-    (kind === 'plan' && isPlanDropped) || (kind === 'preemption' && calls.includes(id));
+  const ended = Object.values(REGISTERS).flatMap((one) =>
+    one.retire ? one.listEnded(before, after) : [],
+  );
+  if (ended.length === 0) return undefined;
+  return ({ target }: Value) => ended.some((one) => one.every((name, k) => name === target[k]));
 };
 
 /** An ended value stays, so that no copy of it comes into force again. */

@@ -1,69 +1,28 @@
 /**
- * Validates and applies the commands that change the cluster configuration (`contract`). Pure
- * helper functions for `apply-command.ts`. `machines/cluster/consensus/contract.ts` describes the phases of
- * a change.
+ * Changes the cluster configuration (`contract`). `machines/cluster/consensus/contract.ts` describes
+ * the phases of a change.
  */
-import { formatProblemPath } from '../assert.ts';
-import { digestOf } from '../digest.ts';
-import type { Timing } from '../district/timing.ts';
-import type { Command, State } from './log-commands.ts';
+
+import { formatProblemPath } from '../../../protocol/assert.ts';
+import type { Decoded } from '../../../protocol/cluster/decoded-command.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import { findUnreadyMembers } from '../../../protocol/cluster/roster.ts';
 import {
   type ContractState,
   checkTimingChange,
   FORMER_CONTRACTS_MAX,
+  isSameTiming,
   listTimingChanges,
   maxLeaseBound,
-} from './timing-change.ts';
+  validateActiveContract,
+} from '../../../protocol/cluster/timing-change.ts';
+import { digestOf } from '../../../protocol/digest.ts';
+import type { RegisterDefinition } from '../registers/register-definition.ts';
+import type { CommandHandlers } from './command-handler.ts';
 
-type ContractCommand = Prepare | Ready | Switch | Withdraw;
-type Prepare = Extract<Command, { kind: 'contract.prepare' }>;
-type Ready = Extract<Command, { kind: 'contract.ready' }>;
-type Switch = Extract<Command, { kind: 'contract.switch' }>;
-type Withdraw = Extract<Command, { kind: 'contract.withdraw' }>;
-
-/**
- * Returns the reasons why a configuration command cannot be applied to `state`, or an empty list if
- * it is valid.
- */
-export const validateContractCommand = (state: State, command: ContractCommand): string[] => {
-  switch (command.kind) {
-    case 'contract.prepare':
-      return validatePrepare(state, command);
-    case 'contract.ready':
-      return validateReady(state, command);
-    case 'contract.switch':
-      return validateSwitch(state, command);
-    case 'contract.withdraw':
-      return validatePendingChange(state, command.next);
-  }
-};
-
-/** Returns the state after applying a valid configuration command. */
-export const applyContractCommand = (state: State, command: ContractCommand): State => {
-  switch (command.kind) {
-    case 'contract.prepare':
-      return applyPrepare(state, command);
-    case 'contract.ready':
-      return applyReady(state, command);
-    case 'contract.switch':
-      return applySwitch(state);
-    case 'contract.withdraw':
-      return applyWithdraw(state);
-  }
-};
-
-const isSameTiming = (a: Timing, b: Timing): boolean => digestOf(a) === digestOf(b);
-
-/**
- * Checks that `from` is the active cluster configuration. Returns an error that lists the
- * differences, or an empty list.
- */
-export const validateActiveContract = (active: Timing, from: Timing): string[] =>
-  isSameTiming(active, from)
-    ? []
-    : [
-        `the district uses a different cluster configuration: ${listTimingChanges(from, active).join(', ')}`,
-      ];
+type Prepare = Decoded<'contract.prepare'>;
+type Ready = Decoded<'contract.ready'>;
+type Switch = Decoded<'contract.switch'>;
 
 const validatePrepare = ({ contract }: State, { from, to }: Prepare): string[] => {
   const problems = checkTimingChange(from, to).map(
@@ -100,18 +59,6 @@ const validatePendingChange = ({ contract }: State, next: string): string[] =>
   contract?.next && digestOf(contract.next.timing) === next
     ? []
     : ['no such configuration change is in progress'];
-
-/**
- * Returns the members that have not reported that they are ready for the pending configuration. A
- * report counts only if it carries the member's current store id.
- */
-export const findUnreadyMembers = ({ members, contract }: State): string[] =>
-  members
-    .filter(
-      ({ node, store }) =>
-        !contract?.next?.ready.some((one) => one.node === node && one.store === store),
-    )
-    .map(({ node }) => node);
 
 const validateReady = (state: State, { next, node, store }: Ready): string[] => {
   const isMember = state.members.some((member) => member.node === node && member.store === store);
@@ -159,4 +106,35 @@ const applyWithdraw = (state: State): State => {
   if (!contract) return state;
   const { next: _, ...rest } = contract;
   return { ...state, contract: { ...rest, version: rest.version + 1 } };
+};
+
+export const contractHandlers: CommandHandlers<
+  'contract.prepare' | 'contract.ready' | 'contract.switch' | 'contract.withdraw'
+> = {
+  'contract.prepare': {
+    validate: validatePrepare,
+    apply: applyPrepare,
+    writes: { listTargets: () => [['timing']], contentOf: ({ to }) => to },
+  },
+  'contract.ready': { validate: validateReady, apply: applyReady, writes: null },
+  'contract.switch': { validate: validateSwitch, apply: applySwitch, writes: null },
+  'contract.withdraw': {
+    validate: (state, { next }) => validatePendingChange(state, next),
+    apply: applyWithdraw,
+    writes: { listTargets: () => [['timing']], contentOf: () => undefined },
+  },
+};
+
+export const timingRegister: RegisterDefinition = {
+  // Starts the usual change in two phases, from the timing that is in effect here.
+  putInForce: (state, { command, timing }) => {
+    if (!timing) return state;
+    if (command?.kind === 'contract.withdraw')
+      return validatePendingChange(state, command.next).length === 0 ? applyWithdraw(state) : state;
+    if (command?.kind !== 'contract.prepare') return state;
+    const change = { ...command, from: state.contract?.timing ?? timing };
+    if (isSameTiming(change.from, change.to)) return state;
+    return validatePrepare(state, change).length === 0 ? applyPrepare(state, change) : state;
+  },
+  retire: null,
 };

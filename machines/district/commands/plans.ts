@@ -1,0 +1,82 @@
+/** Adopts a plan. Only a plan that an operator has selected survives a merge. */
+
+import { formatProblemPath } from '../../../protocol/assert.ts';
+import { planOf, withPlan } from '../../../protocol/cluster/free-plans.ts';
+import type { State } from '../../../protocol/cluster/log-commands.ts';
+import {
+  descriptionOf,
+  intersectionsOf,
+  listOutdatedMembers,
+} from '../../../protocol/cluster/roster.ts';
+import { checkPlan } from '../../../protocol/district/check-intersection.ts';
+import type { Plan } from '../../../protocol/district/plan.ts';
+import type { Outcome, RegisterDefinition } from '../registers/register-definition.ts';
+import type { CommandHandlers } from './command-handler.ts';
+import { isPlanReleased, markPlanReleased, operatorPlanOf } from './plan-ids.ts';
+
+/**
+ * Adopts a plan and records the intersections that it omits, which a leader must be able to tell
+ * from those that join later. Earlier releases record none, and all members need the same state.
+ */
+const applyPlan = (state: State, plan: Plan): State => {
+  const { unplanned: _, ...rest } = state;
+  const planned = new Set(plan.intersections.map(({ id }) => id));
+  const unplanned = intersectionsOf(state).flatMap(({ id }) => (planned.has(id) ? [] : id));
+  const isRecorded = unplanned.length > 0 && listOutdatedMembers(state).length === 0;
+  return { ...withPlan(rest, plan), ...(isRecorded && { unplanned }) };
+};
+
+export const planHandlers: CommandHandlers<'plan.adopt'> = {
+  'plan.adopt': {
+    validate: (state, command) =>
+      checkPlan(planOf(command), intersectionsOf(state)).map(
+        ({ path, message }) => `${formatProblemPath(path)}: ${message}`,
+      ),
+    apply: (state, command) => applyPlan(state, planOf(command)),
+    writes: {
+      listTargets: ({ plan }, { after }) =>
+        operatorPlanOf(after) || isPlanReleased(plan) ? [['plan']] : [],
+      contentOf: (command) => (isPlanReleased(command.plan) ? undefined : planOf(command)),
+    },
+  },
+};
+
+/** Records that an operator's plan omits the intersections of another cluster, so that it stays. */
+export const withUnplanned = (state: State, ids: readonly string[]): State => {
+  const plan = operatorPlanOf(state);
+  if (!plan) return state;
+  const omitted = ids.filter((id) => !plan.intersections.some((timing) => timing.id === id));
+  const unplanned = [...new Set([...(state.unplanned ?? []), ...omitted])];
+  return unplanned.length > 0 ? { ...state, unplanned } : state;
+};
+
+/** A timing that does not fit its intersection is left out, and the leader then replaces the plan. */
+const selectPlan = (state: State, { command }: Outcome): State => {
+  if (command?.kind !== 'plan.adopt' || isPlanReleased(command.plan)) {
+    const present = operatorPlanOf(state);
+    return present ? withPlan(state, markPlanReleased(present)) : state;
+  }
+  const plan = planOf(command);
+  const intersections = plan.intersections.filter((timing) => {
+    const description = descriptionOf(state, timing.id);
+    return (
+      description && checkPlan({ ...plan, intersections: [timing] }, [description]).length === 0
+    );
+  });
+  const { unplanned: _, ...rest } = state;
+  const ids = state.members.flatMap(({ intersection }) => intersection?.id ?? []);
+  const omitted = ids.filter((id) => !plan.intersections.some((timing) => timing.id === id));
+  return withUnplanned(withPlan(rest, { ...plan, intersections }), omitted);
+};
+
+export const planRegister: RegisterDefinition = {
+  putInForce: selectPlan,
+  retire: (state, served) => {
+    const { plan } = state;
+    if (!plan) return state;
+    const intersections = plan.intersections.filter(({ id }) => served.has(id));
+    return { ...state, plan: { ...plan, intersections } };
+  },
+  listEnded: (before, after) =>
+    operatorPlanOf(before) && !operatorPlanOf(after) ? [['plan']] : [],
+};
