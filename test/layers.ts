@@ -67,6 +67,7 @@ export const PORTABLE_XSTATE_TOOLS =
 export const CLUSTER_MACHINES = [
   'machines/cluster/membership/membership.ts',
   'machines/cluster/membership/detector.ts',
+  'machines/cluster/membership/peer.ts',
   'machines/cluster/membership/genesis.ts',
   'machines/cluster/consensus/election.ts',
   'machines/cluster/consensus/progress.ts',

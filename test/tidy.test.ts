@@ -265,14 +265,16 @@ describe('the layers', () => {
         )
         .map(({ path }) => path),
     );
-    // `incarnations.ts`, `departure.ts`, `rejoin.ts` and `command.ts` belong to a process.
-    expect(files.size).toBe(Object.keys(concerns).length + 4);
+    // `incarnations.ts`, `departure.ts`, `rejoin.ts` and `command.ts` belong to a process, and
+    // `peer.ts` to the detector.
+    expect(files.size).toBe(Object.keys(concerns).length + 5);
     const forbidden = imports.filter(
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && !composers.includes(from),
     );
-    // The header of mode.ts gives the reason for this exception.
+    // The headers of peer.ts and mode.ts give the reasons for these exceptions.
     expect(forbidden.map(({ from, to }) => `${from} imports ${to}`)).toEqual([
+      'machines/cluster/membership/detector-setup.ts imports machines/cluster/membership/peer.ts',
       'machines/signals/signal-control/phases-mode.ts imports machines/signals/signal-control/mode.ts',
     ]);
   });

@@ -224,7 +224,7 @@ export class InspectorFeed {
 }
 
 export interface ObservedActor extends ActorIdentity {
-  readonly actor: AnyActorRef;
+  readonly actor: AnyActorRef | Pick<AnyActor, 'logic'>;
   snapshot: SnapshotLike;
   /** True if a snapshot has been sent since the actor's `@xstate.actor` message. */
   isSent: boolean;

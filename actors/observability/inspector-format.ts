@@ -7,7 +7,6 @@
  * across processes, and truncates definitions at a fixed depth. Tests compare each message with the
  * package's output.
  */
-import type { AnyActorRef } from 'xstate';
 import { withoutState } from '../../protocol/cluster/event.ts';
 
 /** The version of the inspection format. Receivers only check that the field is present. */
@@ -47,7 +46,7 @@ const definitions = new WeakMap<object, string>();
  * Serialises the config of an actor's machine. An I/O actor has no machine config, so only its name
  * is serialised.
  */
-export const serialiseDefinition = (actor: AnyActorRef, name: string): string => {
+export const serialiseDefinition = (actor: object, name: string): string => {
   const { config } = ((actor as { logic?: unknown }).logic ?? {}) as { config?: object };
   // XState callback actors also have a `config` property, but its value is a function instead of a
   // machine definition.

@@ -5,11 +5,13 @@
  *
  * Unlike the full stream of `inspector-feed.ts`, the inspection messages omit routine traffic. They
  * contain each state change with its cause, and each event that a machine reports to the journal.
- * The context is sent on these occasions only.
+ * The context is sent on these occasions only. The state of each peer (`peer-actors.ts`) is sent in
+ * both forms, although the node's own journal lacks it.
  *
  * During a transition the feed only buffers. It serialises in batches, between transitions.
  */
 import type { AnyActorRef, InspectionEvent } from 'xstate';
+import type { Context as Detector } from '../../machines/cluster/membership/detector.ts';
 import { concerns } from '../../machines/node.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
@@ -29,6 +31,8 @@ import {
   PAUSE_FACTOR,
   serialiseRecords,
 } from './inspector-feed.ts';
+import type { ActorIdentity } from './inspector-format.ts';
+import { PeerActors } from './peer-actors.ts';
 import { compareMachines, PRINCIPAL_MACHINES } from './principal-machines.ts';
 
 /** If a batch exceeds this many entries, the subscriber gets the current state instead. */
@@ -125,6 +129,7 @@ class Subscriber {
   readonly #send: Send;
   readonly #inspection: { unsubscribe(): void };
   readonly #actors = new Map<unknown, ObservedActor>();
+  readonly #peers = new PeerActors((name) => this.#identify(name));
   /** The name of the actor that emitted each bus event. */
   readonly #emitters = new WeakMap<InspectedEvent, string>();
   #records: InspectionRecord[] = [];
@@ -138,7 +143,10 @@ class Subscriber {
     const { system } = source.supervisor;
     for (const name of FEED_MACHINES) {
       const actor = name === SUPERVISOR ? source.supervisor : system.get(name);
-      if (actor) this.#actors.set(actor, this.#describe(name, actor));
+      if (!actor) continue;
+      const snapshot = actor.getSnapshot();
+      this.#actors.set(actor, { ...this.#identify(name), actor, snapshot, isSent: true });
+      if (name === 'detector') this.#peers.update(snapshot.context);
     }
     this.#inspection = system.inspect((inspected) => this.#onInspection(inspected));
     this.#resynchronise();
@@ -153,6 +161,8 @@ class Subscriber {
     const { node, intersection, supervisor, wall } = this.#source;
     if (event.type === 'lamps.shown')
       this.onLine({ t: wall(), node, kind: 'lamps', intersection, lamps: event.lamps });
+    const failed = event.type === 'detector.failed' && this.#peers.fail(event.peer);
+    if (failed) this.#reportPeer(failed, event);
     if (by === undefined) return;
     this.#emitters.set(event, by);
     if (!Object.hasOwn(facts, event.type) || UNJOURNALED_FACTS.has(event.type)) return;
@@ -190,6 +200,7 @@ class Subscriber {
     const target = this.#actors.get(inspected.actorRef);
     if (!target) return;
     const { event, snapshot } = inspected;
+    if (machineOf(target.id) === 'detector') this.#updatePeers(inspected.snapshot, event);
     const isChange = !isSameState(target.snapshot, snapshot);
     target.snapshot = snapshot;
     if (!isChange && target.isSent) return;
@@ -199,6 +210,22 @@ class Subscriber {
       this.#records.push({ kind: 'event', target, t, event, source: this.#findSender(event) });
     this.#records.push({ kind: 'snapshot', target, t, event, snapshot });
     this.#schedule();
+  }
+
+  #updatePeers(detector: object, event: InspectedEvent): void {
+    const { started, changed } = this.#peers.update((detector as { context: Detector }).context);
+    const t = this.#source.wall();
+    for (const target of started)
+      this.#records.push({ kind: 'actor', target, t, snapshot: target.snapshot });
+    for (const target of changed) this.#reportPeer(target, event);
+  }
+
+  #reportPeer(target: ObservedActor, event: InspectedEvent): void {
+    const { node, wall } = this.#source;
+    const { id, snapshot } = target;
+    const t = wall();
+    this.#records.push({ kind: 'snapshot', target, t, event, snapshot });
+    this.onLine({ t, node, kind: 'state', machine: machineOf(id), value: snapshot.value });
   }
 
   /** A message is attributed to the peer's machine whose name begins the message type. */
@@ -213,23 +240,20 @@ class Subscriber {
     return `${this.#source.district}/${node}/${name}`;
   }
 
-  #describe(name: string, actor: AnyActorRef): ObservedActor {
+  #identify(name: string): ActorIdentity {
     const root = this.#idOf(SUPERVISOR);
     return {
       id: this.#idOf(name),
       name: `${PRINCIPAL_MACHINES.includes(name) ? '★ ' : ''}${this.#source.node} ${name}`,
       root,
       parent: name === SUPERVISOR ? undefined : root,
-      actor,
-      snapshot: actor.getSnapshot(),
-      isSent: true,
     };
   }
 
   /** Replaces the buffered changes with the current state. */
   #resynchronise(): void {
     const { node, intersection, lamps, clock, wall } = this.#source;
-    const actors = [...this.#actors.values()];
+    const actors = [...this.#actors.values(), ...this.#peers.list()];
     const snapshots = new Map(actors.map(({ id, snapshot }) => [machineOf(id), snapshot]));
     const t = wall();
     this.#records = listCurrentRecords(actors, t);

@@ -18,7 +18,8 @@ export const machinesOption = (prefix = ''): Option =>
 export const assertMachines = async (names: readonly string[] | undefined): Promise<void> => {
   if (names === undefined) return;
   const { FEED_MACHINES } = await import('../../actors/observability/live-feed.ts');
-  const unknown = names.find((name) => !FEED_MACHINES.includes(name));
+  const known = [...FEED_MACHINES, 'peer'];
+  const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined)
-    throw new OperatorError(`--machines: ${unknown} is not one of ${FEED_MACHINES.join(', ')}`);
+    throw new OperatorError(`--machines: ${unknown} is not one of ${known.join(', ')}`);
 };

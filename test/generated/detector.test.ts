@@ -89,10 +89,6 @@ const usual = {
 const events = {
   ...usual,
   'clock.due, atMs 1': { ...usual['clock.due'], atMs: 1 },
-  'detector.alive, from c': { ...usual['detector.alive'], from: 'c' },
-  'detector.alive, hasSentBeat false': { ...usual['detector.alive'], hasSentBeat: false },
-  'detector.alive, incarnation 0': { ...usual['detector.alive'], incarnation: 0 },
-  'detector.alive, index 0': { ...usual['detector.alive'], index: 0 },
   'detector.alive, no for': {
     type: 'detector.alive', from: 'a', group: 'g', incarnation: 1, bytes: 100, index: 1,
     hasSentBeat: true,
@@ -102,22 +98,11 @@ const events = {
   'detector.beat, incarnation 0': { ...usual['detector.beat'], incarnation: 0 },
   'detector.beat, leader a': { ...usual['detector.beat'], leader: 'a' },
   'detector.beat, store other': { ...usual['detector.beat'], store: 'other' },
-  'detector.probe, from c': { ...usual['detector.probe'], from: 'c' },
-  'detector.probe, incarnation 0': { ...usual['detector.probe'], incarnation: 0 },
-  'detector.probe, no for': {
-    type: 'detector.probe', from: 'a', group: 'g', incarnation: 1, bytes: 100, wantsBeat: true,
-  },
   'detector.probe, wantsBeat false': { ...usual['detector.probe'], wantsBeat: false },
-  'detector.pulse, from c': { ...usual['detector.pulse'], from: 'c' },
-  'detector.pulse, incarnation 0': { ...usual['detector.pulse'], incarnation: 0 },
-  'detector.vouch, from c': { ...usual['detector.vouch'], from: 'c' },
-  'detector.vouch, incarnation 0': { ...usual['detector.vouch'], incarnation: 0 },
-  'detector.vouch, peer c': { ...usual['detector.vouch'], peer: 'c' },
   'election.elected, leader a': { ...usual['election.elected'], leader: 'a' },
   'election.elected, leader a, term 2': { ...usual['election.elected'], leader: 'a', term: 2 },
   'election.elected, term 2': { ...usual['election.elected'], term: 2 },
   'genesis.formed, no voters': { type: 'genesis.formed', group: 'g' },
-  'membership.joined, peer c, store sc': { ...usual['membership.joined'], peer: 'c', store: 'sc' },
   'membership.joined, peer n0, store sn0': {
     ...usual['membership.joined'], peer: 'n0', store: 'sn0',
   },
@@ -208,37 +193,15 @@ given('a node', `
   detector.beat, store other → stays
   detector.beat, cannotWrite true → stays
   detector.pulse → stays
-  detector.pulse, incarnation 0 → stays
-  detector.pulse, from c → stays
   detector.probe → stays
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
     says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
-  detector.probe, from c → stays
-    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
-    says wire.send {to: c, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
-  detector.probe, incarnation 0 → stays
-    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
-    says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
-  detector.probe, no for → stays
-    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
-    says wire.send {to: a, message: detector.alive {index: 0, hasSentBeat: true}}
   detector.probe, wantsBeat false → stays
     says wire.send {to: a, message: detector.alive {for: x, index: 0}}
   detector.alive → stays
     says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
-  detector.alive, from c → stays
-    says wire.send {to: x, message: detector.vouch {peer: c, peerIncarnation: 1}}
-  detector.alive, incarnation 0 → stays
-    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 0}}
   detector.alive, no for → stays
-  detector.alive, index 0 → stays
-    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
-  detector.alive, hasSentBeat false → stays
-    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
   detector.vouch → stays
-  detector.vouch, peer c → stays
-  detector.vouch, incarnation 0 → stays
-  detector.vouch, from c → stays
   detector.ask → stays
   detector.obituary → stays
   wire.lost → stays
@@ -272,8 +235,6 @@ given('a node; membership.joined', `
   membership.left → stays
     peers.a = null; ring = [{id: b, incarnation: 0, position: 2193908274, checksum: 2584186110}]
   detector.beat → stays; peers.a.intervalsMs = [0]
-  detector.beat, leader a → stays; peers.a.intervalsMs = [0]
-  detector.beat, store other → stays; peers.a.intervalsMs = [0]
   detector.beat, cannotWrite true → stays
     says detector.storeChanged {peer: a, store: sa, canWrite: false}
     peers.a.intervalsMs = [0]; stalledPeers = [a]
@@ -298,12 +259,6 @@ given('a node; membership.joined, peerIncarnation 2', `
   detector.beat, cannotWrite true → stays
     says detector.storeChanged {peer: a, store: sa, canWrite: false}
     stalledPeers = [a]
-`);
-
-given('a node; membership.joined, peer c, store sc', `
-  in quiet
-  detector.beat, from c, store sc → stays; peers.c.intervalsMs = [0]
-  detector.pulse, from c → stays; peers.c.intervalsMs = [0]
 `);
 
 given('a node; storage.stalled', `
@@ -428,21 +383,12 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     peers.a.lastAt = 1500; peers.a.intervalsMs = [0, 1500]; peers.a.status = trusted; peers.a.probe
       = none
-  detector.beat, leader a → stays
-    says detector.cleared {peer: a}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    peers.a.lastAt = 1500; peers.a.intervalsMs = [0, 1500]; peers.a.status = trusted; peers.a.probe
-      = none
-  detector.beat, store other → stays
-    says detector.cleared {peer: a}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    peers.a.lastAt = 1500; peers.a.intervalsMs = [0, 1500]; peers.a.status = trusted; peers.a.probe
-      = none
   detector.beat, cannotWrite true → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
+    says detector.storeChanged {peer: a, store: sa, canWrite: false}
     peers.a.lastAt = 1500; peers.a.intervalsMs = [0, 1500]; peers.a.status = trusted; peers.a.probe
-      = none
+      = none; stalledPeers = [a]
   detector.pulse → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
@@ -453,12 +399,6 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
     says wire.send {to: a, message: detector.alive {for: x, index: 0, hasSentBeat: true}}
-    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
-  detector.probe, no for → stays
-    says detector.cleared {peer: a}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: *, message: detector.beat {term: 0, store: sb, index: 0, commit: 0}}
-    says wire.send {to: a, message: detector.alive {index: 0, hasSentBeat: true}}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.probe, wantsBeat false → stays
     says detector.cleared {peer: a}
@@ -474,25 +414,7 @@ given('a node; genesis.formed, no voters; membership.joined; detector.beat, lead
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
-  detector.alive, index 0 → stays
-    says detector.cleared {peer: a}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
-    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
-  detector.alive, hasSentBeat false → stays
-    says detector.cleared {peer: a}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    says wire.send {to: x, message: detector.vouch {peer: a, peerIncarnation: 1}}
-    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
   detector.vouch → stays
-    says detector.cleared {peer: a}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
-  detector.vouch, incarnation 0 → stays
-    says detector.cleared {peer: a}
-    says clock.wake {id: detector:look, atMs: 2538.0789315287257}
-    peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none
-  detector.vouch, from c → stays
     says detector.cleared {peer: a}
     says clock.wake {id: detector:look, atMs: 2538.0789315287257}
     peers.a.lastAt = 1500; peers.a.status = trusted; peers.a.probe = none

@@ -19,6 +19,7 @@ import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
 import { rejoinMachine } from '../../machines/cluster/member-lifecycle/rejoin.ts';
+import { peerMachine } from '../../machines/cluster/membership/peer.ts';
 import { commandMachine } from '../../machines/district/operator/command.ts';
 import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { concerns } from '../../machines/node.ts';
@@ -30,6 +31,7 @@ const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
   ...Object.entries(concerns).map(([name, machine]) => ({ file: fileOfMachine(name), machine })),
   { file: 'machines/incarnations.ts', machine: incarnationsMachine },
   { file: fileOfMachine('command'), machine: commandMachine },
+  { file: fileOfMachine('peer'), machine: peerMachine },
   { file: fileOfMachine('rejoin'), machine: rejoinMachine },
   { file: 'gateways/city/corridor/corridor.ts', machine: corridorMachine },
   { file: 'gateways/city/outbox.ts', machine: outboxMachine },

@@ -4,6 +4,7 @@ import { leaderOf } from '../../visualizer/model/district-view.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { createSnapshot, restoreView } from '../../visualizer/model/snapshot.ts';
 import { computeSuspicionLevels } from '../../visualizer/views/cluster/suspicion-level.ts';
+import { withPeerStates } from '../../visualizer/views/statecharts/peer-states.ts';
 import { listPeerSuspicions } from '../../visualizer/views/statecharts/peer-suspicion.ts';
 import { simulateJournal } from './simulated-journal.ts';
 
@@ -33,6 +34,10 @@ test("the detector's view keeps a failed peer until it returns", async () => {
     );
   expect(at(5_900)).toEqual(['n2 trusted', 'n3 trusted']);
   expect(at(12_900)).toEqual(['n2 trusted', 'n3 unreachable']);
+  expect(withPeerStates(history.at(12_900)).nodes.get('n1')?.machines).toMatchObject({
+    'peer:n2': { monitored: { status: 'trusted' } },
+    'peer:n3': 'failed',
+  });
   // A page receives the state as JSON.
   const state = history.at(12_900);
   expect(restoreView(JSON.parse(JSON.stringify(createSnapshot(state)))).nodes).toEqual(state.nodes);

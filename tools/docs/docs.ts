@@ -8,6 +8,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
 import { outboxMachine } from '../../gateways/city/outbox.ts';
+import { peerMachine } from '../../machines/cluster/membership/peer.ts';
 import { concerns } from '../../machines/node.ts';
 import { GREEN_RULES } from '../../machines/signals/signal-control/adaptive/green-rules.ts';
 import type { MessageDefinition } from '../../protocol/cluster/message-definition.ts';
@@ -160,7 +161,7 @@ const readMachineSummary = (machineName: string): string => {
 };
 
 const charts = (): string =>
-  groupByTopic(Object.entries(concerns))
+  groupByTopic(Object.entries({ ...concerns, peer: peerMachine }))
     .map(([topic, machines]) =>
       [
         `## ${topic}`,

@@ -50,7 +50,7 @@ const EFFECT_TOPICS: Readonly<Record<string, string>> = {
  */
 const topicOf = (name: string): string => {
   const [owner = ''] = name.split('.');
-  if (!Object.hasOwn(concerns, owner)) return EFFECT_TOPICS[owner] ?? 'Node';
+  if (!Object.hasOwn(concerns, owner) && owner !== 'peer') return EFFECT_TOPICS[owner] ?? 'Node';
   const folder = fileOfMachine(owner).split('/').at(-2) ?? '';
   return `${folder[0]?.toUpperCase()}${folder.slice(1).replaceAll('-', ' ')}`;
 };

@@ -1,5 +1,8 @@
 /** Passes the live feeds of the nodes on this host to the inspector server. */
-import { PRINCIPAL_MACHINES } from '../../actors/observability/principal-machines.ts';
+import {
+  machineOfActor,
+  PRINCIPAL_MACHINES,
+} from '../../actors/observability/principal-machines.ts';
 import { type FeedClientOptions, followFeeds } from '../../runtime/live-feed/feed-client.ts';
 import type { InspectorServer } from './server.ts';
 
@@ -42,7 +45,7 @@ export const inspectLocalNodes = (
           listener?.onRecord(record);
           if (record.kind !== 'inspection') return;
           const { machine, message } = record;
-          if (isSelected(selection, machine, message.type))
+          if (isSelected(selection, machineOfActor(machine), message.type))
             feed.add(Buffer.from(JSON.stringify(message)));
         },
         onClose: () => {

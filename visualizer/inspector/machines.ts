@@ -7,6 +7,7 @@ import { alarmMachine } from '../../gateways/rsmp/session/alarm.ts';
 import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
 import { departureMachine } from '../../machines/cluster/member-lifecycle/departure.ts';
 import { rejoinMachine } from '../../machines/cluster/member-lifecycle/rejoin.ts';
+import { peerMachine } from '../../machines/cluster/membership/peer.ts';
 import { commandMachine } from '../../machines/district/operator/command.ts';
 import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { concerns, nodeMachine } from '../../machines/node.ts';
@@ -15,6 +16,7 @@ import { memberRoleMachine } from '../../runtime/cluster-member/member-role.ts';
 export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
   [
     ...Object.values(concerns),
+    peerMachine,
     nodeMachine,
     incarnationsMachine,
     departureMachine,

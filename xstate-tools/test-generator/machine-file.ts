@@ -13,7 +13,7 @@ const MACHINES_BY_DIRECTORY: Readonly<Record<string, readonly string[]>> = {
   ],
   'cluster/keys': ['keys'],
   'cluster/member-lifecycle': ['departure', 'rejoin'],
-  'cluster/membership': ['detector', 'genesis', 'membership'],
+  'cluster/membership': ['detector', 'genesis', 'membership', 'peer'],
   'district/description': ['description', 'enrolment', 'reload', 'startup'],
   'district/merge': ['merge'],
   'district/operator': ['command'],

@@ -1,5 +1,5 @@
 /** The events, delays, guards and actions of the statechart in `detector.ts`. */
-import { assertEvent, assign, enqueueActions, setup } from 'xstate';
+import { assertEvent, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
@@ -16,7 +16,6 @@ import {
 } from '../../collections/immutable-map.ts';
 import { isVoter } from '../consensus/quorum.ts';
 import {
-  buildFailureEvents,
   buildProbe,
   CHECK_TIMER_ID,
   chooseProbeRelays,
@@ -25,6 +24,7 @@ import {
   type MonitoringState,
   reassignMonitoredPeers,
   scheduleNextCheck,
+  withDeadNotice,
 } from './monitor-assignment.ts';
 import {
   computeChecksum,
@@ -35,13 +35,9 @@ import {
   withEntry,
   withoutEntry,
 } from './monitor-ring.ts';
+import { stepPeer } from './peer.ts';
 import { phiAfter } from './phi-accrual.ts';
-import {
-  escalateSuspicion,
-  intervalStatsOf,
-  type MonitoredPeer,
-  nextDeadline,
-} from './suspicion.ts';
+import { intervalStatsOf, type MonitoredPeer, nextDeadline } from './suspicion.ts';
 
 /** Number of heartbeat intervals retained per peer. */
 const INTERVAL_WINDOW_SIZE = 32;
@@ -88,19 +84,12 @@ export type Events =
   | FactOf<'replica.appended' | 'replica.configured' | 'contract.changed'>
   | FactOf<'storage.stalled' | 'storage.resumed'>;
 
-/**
- * Returns the peer whose liveness this event proves, if this node monitors that incarnation of the
- * peer.
- */
-const findMonitoredPeer = (
-  { peers }: Context,
-  event: LivenessEvent,
-): { readonly peer: string; readonly record: MonitoredPeer } | undefined => {
+/** Returns the peer whose liveness this event proves, if this node monitors that incarnation. */
+const findMonitoredPeer = ({ peers }: Context, event: LivenessEvent): string | undefined => {
   const isIndirectAck = event.type === 'detector.vouch';
   const peer = isIndirectAck ? event.peer : event.from;
-  const record = lookUp(peers, peer);
   const incarnation = isIndirectAck ? event.peerIncarnation : event.incarnation;
-  return record?.incarnation === incarnation ? { peer, record } : undefined;
+  return lookUp(peers, peer)?.incarnation === incarnation ? peer : undefined;
 };
 
 const withInterval = (previousMs: readonly number[], intervalMs: number): number[] => {
@@ -120,18 +109,8 @@ const markAlive = (
   const isRegular =
     (type === 'detector.beat' || type === 'detector.pulse') &&
     intervalMs < timing.heartbeatTimeoutMs;
-  const { incarnation, expectedIntervalMs, intervalsMs: previousMs, purpose } = record;
-  const intervalsMs = isRegular ? withInterval(previousMs, intervalMs) : previousMs;
-  const status = 'trusted';
-  return {
-    incarnation,
-    expectedIntervalMs,
-    purpose,
-    lastAt: now,
-    intervalsMs,
-    status,
-    probe: 'none',
-  };
+  const intervalsMs = isRegular ? withInterval(record.intervalsMs, intervalMs) : record.intervalsMs;
+  return { ...record, lastAt: now, intervalsMs };
 };
 
 /**
@@ -157,19 +136,15 @@ const checkTimeouts = (
   for (const peer of sortedKeys(peers)) {
     const record = context.peers[peer] as MonitoredPeer;
     if (nextDeadline(context.timing, record) > now) continue;
-    const suspect = { peer, record, relays: () => chooseProbeRelays(context, peer) };
-    const result = escalateSuspicion(context.timing, suspect, now);
-    outputs.push(...result.outputs);
-    if (result.failed === undefined) {
-      if (result.next !== record) peers = { ...peers, [peer]: result.next };
-      continue;
-    }
-    peers = withoutKey(peers, peer);
-    const shouldNotifyPeers = record.purpose === 'duty' && isConnected(context, peer, now);
-    const localFailure: Emitted = { type: 'detector.failed', peer, reason: result.failed };
-    outputs.push(
-      ...(shouldNotifyPeers ? buildFailureEvents(context, peer, result.failed) : [localFailure]),
-    );
+    const step = stepPeer(context, peer, {
+      type: 'peer.silent',
+      silenceMs: now - record.lastAt,
+      intervals: intervalStatsOf(context.timing, record),
+      relays: chooseProbeRelays(context, peer),
+    });
+    peers = step.record ? withKey(peers, peer, step.record) : withoutKey(peers, peer);
+    const mayNotifyPeers = record.purpose === 'duty' && isConnected(context, peer, now);
+    outputs.push(...(mayNotifyPeers ? withDeadNotice(context, step.outputs) : step.outputs));
   }
   return { peers, outputs };
 };
@@ -215,20 +190,12 @@ export const detectorSetup = setup({
       assertEvent(event, 'clock.due');
       return event.id === CHECK_TIMER_ID;
     },
-    isMonitored: ({ context, event }) => {
-      assertEvent(event, ['detector.beat', 'detector.pulse']);
-      return findMonitoredPeer(context, event) !== undefined;
-    },
     hasStoreChanged: ({ context: { stalledPeers, ring }, event }) => {
       assertEvent(event, 'detector.beat');
       const wasStalled = stalledPeers?.includes(event.from) ?? false;
       return (
         (event.cannotWrite ?? false) !== wasStalled && findEntry(ring, event.from) !== undefined
       );
-    },
-    isSuspected: ({ context, event }) => {
-      assertEvent(event, LIVENESS_EVENTS);
-      return findMonitoredPeer(context, event)?.record.status === 'suspected';
     },
     /**
      * True if this node is the leader of a large cluster. Such a leader must multicast a final
@@ -330,23 +297,19 @@ export const detectorSetup = setup({
       for (const output of scheduleNextCheck({ ...context, peers })) enqueue.emit(output);
     }),
     /** Records that a peer is alive, based on a direct message or an indirect ack. */
-    recordAlive: assign(({ context, event }) => {
+    recordAlive: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, LIVENESS_EVENTS);
-      const found = findMonitoredPeer(context, event);
-      if (!found) return {};
-      const { peer, record } = found;
-      if (record.purpose === 'doubt') return { peers: withoutKey(context.peers, peer) };
-      return { peers: withKey(context.peers, peer, markAlive(context, record, event)) };
-    }),
-    /** Clears the suspicion of a peer and resumes its normal timeout checks. */
-    clearSuspicion: enqueueActions(({ context, event, enqueue }) => {
-      assertEvent(event, LIVENESS_EVENTS);
-      const found = findMonitoredPeer(context, event);
-      if (!found) return;
-      const { peer, record } = found;
-      enqueue.emit({ type: 'detector.cleared', peer });
-      const peers = { ...context.peers, [peer]: markAlive(context, record, event) };
-      for (const output of scheduleNextCheck({ ...context, peers })) enqueue.emit(output);
+      const peer = findMonitoredPeer(context, event);
+      if (peer === undefined) return;
+      const { record, outputs } = stepPeer(context, peer, { type: 'peer.responded' });
+      const peers = record
+        ? withKey(context.peers, peer, markAlive(context, record, event))
+        : withoutKey(context.peers, peer);
+      enqueue.assign({ peers });
+      if (outputs.length === 0) return;
+      // The peer is trusted again, so its next deadline may precede the pending timer.
+      const wakes = scheduleNextCheck({ ...context, peers });
+      for (const output of [...outputs, ...wakes]) enqueue.emit(output);
     }),
     /** Checks for unresponsive peers, or extends their deadlines if this node has stalled. */
     checkTimeouts: enqueueActions(({ context, event, enqueue }) => {
@@ -367,8 +330,8 @@ export const detectorSetup = setup({
       for (const wake of scheduleNextCheck({ timing, peers }, soonestMs)) enqueue.emit(wake);
     }),
     /**
-     * Probes the peer after a connection reset. Marks the peer as failed if the connection is
-     * refused, because its process has exited.
+     * Probes the peer after a connection reset, and passes a refusal to the peer's statechart. As
+     * after a dead notice, the record of a failed peer is removed on `membership.left`.
      */
     handleConnectionLoss: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'wire.lost');
@@ -380,29 +343,25 @@ export const detectorSetup = setup({
       if (why !== 'refused' || valueAt(refusedBy, peer) === entry.incarnation) return;
       if (isCheckOfPath(context, peer)) return;
       enqueue.assign({ refusedBy: withPair(refusedBy, peer, entry.incarnation).slice(-VIEW_MAX) });
-      const reason = 'connection refused: the process is not running, or a firewall rejects it';
       const record = lookUp(context.peers, peer);
-      if (record?.status === 'trusted') {
-        const arrivals = intervalStatsOf(context.timing, record);
-        const phi = Math.max(0, phiAfter(event.at - record.lastAt, arrivals));
-        enqueue.emit({ type: 'detector.suspected', peer, reason, phi, code: 'connectionRefused' });
-      }
-      for (const output of buildFailureEvents(context, peer, reason)) enqueue.emit(output);
+      const phi = record
+        ? Math.max(0, phiAfter(event.at - record.lastAt, intervalStatsOf(context.timing, record)))
+        : 0;
+      const { outputs } = stepPeer(context, peer, { type: 'peer.refused', phi });
+      for (const output of withDeadNotice(context, outputs)) enqueue.emit(output);
     }),
-    /**
-     * Handles a failure notification from a node that monitors the peer: marks the peer as failed,
-     * unless this node has recently received a message from that peer.
-     */
+    /** Passes a monitor's failure notification to the peer's statechart. */
     handleDeadNotice: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.obituary');
       const { peer, peerIncarnation, from } = event;
       const entry = findEntry(context.ring, peer);
       if (peer === context.id || entry?.incarnation !== peerIncarnation) return;
-      const record = lookUp(context.peers, peer);
-      const { heartbeatTimeoutMs } = context.timing;
-      if (record && event.at - record.lastAt <= heartbeatTimeoutMs / 2) return;
-      const reason = `${event.reason} (reported by ${from})`;
-      enqueue.emit({ type: 'detector.failed', peer, reason });
+      const { outputs } = stepPeer(context, peer, {
+        type: 'peer.reportedDead',
+        silenceMs: event.at - (lookUp(context.peers, peer)?.lastAt ?? Number.NEGATIVE_INFINITY),
+        reason: `${event.reason} (reported by ${from})`,
+      });
+      for (const output of outputs) enqueue.emit(output);
     }),
     sendProbeAck: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'detector.probe');

@@ -44,7 +44,8 @@
  * Phillips, Currey, DSN 2018); here the indicator of poor local health is a late timer. Every
  * suspicion includes its reason.
  *
- * The delays, guards and actions are in `detector-setup.ts`.
+ * The statechart in `peer.ts` decides the state of each peer. This one sends the heartbeats, and passes
+ * messages and deadlines to it. Its delays, guards and actions are in `detector-setup.ts`.
  */
 import { assign } from 'xstate';
 import { detectorSetup } from './detector-setup.ts';
@@ -90,60 +91,22 @@ export const detectorMachine = detectorSetup.createMachine({
     },
     'detector.beat': [
       {
-        description: 'Heartbeat from a suspected peer: clears the suspicion.',
-        guard: 'isSuspected',
-        actions: ['clearSuspicion', 'recordAlive'],
-      },
-      {
         description: "Heartbeat: the peer's store has stalled or resumed.",
         guard: 'hasStoreChanged',
         actions: ['recordAlive', 'recordPeerStore'],
       },
-      {
-        description: 'Heartbeat: records its arrival time.',
-        guard: 'isMonitored',
-        actions: 'recordAlive',
-      },
+      { description: 'Heartbeat: the peer is alive.', actions: 'recordAlive' },
     ],
-    'detector.pulse': [
-      {
-        description: 'Ring heartbeat from a suspected peer: clears the suspicion.',
-        guard: 'isSuspected',
-        actions: ['clearSuspicion', 'recordAlive'],
-      },
-      {
-        description: 'Ring heartbeat: records its arrival time.',
-        guard: 'isMonitored',
-        actions: 'recordAlive',
-      },
-    ],
-    'detector.probe': [
-      {
-        description: 'Ping from a suspected peer: clears the suspicion and sends an ack.',
-        guard: 'isSuspected',
-        actions: ['clearSuspicion', 'recordAlive', 'sendProbeAck'],
-      },
-      { description: 'Ping: sends an ack.', actions: ['recordAlive', 'sendProbeAck'] },
-    ],
-    'detector.alive': [
-      {
-        description: 'Ack from a suspected peer: clears it, and answers any ping-req.',
-        guard: 'isSuspected',
-        actions: ['clearSuspicion', 'recordAlive', 'sendIndirectAck'],
-      },
-      {
-        description: 'Ack: the peer is alive. Answers any ping-req.',
-        actions: ['recordAlive', 'sendIndirectAck'],
-      },
-    ],
-    'detector.vouch': [
-      {
-        description: 'Indirect ack for a suspected peer: clears the suspicion.',
-        guard: 'isSuspected',
-        actions: ['clearSuspicion', 'recordAlive'],
-      },
-      { description: 'Indirect ack: the peer is alive.', actions: 'recordAlive' },
-    ],
+    'detector.pulse': { description: 'Ring heartbeat: the peer is alive.', actions: 'recordAlive' },
+    'detector.probe': {
+      description: 'Ping: sends an ack.',
+      actions: ['recordAlive', 'sendProbeAck'],
+    },
+    'detector.alive': {
+      description: 'Ack: the peer is alive. Answers any ping-req.',
+      actions: ['recordAlive', 'sendIndirectAck'],
+    },
+    'detector.vouch': { description: 'Indirect ack: the peer is alive.', actions: 'recordAlive' },
     'detector.ask': {
       description: 'Ping-req: pings a peer on behalf of the sender.',
       actions: 'relayProbe',

@@ -136,17 +136,14 @@ export const isConnected = (
       name !== peer && now - (peers[name] as MonitoredPeer).lastAt <= timing.heartbeatTimeoutMs / 2,
   );
 
-/**
- * Builds the events for a failed peer: a local `detector.failed` and, in a large cluster, a
- * multicast failure notification.
- */
-export const buildFailureEvents = (
-  context: MonitoringState,
-  peer: string,
-  reason: string,
-): Emitted[] => {
-  const outputs: Emitted[] = [{ type: 'detector.failed', peer, reason }];
-  const { id, ring } = context;
+/** In a large cluster, adds a multicast dead notice to the events if they report a failure. */
+export const withDeadNotice = (
+  { id, ring }: MonitoringState,
+  outputs: readonly Emitted[],
+): readonly Emitted[] => {
+  const failure = outputs.find((output) => output.type === 'detector.failed');
+  if (!failure) return outputs;
+  const { peer, reason } = failure;
   const entry = findEntry(ring, peer);
   // Only the peer's assigned monitors on the hash ring multicast its failure. Otherwise every node
   // that monitors the peer for another reason would send the same notification at the same time.

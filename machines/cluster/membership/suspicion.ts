@@ -1,10 +1,9 @@
 /**
- * Escalation for an unresponsive peer (suspicion, direct probe, indirect probes, failure) and the
- * deadline of each step. Pure helper functions for `detector.ts`.
+ * The failure detector's record of a peer, and the deadlines at which `peer.ts` escalates: suspicion,
+ * direct probe, indirect probes and failure.
  */
-import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';
-import { computeIntervalStats, type IntervalStats, phiAfter, timeToPhiMs } from './phi-accrual.ts';
+import { computeIntervalStats, type IntervalStats, timeToPhiMs } from './phi-accrual.ts';
 
 /**
  * A peer is declared failed this long before the heartbeat timeout (T_hb), so that the bound holds
@@ -22,6 +21,7 @@ export interface MonitoredPeer {
    */
   readonly lastAt: number;
   readonly intervalsMs: readonly number[];
+  /** The states of the two regions of `monitored` in `peer.ts`. */
   readonly status: 'trusted' | 'suspected';
   readonly probe: 'none' | 'direct' | 'indirect';
   /**
@@ -41,77 +41,25 @@ export const intervalStatsOf = (
   return { meanMs: meanMs + timing.acceptablePauseMs, deviationMs };
 };
 
+export const directProbeDelayMs = (timing: Timing): number => timing.heartbeatTimeoutMs / 2;
+export const indirectProbeDelayMs = (timing: Timing): number =>
+  directProbeDelayMs(timing) + timing.probeTimeoutMs;
+export const failureDelayMs = (timing: Timing): number => timing.heartbeatTimeoutMs - MARGIN_MS;
+
 /**
  * Returns the time at which an unresponsive peer will next be suspected, probed or declared failed.
  */
 export const nextDeadline = (timing: Timing, record: MonitoredPeer): number => {
-  const { suspicionPhi, heartbeatTimeoutMs, probeTimeoutMs } = timing;
-  let waitMs = heartbeatTimeoutMs - MARGIN_MS;
+  let waitMs = failureDelayMs(timing);
   if (record.status === 'trusted') {
-    waitMs = Math.min(waitMs, timeToPhiMs(suspicionPhi, intervalStatsOf(timing, record)));
+    waitMs = Math.min(waitMs, timeToPhiMs(timing.suspicionPhi, intervalStatsOf(timing, record)));
   }
-  if (record.probe === 'none') waitMs = Math.min(waitMs, heartbeatTimeoutMs / 2);
-  if (record.probe === 'direct') {
-    waitMs = Math.min(waitMs, heartbeatTimeoutMs / 2 + probeTimeoutMs);
-  }
+  if (record.probe === 'none') waitMs = Math.min(waitMs, directProbeDelayMs(timing));
+  if (record.probe === 'direct') waitMs = Math.min(waitMs, indirectProbeDelayMs(timing));
   return record.lastAt + waitMs;
 };
 
-type Output = Extract<Emitted, { type: 'detector.suspected' | 'detector.failed' | 'wire.send' }>;
-
-/** A monitored peer, and the nodes that can relay an indirect probe to it. */
-export interface Suspect {
-  readonly peer: string;
-  readonly record: MonitoredPeer;
-  readonly relays: () => readonly string[];
-}
-
-/**
- * Performs the escalation steps that are due for an unresponsive peer. Returns the updated record,
- * the events to emit, and the failure reason if the peer has failed.
- */
-export const escalateSuspicion = (
-  timing: Timing,
-  { peer, record, relays }: Suspect,
-  now: number,
-): { next: MonitoredPeer; outputs: Output[]; failed?: string } => {
-  const { heartbeatTimeoutMs, probeTimeoutMs, suspicionPhi } = timing;
-  const silenceMs = now - record.lastAt;
-  const outputs: Output[] = [];
-  let next = record;
-  if (next.status === 'trusted') {
-    const stats = intervalStatsOf(timing, next);
-    const phi = phiAfter(silenceMs, stats);
-    if (phi >= suspicionPhi - 1e-6) {
-      next = { ...next, status: 'suspected' };
-      const reason = formatSuspicionReason(timing, { silenceMs, phi }, stats);
-      outputs.push({
-        type: 'detector.suspected',
-        peer,
-        reason,
-        phi,
-        code: 'heartbeatsOverdue',
-        silenceMs: Math.round(silenceMs),
-      });
-    }
-  }
-  if (next.probe === 'none' && silenceMs >= heartbeatTimeoutMs / 2) {
-    next = { ...next, probe: 'direct' };
-    outputs.push({ type: 'wire.send', to: peer, message: { type: 'detector.probe' } });
-  }
-  if (next.probe === 'direct' && silenceMs >= heartbeatTimeoutMs / 2 + probeTimeoutMs) {
-    next = { ...next, probe: 'indirect' };
-    for (const relay of relays()) {
-      outputs.push({ type: 'wire.send', to: relay, message: { type: 'detector.ask', peer } });
-    }
-  }
-  if (silenceMs < heartbeatTimeoutMs - MARGIN_MS) return { next, outputs };
-  const timeoutText = `no heartbeat for ${Math.round(silenceMs)} ms`;
-  const failed = `${timeoutText}; no response to direct or indirect probes`;
-  return { next, outputs, failed };
-};
-
-const formatSuspicionReason = (
+export const formatSuspicionReason = (
   { acceptablePauseMs }: Timing,
   { silenceMs, phi }: { silenceMs: number; phi: number },
   { meanMs, deviationMs }: IntervalStats,

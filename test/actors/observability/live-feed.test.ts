@@ -63,7 +63,8 @@ describe('a subscriber that joins before the leader fails', async () => {
 
   test('first receives the machines, the principal ones before the others', () => {
     const names = messagesOf(opening).flatMap((one) => ('name' in one ? [one.name] : []));
-    expect(names).toHaveLength(FEED_MACHINES.length);
+    expect(names).toHaveLength(FEED_MACHINES.length + 2);
+    expect(names).toContain(`${follower.id} peer:${leader.id}`);
     expect(names.slice(1, 6)).toEqual(PRINCIPAL_MACHINES.map((one) => `★ ${follower.id} ${one}`));
   });
 
@@ -89,6 +90,10 @@ describe('a subscriber that joins before the leader fails', async () => {
     expect(listChanges(valuesIn(linesOf(records)))).toEqual(expected);
   });
 
+  test("receives 'failed' as the last state of the leader's statechart", () => {
+    expect(listStates(records, `peer:${leader.id}`).at(-1)).toBe('"failed"');
+  });
+
   test('receives the failure as an event of the detector, but not its heartbeats', () => {
     const types = messagesOf(records, 'detector').flatMap((one) =>
       one.type === '@xstate.event' ? [one.event.type] : [],
@@ -97,6 +102,30 @@ describe('a subscriber that joins before the leader fails', async () => {
     expect(types).not.toContain('detector.beat');
     expect(messagesOf(records.slice(opening.length)).length / 30).toBeLessThan(10);
   });
+});
+
+test('a subscriber follows a silent peer through its statechart, and after its return', async () => {
+  const { town, leader, follower } = await startDistrict();
+  const { records } = leader.subscribe();
+  town.network.isolate(follower.id);
+  await town.advance(5_000);
+  town.network.heal();
+  await town.advance(15_000);
+  const machine = `peer:${follower.id}`;
+  const monitored = (status: string, probe: string) => ({ monitored: { status, probe } });
+  const expected = listChanges([
+    monitored('trusted', 'none'),
+    monitored('suspected', 'none'),
+    monitored('suspected', 'direct'),
+    monitored('suspected', 'indirect'),
+    'failed',
+    monitored('trusted', 'none'),
+  ]);
+  expect(listStates(records, machine)).toEqual(expected);
+  const values = linesOf(records).flatMap((line) =>
+    line.kind === 'state' && line.machine === machine ? [line.value] : [],
+  );
+  expect(listChanges(values)).toEqual(expected);
 });
 
 test('a subscriber receives a suspicion that began before it joined', async () => {

@@ -2,7 +2,9 @@
  * The charts of a node's machines. They are read from the machines of this build, which are also
  * those that the simulation in the browser runs.
  */
+import { machineOfActor } from '../../../actors/observability/principal-machines.ts';
 import { steeringMachine } from '../../../gateways/ntcip/steering/steering.ts';
+import { peerMachine } from '../../../machines/cluster/membership/peer.ts';
 import { concerns, nodeMachine } from '../../../machines/node.ts';
 import type { Chart } from './chart.ts';
 import { isRecord } from './definition-values.ts';
@@ -12,7 +14,11 @@ import { createEmptyChart } from './unknown-states.ts';
 
 const nodeMachines = { ...concerns, node: nodeMachine };
 /** `greenwave ntcip` writes the states of `steering` to its journal. */
-const machines = Object.entries<MachineDefinition>({ ...nodeMachines, steering: steeringMachine });
+const machines = Object.entries<MachineDefinition>({
+  ...nodeMachines,
+  peer: peerMachine,
+  steering: steeringMachine,
+});
 
 const builtIn = new Map(
   machines.map(([name, machine]) => [
@@ -22,7 +28,10 @@ const builtIn = new Map(
 );
 
 /** Returns the chart of a machine, which is empty if this build does not have the machine. */
-export const chartOf = (name: string): Chart => builtIn.get(name)?.chart ?? createEmptyChart(name);
+export const chartOf = (name: string): Chart => {
+  const chart = builtIn.get(machineOfActor(name))?.chart ?? createEmptyChart(name);
+  return chart.name === name ? chart : { ...chart, name };
+};
 
 export const charts: readonly Chart[] = Object.keys(nodeMachines).map(chartOf);
 
@@ -34,9 +43,9 @@ export const charts: readonly Chart[] = Object.keys(nodeMachines).map(chartOf);
 export const readNodeCharts = (definitions: Readonly<Record<string, string>>): Chart[] =>
   Object.entries(definitions).map(([name, text]) => {
     const config: unknown = JSON.parse(text);
-    const known = builtIn.get(name);
+    const known = builtIn.get(machineOfActor(name));
     return known && isSerialisationOf(config, known.config)
-      ? known.chart
+      ? chartOf(name)
       : addProjectTerms(readChart(name, { config }));
   });
 

@@ -2,6 +2,7 @@
  * Determines which parts of each chart the generated tests cover. `npm run generate` writes the
  * coverage data.
  */
+import { machineOfActor } from '../../../actors/observability/principal-machines.ts';
 import { transitionName } from '../../../xstate-tools/test-generator/chart-elements.ts';
 import type { Chart, ChartTransition } from './chart.ts';
 import coverageFile from './coverage.json' with { type: 'json' };
@@ -67,7 +68,7 @@ export const computeChartCoverage = (
   chart: Chart,
   reports: readonly CoverageReport[],
 ): ChartCoverage | undefined => {
-  const report = reports.find(({ machine }) => machine === chart.name);
+  const report = reports.find(({ machine }) => machine === machineOfActor(chart.name));
   if (!report) return undefined;
   const paths = listPaths(chart.root).filter((path) => path !== '');
   return {

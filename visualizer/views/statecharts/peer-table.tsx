@@ -1,4 +1,4 @@
-/** The failure detector keeps its verdicts in its context, so its statechart does not show them. */
+/** Lists the peers of a node side by side, with the φ that their statecharts do not show. */
 import type { PlaybackFrame } from '../../view-model/view-model.ts';
 import { listPeerSuspicions } from './peer-suspicion.ts';
 

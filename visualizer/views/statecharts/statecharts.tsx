@@ -28,6 +28,7 @@ import { MachineDetails } from './machine-details.tsx';
 import { MachinePicker } from './machine-picker.tsx';
 import { findOccupancy } from './node-tokens.ts';
 import { OccupancyText } from './occupancy-text.tsx';
+import { withPeerStates } from './peer-states.ts';
 import { PeerTable } from './peer-table.tsx';
 import { RemoteNodeNotice } from './remote-node-notice.tsx';
 import { useCompleteChart } from './use-complete-chart.ts';
@@ -69,14 +70,15 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
   );
   const actor = actors.findLast((id) => movers.includes(id)) ?? actors.at(-1);
   const node = pickNode(playback, model.selection.value.node ?? actor);
-  const view = playback.district.nodes.get(node);
+  const district = withPeerStates(playback.district);
+  const view = district.nodes.get(node);
   const { machines = {}, phi } = view ?? {};
   const nodeCharts = useNodeCharts(model.source, view);
   const names = [...new Set([...Object.keys(machines), machine])].sort();
   const charts = useMemo(() => listCharts(nodeCharts, names), [nodeCharts, names.join()]);
   const defined = charts.find(({ name }) => name === machine);
   assert(defined, 'the selected machine is listed');
-  const occupancy = findOccupancy(playback.district, machine);
+  const occupancy = findOccupancy(district, machine);
   const { chart, unknownPaths } = useCompleteChart(defined, occupancy.keys());
   const hasSpotlight = movers.includes(node);
   const value = machines[chart.name];
@@ -107,7 +109,7 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
       <aside class="chart-side">
         <MachinePicker
           charts={charts}
-          district={playback.district}
+          district={district}
           node={node}
           machine={chart.name}
           showsDetails={showsDetails}

@@ -1,6 +1,6 @@
 /**
  * Words the labels of transitions. Outside Raft, an event is shown by its type.
- * The triggers `always` and `clock.due` and the name of a delay do not say when a transition is
+ * The triggers `always`, `clock.due` and `peer.silent` and the name of a delay do not say when a transition is
  * taken, so the condition from its description is shown instead.
  */
 
@@ -26,7 +26,9 @@ export const addProjectTerms = (chart: Chart): Chart => ({
 
 /** Descriptions have the form `Condition: effect.` or `Condition.` */
 const readCondition = ({ kind, trigger, description }: ChartTransition): string | undefined =>
-  kind === 'event' && trigger !== DEADLINE_EVENT ? undefined : description?.replace(/:.*|\.$/, '');
+  kind === 'event' && ![DEADLINE_EVENT, 'peer.silent'].includes(trigger)
+    ? undefined
+    : description?.replace(/:.*|\.$/, '');
 
 /** Formats the trigger as the machine declares it, with Raft's name for a message. */
 export const formatNamedTrigger = (transition: ChartTransition): string =>

@@ -6,6 +6,7 @@
 import type { AnyStateMachine } from 'xstate';
 import { departureMachine } from '../../../machines/cluster/member-lifecycle/departure.ts';
 import { rejoinMachine } from '../../../machines/cluster/member-lifecycle/rejoin.ts';
+import { peerMachine } from '../../../machines/cluster/membership/peer.ts';
 import { commandMachine } from '../../../machines/district/operator/command.ts';
 import { incarnationsMachine } from '../../../machines/incarnations.ts';
 import { nodeMachine } from '../../../machines/node.ts';
@@ -34,6 +35,7 @@ import { merge } from './merge.ts';
 import { mode } from './mode.ts';
 import { node } from './node.ts';
 import { orders } from './orders.ts';
+import { peer } from './peer.ts';
 import { phases } from './phases.ts';
 import { progress } from './progress.ts';
 import { rejoin } from './rejoin.ts';
@@ -81,6 +83,7 @@ const eventDomains: Readonly<Record<string, EventDomain>> = {
   departure,
   rejoin,
   command,
+  peer,
 };
 
 export interface TestableMachine {
@@ -96,6 +99,7 @@ export const allMachines: readonly TestableMachine[] = Object.entries({
   departure: departureMachine,
   rejoin: rejoinMachine,
   command: commandMachine,
+  peer: peerMachine,
 }).map(([name, machine]) => {
   const eventDomain = eventDomains[name];
   if (!eventDomain)

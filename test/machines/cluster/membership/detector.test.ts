@@ -140,6 +140,13 @@ describe('an unresponsive peer', () => {
     expect(typesOf(runner.pass(200))).toContain('detector.failed');
   });
 
+  test('is cleared by a heartbeat that reports a stalled store, and that report counts', () => {
+    const runner = startMonitoring(['n2']);
+    runner.pass(suspectedMs + 1);
+    const emitted = runner.send(receivedFrom('n2', { ...beat('n2'), cannotWrite: true }));
+    expect(typesOf(emitted)).toEqual(['detector.cleared', 'clock.wake', 'detector.storeChanged']);
+  });
+
   test('is no longer monitored after it has left the view', () => {
     const runner = startMonitoring(['n2']);
     runner.send({ type: 'membership.left', peer: 'n2', how: 'goodbye', reason: '' });

@@ -1,0 +1,24 @@
+/**
+ * Only a node's live feed has the states of its peers. For a simulation, a journal or `greenwave up`,
+ * they follow from the events that the machine `peer` has emitted, except for the probes.
+ */
+import { formatPeerActor } from '../../../actors/observability/principal-machines.ts';
+import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import type { DistrictView, NodeView } from '../../model/district-view.ts';
+
+const addPeerStates = (node: NodeView): NodeView => {
+  const { machines, view, departures } = node;
+  // In a large cluster, the journal does not say which peers a node monitors.
+  if (machines['detector'] === undefined || view.size >= ALL_TO_ALL_MAX) return node;
+  const states: Record<string, unknown> = {};
+  for (const { peer, suspected } of view.values())
+    states[formatPeerActor(peer)] = { monitored: { status: suspected ? 'suspected' : 'trusted' } };
+  for (const [peer, { hasFailed }] of departures)
+    states[formatPeerActor(peer)] = hasFailed ? 'failed' : 'unmonitored';
+  return { ...node, machines: { ...states, ...machines } };
+};
+
+export const withPeerStates = (district: DistrictView): DistrictView => ({
+  ...district,
+  nodes: new Map([...district.nodes].map(([id, node]) => [id, addPeerStates(node)])),
+});
