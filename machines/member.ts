@@ -4,6 +4,7 @@
  * the rest.
  */
 
+import { NODE_FEATURES } from '../protocol/cluster/features.ts';
 import { VOLATILE_STORE } from '../protocol/cluster/roster.ts';
 import { digestOf } from '../protocol/digest.ts';
 import { followsPlan } from '../protocol/district/queries.ts';
@@ -94,7 +95,7 @@ export const memberInputs: ChildInputs<typeof memberMachines> = {
     filed: node.filed,
     agreed: node.stored.contract?.contract ?? null,
     versions: node.versions,
-    ...(node.features && { features: node.features }),
+    features: node.features ?? NODE_FEATURES,
     isObserver: node.isObserver,
     ...(node.intersection && {
       intersection: { id: node.intersection.id, digest: digestOf(node.intersection) },
@@ -135,7 +136,7 @@ export const memberInputs: ChildInputs<typeof memberMachines> = {
     // Plans cover only this district, so links that cross its border are not written to the
     // log.
     links: node.links.filter((link) => !('district' in link)),
-    ...(node.features && { features: node.features }),
+    features: node.features ?? NODE_FEATURES,
     isObserver: node.isObserver,
     pendingIndex: findLastUnappliedIndex(node.stored.log),
   }),

@@ -444,7 +444,7 @@ export const alarmTable = {
     subject: 'peerIntersection',
     lifetime: 'incarnation',
     owner: 'schedule',
-    causes: ['earlierRelease', 'noTiming', 'unknownPlan'],
+    causes: ['noTiming', 'unknownPlan'],
     rsmp: 'A0004',
     alert: 'GreenwavePlanUnusable',
     text: 'cannot use a scheduled plan at {about}',

@@ -27,7 +27,7 @@ export const quorumStatusSchema = Type.Object(
     }),
     outdated: Type.Array(nameSchema, {
       maxItems: NODES_MAX,
-      description: 'The members, running or not, whose release does not keep the roster.',
+      description: 'The members, running or not, that lack a required feature.',
     }),
   },
   { title: 'Quorum status' },

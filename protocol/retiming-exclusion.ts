@@ -9,7 +9,6 @@ const DESCRIPTIONS = {
   controlMode: 'its control mode follows no plan',
   actuatedProgram: 'it runs an actuated program',
   innerStopLines: 'vehicles pass two stop lines in a row',
-  earlierRelease: 'a member runs an earlier release, which would not retime it',
   unstretchableTimetable: 'its program cannot be stretched, and stages would lose green',
   noMeasurements: 'the leader has no recent measurements of its traffic',
 } as const;

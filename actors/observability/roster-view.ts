@@ -9,8 +9,8 @@ import {
 import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { RosterView } from '../../machines/district/alarms/watcher.ts';
+import { listOutdatedNodes } from '../../protocol/cluster/features.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
-import { listOutdatedMembers } from '../../protocol/cluster/roster.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';
 
@@ -56,6 +56,6 @@ export const readQuorumStatus = (stateOf: GetSnapshot): QuorumStatus | undefined
     stopped: state.members.flatMap(({ node }) =>
       valueAt(peers, node)?.status === 'departed' ? node : [],
     ),
-    outdated: listOutdatedMembers(state),
+    outdated: listOutdatedNodes(state),
   };
 };

@@ -2,12 +2,8 @@
 
 import type { Context as Timebase } from '../../machines/district/time-base/timebase.ts';
 import type { Context as Timetable } from '../../machines/signals/coordination/timetable.ts';
-import { listLacking } from '../../protocol/cluster/features.ts';
 import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
 import type { GetSnapshot } from '../bus/node-bus.ts';
-
-/** Maximum number of outdated members that one report names. */
-const OUTDATED_MAX = 50;
 
 const readTimebase = (stateOf: GetSnapshot) => stateOf('timebase')?.context as Timebase | undefined;
 
@@ -15,12 +11,10 @@ export const readTimeBaseStatus = (stateOf: GetSnapshot, nowMs: number): TimeBas
   const timebase = readTimebase(stateOf);
   const { source, local } = timebase?.published ?? {};
   const choice = (stateOf('timetable')?.context as Timetable | undefined)?.choice;
-  const outdated = timebase ? listLacking(timebase.state, 'timeBase') : [];
   return {
     ...(source && { source }),
     ...(local && { localMs: Math.round(nowMs + local.aheadMs), zoneMs: local.zoneMs }),
     ...(choice && { ownPlan: choice.id }),
-    ...(outdated.length > 0 && { outdated: outdated.slice(0, OUTDATED_MAX) }),
   };
 };
 

@@ -41,7 +41,7 @@ export const announcement = {
     ),
     features: optional(
       featuresSchema,
-      'Features that the node supports. A node that lists none counts as the oldest release.',
+      'Features that the node supports. A member must list all required ones.',
     ),
     contract: required(digest, 'Digest of the cluster configuration (`timing` and `discovery`).'),
     former: optional(

@@ -248,7 +248,7 @@ export const consensusMessages = {
       transient: required(Type.Boolean(), 'True if the command may be retried.'),
       code: optional(
         nameSchema,
-        'Code of a rejection that a program can act on. `ordersChanged`: the overrides that a conditional order displaces have changed.',
+        'Code of a rejection that a program can act on. `ordersChanged`: the overrides that a conditional order displaces have changed. `nodeOutdated`: the node to be admitted lacks a required feature. `rosterDiffers`: that node is retired, or the district describes its intersection otherwise.',
       ),
     }),
   },

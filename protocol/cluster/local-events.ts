@@ -307,7 +307,8 @@ export const facts = {
   /**
    * An announcement was received from a node that belongs to this district and has a compatible
    * cluster configuration. The announcing node may be in a different cluster. An observer is
-   * reported without a cluster and a leader.
+   * reported without a cluster and a leader. `isOutdated` marks a node without a cluster that lacks
+   * a required feature.
    */
   'membership.sighted': Type.Object({
     peer,
@@ -316,6 +317,7 @@ export const facts = {
     phase: text,
     leader: Type.Optional(nameSchema),
     isRetired: Type.Optional(Type.Boolean()),
+    isOutdated: Type.Optional(Type.Boolean()),
     ...addressFields,
   }),
   /**
@@ -391,7 +393,7 @@ export const facts = {
   }),
   /** The node and its intersection are registered in the replicated state. */
   'enrolment.enrolled': Type.Object({}),
-  /** The leader rejected the description of this node's intersection. */
+  /** The leader rejected this node, or the description of its intersection. */
   'enrolment.refused': Type.Object({ reason }),
   /** An intersection was changed, and the node now uses the plans in its current district file. */
   'enrolment.replanned': Type.Object({

@@ -53,8 +53,7 @@ const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 /** The features that a node supports (`features.ts`). Later releases add names. */
 export const featuresSchema = Type.Array(Type.String({ maxLength: 64 }), {
   maxItems: 64,
-  description:
-    'Features that the node supports. A node that lists none counts as the oldest release.',
+  description: 'Features that the node supports. A member must list all required ones.',
 });
 
 export const voterSchema = Type.Object(

@@ -53,18 +53,6 @@ export const isRetired = ({ retired = [] }: State, node: Voter): boolean =>
 export const formatRetiredRejection = (node: string): string =>
   `${node} is retired and accepts no commands: stop it, check that the other nodes of the district can be reached, and repeat the command`;
 
-/** Returns the members whose release does not keep the roster, or the registers. */
-export const listOutdatedMembers = (
-  { members }: State,
-  feature: 'roster' | 'registers' = 'roster',
-): string[] =>
-  members
-    .filter((member) => !isVacant(member) && !member.features?.includes(feature))
-    .map(({ node }) => node);
-
-export const supportsRegisters = (state: State): boolean =>
-  listOutdatedMembers(state, 'registers').length === 0;
-
 /** Returns the members that a retirement removes. */
 export const listRetiring = ({ members }: State, { nodes, intersections }: Retirement): Member[] =>
   members.filter(

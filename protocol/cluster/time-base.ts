@@ -1,7 +1,7 @@
 /** The schemas of the time base (`docs/design/time.md`), in messages, local events and status reports. */
 import { type Static, Type } from '../schema.ts';
 import { milliseconds, text } from './event-fields.ts';
-import { MEMBERS_MAX, nameSchema } from './log-commands.ts';
+import { nameSchema } from './log-commands.ts';
 
 export const DAY_MS = 86_400_000;
 /** Clocks agree if they differ by at most this much. */
@@ -32,7 +32,5 @@ export const timeBaseStatusSchema = Type.Object({
   zoneMs: Type.Optional(zoneMs),
   /** The plan that the node has selected without a leader. */
   ownPlan: Type.Optional(text),
-  /** The members whose release keeps all cycles in cluster time. */
-  outdated: Type.Optional(Type.Array(nameSchema, { maxItems: MEMBERS_MAX })),
 });
 export type TimeBaseStatus = Static<typeof timeBaseStatusSchema>;

@@ -13,7 +13,7 @@ const listStreetRoutes = ({ groups }: Intersection) =>
   }));
 
 /** True if one movement ends on a street of the same name as that on which another begins. */
-export const continuesOnSameStreet = (intersection: Intersection): boolean => {
+const continuesOnSameStreet = (intersection: Intersection): boolean => {
   const routes = listStreetRoutes(intersection);
   const entered = new Set(routes.map(({ to }) => to));
   return routes.some(({ from }) => entered.has(from));

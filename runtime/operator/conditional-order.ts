@@ -11,13 +11,11 @@ import {
   listReplacedOrders,
   withSuspended,
 } from '../../machines/district/commands/overrides.ts';
-import {
-  digestDisplacedOrders,
-  ORDERS_CHANGED,
-} from '../../machines/district/proposals/derived-commands.ts';
+import { digestDisplacedOrders } from '../../machines/district/proposals/derived-commands.ts';
 import { type Audit, readAudit } from '../../protocol/cluster/audit.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/operator-orders.ts';
+import { ORDERS_CHANGED } from '../../protocol/cluster/refusal-codes.ts';
 import { OperatorError, RefusalError, UnknownOutcomeError } from '../files/operator-error.ts';
 import type { Committed } from './district-client.ts';
 import type { DistrictSession } from './district-session.ts';
@@ -50,7 +48,7 @@ const deriveOrder = (state: State, order: GiveOrderCommand, author: Audit): Give
 const isOutdated = (error: unknown): boolean => {
   if (error instanceof RefusalError && error.code !== undefined)
     return error.code === ORDERS_CHANGED;
-  // A gateway, and a leader of an earlier release, give only the text.
+  // A gateway of 0.10.0 gives only the text.
   return (
     error instanceof OperatorError &&
     !(error instanceof UnknownOutcomeError) &&

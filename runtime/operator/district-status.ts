@@ -80,7 +80,7 @@ export interface ClusterStatus {
   readonly failuresTolerated?: number;
   /** The members that are known to have stopped cleanly. */
   readonly stopped?: readonly string[];
-  /** The members, running or not, whose release does not keep the roster. */
+  /** The members, running or not, that lack a required feature. */
   readonly outdated?: readonly string[];
   /** The intersections that automatic retiming leaves alone. Absent unless the leader reports them. */
   readonly notRetimed?: readonly RetimingExclusion[];

@@ -14,9 +14,8 @@ import { isDisputed, mergesOf } from '../../machines/district/commands/merge-rec
 import { validateCommand } from '../../machines/district/replicated-state/apply-command.ts';
 import { type Difference, listDifferences } from '../../protocol/change/differences.ts';
 import { hasSameWiring } from '../../protocol/change/wiring.ts';
-import { findUnsupported, listRemovedMembers } from '../../protocol/cluster/features.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
-import { descriptionOf, listOutdatedMembers } from '../../protocol/cluster/roster.ts';
+import { descriptionOf } from '../../protocol/cluster/roster.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../protocol/district/queries.ts';
@@ -147,31 +146,15 @@ const buildChange = async (session: DistrictSession, request: ChangeRequest): Pr
     change: { id: randomUUID(), from: proposal.from },
   };
   refuseIfAny([
-    ...findUnsupported(client.state(), command),
     ...validateCommand(client.state(), command),
     ...checkConfirmation(proposal, confirm),
   ]);
-  refuseIfAny(await listRunningOutdated(session, command));
   const isPrepared = () =>
     nodesOf(next).every((node) => reports.byNode.has(node)) &&
     listUnpreparedNodes(session, request).length === 0;
   await session.waitAt(next.id, isPrepared, PREPARATION_TIMEOUT_MS);
   refuseIfAny(listUnpreparedNodes(session, request));
   return command;
-};
-
-/** A member of an earlier release cannot apply its own removal, so it must not be running. */
-export const listRunningOutdated = async (
-  session: DistrictSession,
-  command: Command,
-): Promise<string[]> => {
-  const { client, reports } = session;
-  const state = client.state();
-  const outdated = listOutdatedMembers({ ...state, members: listRemovedMembers(state, command) });
-  if (outdated.length === 0) return [];
-  const isRunning = (node: string) => node === client.leader() || reports.byNode.has(node);
-  await session.waitUntil(() => outdated.every(isRunning), PREPARATION_TIMEOUT_MS);
-  return outdated.filter(isRunning).map((node) => `${node} runs an earlier release; stop it first`);
 };
 
 export const refuseIfAny = (problems: readonly string[]): void => {

@@ -8,7 +8,6 @@ import { realClock } from '../../actors/bus/clock.ts';
 import { withSuspended } from '../../machines/district/commands/overrides.ts';
 import type { Observation } from '../../machines/district/operator/command.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
-import { findUnsupported } from '../../protocol/cluster/features.ts';
 import { requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import { type Order, orderedLamps, targetsOf } from '../../protocol/cluster/operator-orders.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
@@ -142,14 +141,7 @@ const prepareCommand = async (session: DistrictSession, request: OrderRequest) =
   const spec = await resolveOrder(session, first, request.spec);
   const built = buildOrderCommand(state, { intersection: first, alsoAt, spec, expiry });
   const command: OrderCommand = { ...built, requestId: randomUUID() };
-  if (command.kind === 'order.give' || findUnsupported(state, command).length === 0) {
-    return { command, spec };
-  }
-  // While nodes of an earlier release run, an override can still be ended on its own.
-  const [only, ...others] = findEndedOrders(state, command);
-  if (!only || others.length > 0) return { command, spec };
-  const single = { kind: command.kind, intersection: only.intersection, order: only.order };
-  return { command: single, spec };
+  return { command, spec };
 };
 
 interface Target {

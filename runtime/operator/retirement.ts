@@ -5,7 +5,6 @@
 
 import { listRetirableNodes } from '../../machines/district/commands/roster.ts';
 import { apply, validateCommand } from '../../machines/district/replicated-state/apply-command.ts';
-import { findUnsupported } from '../../protocol/cluster/features.ts';
 import type { Retirement, State } from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { buildRetireCommand, intersectionsOf, isRetired } from '../../protocol/cluster/roster.ts';
@@ -13,7 +12,7 @@ import { nodesOf } from '../../protocol/district/queries.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import type { Dispatch } from './command-runner.ts';
 import type { DistrictSession } from './district-session.ts';
-import { listRunningOutdated, refuseIfAny } from './intersection-change.ts';
+import { refuseIfAny } from './intersection-change.ts';
 import { withObstacleSurvey } from './obstacle-survey.ts';
 
 /** Time for a leadership transfer and the voter changes. */
@@ -64,7 +63,7 @@ export const resolveRetirement = (
 /** Computes the effect of a retirement. Throws an `OperatorError` if it would be refused. */
 export const previewRetirement = (state: State, retirement: Retirement): RetirementEffect => {
   const command = buildRetireCommand(state, retirement);
-  refuseIfAny([...findUnsupported(state, command), ...validateCommand(state, command)]);
+  refuseIfAny(validateCommand(state, command));
   const after = apply(state, command);
   const remaining = listRetirableNodes(after);
   const nodes = listRetirableNodes(state).filter((node) => !remaining.includes(node));
@@ -84,7 +83,6 @@ export const commitRetirement = async (
 ): Promise<Dispatch<RetirementResult>> => {
   const { client } = session;
   const command = buildRetireCommand(client.state(), retirement);
-  refuseIfAny(await listRunningOutdated(session, command));
   const { send, readCommit } = session.prepareEntries(command);
   const listVoting = () => {
     const state = client.state();

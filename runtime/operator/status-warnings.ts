@@ -1,6 +1,7 @@
 /** Warnings for `greenwave status` about conditions that the nodes cannot report themselves. */
 
 import { formatNames } from '../../protocol/alarm-rows.ts';
+import { isOutdatedNode, OUTDATED_REMEDY } from '../../protocol/cluster/features.ts';
 import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import { formatObstacle } from '../../protocol/obstacle.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';
@@ -41,23 +42,6 @@ export const findStatusWarnings = (
   nodes: readonly NodeStatus[],
 ): string[] => {
   const warnings: string[] = [];
-  const outdated = nodes.filter(({ node }) => {
-    const announcement = received.nodes.get(node)?.announce;
-    return announcement && !announcement.features;
-  });
-  if (outdated.length > 0) {
-    warnings.push(
-      `An earlier release runs on ${outdated.map(({ node }) => node).join(', ')}. ` +
-        'Orders and timetables are refused until all nodes are upgraded.',
-    );
-  }
-  const lacking = new Set(nodes.flatMap(({ timeBase }) => timeBase?.outdated ?? []));
-  if (lacking.size > 0) {
-    warnings.push(
-      `Cycles count from midnight once all members are upgraded: upgrade or retire ${formatNames([...lacking].sort())}. ` +
-        'Until then, a cabinet without a leader keeps its plan.',
-    );
-  }
   // If only some hosts differ from this computer, the nodes raise an alarm.
   const offsetsMs = nodes.flatMap(({ node }) => received.clockOffsetsMs.get(node) ?? []);
   const [offsetMs] = offsetsMs;
@@ -94,14 +78,14 @@ const describeLowTolerance = ({
   ];
 };
 
-/** Warns if a cluster tolerates no failure, or has members that do not keep the roster. */
+/** Warns if a cluster tolerates no failure, and names the outdated nodes, admitted or not. */
 export const findRosterWarnings = (
   received: ReceivedStatuses,
   { groups, nodes }: Pick<DistrictStatus, 'groups' | 'nodes'>,
 ): string[] => {
   const announced = nodes.flatMap(({ node }) => {
     const announcement = received.nodes.get(node)?.announce;
-    return announcement && !announcement.features?.includes('roster') ? node : [];
+    return announcement && isOutdatedNode(announcement) ? node : [];
   });
   const outdated = new Set([...announced, ...groups.flatMap((group) => group.outdated ?? [])]);
   // A retired node stays in its former cluster, which must be neither restarted nor recovered.
@@ -111,7 +95,7 @@ export const findRosterWarnings = (
   if (outdated.size === 0) return warnings;
   return [
     ...warnings,
-    `The guarantees for maintenance begin when all members are upgraded: upgrade or retire ${[...outdated].sort().join(', ')}. ` +
-      'Until then, a stopped node may lose its vote and its description, and a merge may discard orders.',
+    `Required features are missing on ${formatNames([...outdated].sort())}: ${OUTDATED_REMEDY}. ` +
+      'Such a node is not admitted. If it is a member already, no cluster can merge into this one until it is upgraded or retired.',
   ];
 };

@@ -34,7 +34,6 @@ const computed = selectNextPlan({
   count: 1,
   minute: null,
   reports: [],
-  absences: [],
 });
 const names = ['rest', 'morning', 'friday', 'party', 'quiet', 'market'];
 const plan = (id: string, hours?: NonNullable<ConfiguredPlan['hours']>): ConfiguredPlan => ({

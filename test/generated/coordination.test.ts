@@ -173,9 +173,6 @@ const events = {
   'replica.committed, command district.admit b, term 1': {
     ...usual['replica.committed'], term: 1, command,
   },
-  'replica.committed, command district.dismiss b, index 4': {
-    ...usual['replica.committed'], index: 4, command: { kind: 'district.dismiss', node: 'b' },
-  },
   'replica.committed, command district.dismiss b, index 4, term 1': {
     ...usual['replica.committed'], index: 4, term: 1,
     command: { kind: 'district.dismiss', node: 'b' },
@@ -225,7 +222,7 @@ const given = (moves: string, table: string) =>
 given('a node', `
   starts in following
     configuredPlans = 324 characters, digest 28b2aa4d8e6cb9f2; state = {voters: [], members: []};
-      term = 0; count = 0; minute = null; reports = []; absences = []; reviews = 0
+      term = 0; count = 0; minute = null; reports = []; reviews = 0
   contract.changed → stays; timing.retryMs = 500
   timebase.changed → stays; clockOffsetMs = 0
   enrolment.replanned → stays
@@ -283,12 +280,6 @@ given('a node; election.elected', `
   replica.committed, command plan.adopt, index 3 → stays
   replica.committed, command plan.adopt, index 3 (2) → stays
   replica.committed, command timetable.set, index 3 → stays
-`);
-
-given('a node; replica.committed, command district.admit b, index 2', `
-  in following
-  replica.committed, command district.dismiss b, index 4 → stays
-    state.members = []; absences = 498 characters, digest 1ea6e05496580b06
 `);
 
 given('a node; replica.restored', `
@@ -519,6 +510,5 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
     gather of planning in 600 ms; no review of planned
   replica.committed, command district.dismiss b, index 4, term 1 → stays
     says clock.ask
-    state.members = []; state.plan.intersections = []; absences = 595 characters, digest
-      35f626e0ca25a627
+    state.members = []; state.plan.intersections = []
 `);

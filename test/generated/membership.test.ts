@@ -409,6 +409,10 @@ given('a node', `
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, from b, incarnation 3 → stays
+  membership.announce, group → stays
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true,
+      isOutdated: true, host: 127.0.0.1, port: 6000}
+    announcementsReceived = 1
   membership.announce, versions 2 3 → stays
     says wire.send of 588 characters, digest 482aabf3c1a95e80
     says membership.refused {peer: a, reason: "incompatible protocol versions (peer: 2–3, local:
@@ -502,8 +506,8 @@ given('a node; wire.opened', `
     challenge of joining.challenging in 500 ms; no listen of joining.listening; no joinAnnounce of
       joining.listening
   membership.announce, group → stays
-    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
-      127.0.0.1, port: 6000}
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true,
+      isOutdated: true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → stays
     says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
@@ -669,8 +673,8 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait', `
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.challenge {district: d,
       store: sb, reply: {host: 127.0.0.1, port: 6000}, presentMs: 0}}
   membership.announce, group → stays
-    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
-      127.0.0.1, port: 6000}
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true,
+      isOutdated: true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → member.answering
     says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
@@ -955,8 +959,8 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; me
     says wire.send {to: {host: 127.0.0.1, port: 6000}, message: membership.challenge {district: d,
       store: sb, reply: {host: 127.0.0.1, port: 6000}, presentMs: 0}}
   membership.announce, group → stays
-    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
-      127.0.0.1, port: 6000}
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true,
+      isOutdated: true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → stays
     says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
@@ -1052,8 +1056,8 @@ given('a node; wire.opened; membership.announce, from b, incarnation 3; wait; en
       127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, group → stays
-    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
-      127.0.0.1, port: 6000}
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true,
+      isOutdated: true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 1
   membership.announce, incarnation 2 → stays
     says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
@@ -1327,8 +1331,8 @@ given('a node; wire.opened; wait × 2; genesis.formed; wait; membership.announce
       store: sc, host: 127.0.0.1, port: 6000}]]; announcementsReceived = 2; checksum = 1277643968
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, group → member.answering
-    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true, host:
-      127.0.0.1, port: 6000}
+    says membership.sighted {peer: a, store: sa, group: "", phase: member, isRetired: true,
+      isOutdated: true, host: 127.0.0.1, port: 6000}
     announcementsReceived = 2
     answer of member.answering in 50 ms; no announce of member.settled
   membership.announce, incarnation 2 → member.answering

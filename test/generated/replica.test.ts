@@ -123,8 +123,7 @@ const usual = {
     command: { kind: 'preempt.clear', id: 'k' },
   },
   'replica.request': {
-    type: 'replica.request', owner: 'x', ticket: 1,
-    command: { kind: 'district.admit', node: 'z', store: 'sz', links: [] },
+    type: 'replica.request', owner: 'x', ticket: 1, command: { kind: 'timetable.set' },
   },
   'storage.written': { type: 'storage.written', owner: 'replica', ticket: 0 },
 };
@@ -823,9 +822,6 @@ const events = {
   'replica.propose, command district.dismiss z, ticket 1': {
     ...usual['replica.propose'], ticket: 1, command: { kind: 'district.dismiss', node: 'z' },
   },
-  'replica.propose, command district.dismiss z, ticket 2': {
-    ...usual['replica.propose'], ticket: 2, command: { kind: 'district.dismiss', node: 'z' },
-  },
   'replica.propose, command term.open, ticket 1': {
     ...usual['replica.propose'], ticket: 1, command: { kind: 'term.open', leader: 'a' },
   },
@@ -868,6 +864,10 @@ const events = {
         startUpRedMs: 2000,
       },
     },
+  },
+  'replica.request, command district.admit z': {
+    ...usual['replica.request'],
+    command: { kind: 'district.admit', node: 'z', store: 'sz', links: [] },
   },
   'replica.request, command preempt.clear': {
     ...usual['replica.request'], command: { kind: 'preempt.clear', id: '' },
@@ -1295,15 +1295,13 @@ given('a node; genesis.formed; election.elected', `
   replica.request → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: district.admit, node: z, store: sz, links: []}}}], removes: [{from:
-      log/000000000002, until: "log/~"}]}
+      command: {kind: timetable.set}}}], removes: [{from: log/000000000002, until: "log/~"}]}
     says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: district.admit, node: z, store: sz, links: []}}], commit: 0}}
+      [{term: 1, command: {kind: timetable.set}}], commit: 0}}
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: district.admit, node: z, store: sz,
-      links: []}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 1, index: 1}, {ticket: 2,
-      index: 2}]
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: timetable.set}}]; matched = 2; sent =
+      2; ticket = 2; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
   merge.offer → stays
     says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
     says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
@@ -1386,8 +1384,8 @@ given('a node; genesis.formed; election.elected, leader a', `
     says wire.send {to: a, message: replica.nack {term: 1, index: 0}}
     nackedAt = 0
   replica.request → stays
-    says wire.send {to: a, message: replica.propose {ticket: 1, command: {kind: district.admit,
-      node: z, store: sz, links: []}, commit: 0}}
+    says wire.send {to: a, message: replica.propose {ticket: 1, command: {kind: timetable.set},
+      commit: 0}}
     ticket = 1; asked = [{sent: 1, owner: x, ticket: 1}]
   replica.chunk, term 1 → stays
     says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
@@ -1513,8 +1511,8 @@ given('a node; genesis.formed, no voters; election.elected, leader a', `
     says wire.send {to: a, message: replica.fetch {term: 1, index: 0, offset: 0}}
     retry of catchingUp in 600 ms
   replica.request → stays
-    says wire.send {to: a, message: replica.propose {ticket: 1, command: {kind: district.admit,
-      node: z, store: sz, links: []}, commit: 0}}
+    says wire.send {to: a, message: replica.propose {ticket: 1, command: {kind: timetable.set},
+      commit: 0}}
     ticket = 1; asked = [{sent: 1, owner: x, ticket: 1}]
   replica.chunk, term 1 → backup
     says replica.configured {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store:
@@ -1579,8 +1577,8 @@ given('a node; genesis.formed; election.elected × 2', `
     says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 3}
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
       df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
-      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: district.admit, node: z,
-      store: sz, links: []}}]; matched = 3
+      {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: timetable.set}}]; matched =
+      3
   merge.offer → stays
     says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
     log.entries = 316 characters, digest 6b2f18c762f6da4f; matched = 3
@@ -1724,17 +1722,6 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   replica.answer → stays
   replica.answer, ticket 2 → stays
   wait → draining.drained; says replica.drained {holders: []}; no drain of draining.waiting
-`);
-
-given('a node; genesis.formed; election.elected; replica.request', `
-  in primary
-  replica.propose, command district.dismiss z, ticket 2 → stays
-    says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    says wire.send {to: a, message: replica.answer {ticket: 2, problems: [], transient: false,
-      index: 3}}
-    log.entries = 317 characters, digest 2870cc83abd1d245; matched = 4
-  replica.request → stays
-    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
 `);
 
 given('a node; genesis.formed, no voters; election.elected; node.stopping', `
@@ -2039,7 +2026,10 @@ given('a node; genesis.formed, no voters; election.elected; node.stopping; elect
 given('a node; genesis.formed; election.elected; replica.request × 2', `
   in primary
   replica.request → stays
-    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 2}
+    says replica.answered {owner: x, ticket: 1, problems: [], transient: false, index: 4}
+    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
+      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: timetable.set}}, {term: 1, command:
+      {kind: timetable.set}}, {term: 1, command: {kind: timetable.set}}]; matched = 4
 `);
 
 given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack', `
@@ -2122,17 +2112,8 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
       a term], transient: false}}
     says replica.refused {peer: a, reason: term.open: only a new leader can open a term}
   replica.propose, command district.admit z, ticket 1 → stays
-    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
-    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: district.admit, node: z, store: sz, links: []}}}], removes: [{from:
-      log/000000000002, until: "log/~"}]}
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: district.admit, node: z, store: sz, links: []}}], commit: 1}}
-    says wire.send {to: a, message: replica.answer {ticket: 1, problems: [], transient: false,
-      index: 2}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: district.admit, node: z, store: sz,
-      links: []}}]; matched = 2; sent = 2; ticket = 2; writes = [{ticket: 2, index: 2}]
+    says wire.send of 489 characters, digest e5d275b570479de6
+    says replica.refused of 434 characters, digest 45d59dd9c3c1e231
   replica.nack, no isMember, no lost, term 1 → stays
     says wire.send {to: a, message: replica.prepare {term: 1, prevIndex: 0, prevTerm: 0, entries:
       [{term: 1, command: {kind: term.open, leader: b, origin: {cluster: df65ec3e2c37e9e0, term:
@@ -2192,6 +2173,72 @@ given('a restarted node; genesis.formed; election.elected, leader a; replica.chu
       df65ec3e2c37e9e0, term: 1}}}]; matched = 1; sent = 1; ticket = 2; writes = [{ticket: 2, index:
       1}]; asked = []
     no retry of catchingUp
+`);
+
+given('a node; genesis.formed; election.elected; replica.request × 3', `
+  in primary
+  storage.written, ticket 2 → stays
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 2, prevTerm: 1, entries:
+      [{term: 1, command: {kind: timetable.set}}, {term: 1, command: {kind: timetable.set}}],
+      commit: 0}}
+    durable = 2; sent = 4; ticket = 3; writes = [{ticket: 3, index: 4}]
+  election.advanced, term 2 → backup
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says replica.appended {index: 4, term: 1, matched: 0, commit: 0}
+    term = 2; leader = null; matched = 0; sent = 4; ticket = 3; writes = [{ticket: 1, index: 1},
+      {ticket: 2, index: 2}, {ticket: 3, index: 4}]
+  election.advanced → backup
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
+      4}]
+  election.elected, term 2 → stays
+    says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
+    term = 2; log.entries = 321 characters, digest 5de2e2cc45f95d48; matched = 5; sent = 4
+  election.elected → stays
+    says replica.appended {index: 4, term: 1, matched: 4, hasUnflushed: true, commit: 0}
+    log.entries = 321 characters, digest 6f8438b8254f9d0e; matched = 5; sent = 4
+  election.elected, leader a, term 2 → backup
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says replica.appended {index: 4, term: 1, matched: 0, commit: 0}
+    term = 2; leader = a; matched = 0; sent = 4; ticket = 3; writes = [{ticket: 1, index: 1},
+      {ticket: 2, index: 2}, {ticket: 3, index: 4}]
+  election.elected, leader a → backup
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says replica.appended {index: 4, term: 1, matched: 0, commit: 0}
+    leader = a; matched = 0; sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2,
+      index: 2}, {ticket: 3, index: 4}]
+  election.lost → backup
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
+      4}]
+  node.stopping → draining.waiting
+    says replica.appended {index: 4, term: 1, matched: 4, commit: 0}
+    says storage.write {owner: replica, ticket: 3, puts: [{key: log/000000000003, value: {term: 1,
+      command: {kind: timetable.set}}}, {key: log/000000000004, value: {term: 1, command: {kind:
+      timetable.set}}}], removes: [{from: log/000000000003, until: "log/~"}]}
+    says wire.send of 327 characters, digest 89b4778974968441
+    sent = 4; ticket = 3; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}, {ticket: 3, index:
+      4}]
+    drain of draining.waiting in 250 ms
 `);
 
 given('a restarted node; genesis.formed; election.elected × 2; node.stopping; replica.ack, index 2', `
@@ -2599,42 +2646,36 @@ given('a node; genesis.formed, voters b; election.elected', `
       conflicts: []}; commit = 1; durable = 1; writes = []
 `);
 
-given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request; storage.written, ticket 2', `
+given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2', `
   in primary
   replica.ack → stays
-    says replica.appended {index: 2, term: 1, matched: 2, commit: 1}
+    says replica.appended {index: 1, term: 1, matched: 1, commit: 1}
     says replica.committed of 317 characters, digest 4205cadc10f00465
+    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
+      [], commit: 1}}
     state.registers = {cluster: df65ec3e2c37e9e0, term: 1, count: 0, records: [], held: [],
       conflicts: []}; commit = 1; followers.a = {store: sa, match: 1, beatIndex: -1}
 `);
 
-given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request; storage.written, ticket 2; replica.ack', `
+given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack', `
   in primary
   replica.ack, index 2 → stays
-    says replica.appended {index: 2, term: 1, matched: 2, commit: 2}
-    says replica.committed {command: {kind: district.admit, node: z, store: sz, links: []}, index:
-      2, term: 1, state: {voters: [{node: a, store: sa}, {node: b, store: sb}, {node: c, store:
-      sc}], members: [{node: z, store: sz, links: []}]}}
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 2, prevTerm: 1, entries:
-      [], commit: 2}}
-    state.members = [{node: z, store: sz, links: []}]; state.registers = null; commit = 2;
-      followers.a.match = 2
 `);
 
-given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request; storage.written, ticket 2; replica.ack; replica.ack, index 2', `
+given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack; replica.ack, index 2', `
   in primary
   replica.ack → stays
 `);
 
-given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request; storage.written, ticket 2; replica.ack; replica.ack, index 2; replica.ack', `
+given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack; replica.ack, index 2; replica.ack', `
   in primary
-  replica.ack, store other → stays; followers.a.store = other; followers.a.match = 1
+  replica.ack, store other → stays; followers.a.store = other
 `);
 
 given('a node; genesis.formed; election.elected; election.lost, reason r', `
   in backup
   storage.written, ticket 1 → stays; durable = 1; writes = []
-  replica.request → stays
+  replica.request, command district.admit z → stays
     says replica.answered {owner: x, ticket: 1, problems: [no leader is known], transient: true}
 `);
 
@@ -2913,28 +2954,19 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1; repl
     says wire.send of 355 characters, digest 25de13835a34be52
 `);
 
-given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; replica.fetch, from c, offset 0, term 1; replica.request; storage.written, ticket 2; replica.ack, index 2', `
+given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; replica.fetch, from c, offset 0, term 1; replica.request, command district.admit z; storage.written, ticket 2; replica.ack, index 2', `
   in primary
   replica.fetch, from c, offset 0, term 1 → stays
-    says wire.send {to: c, message: replica.chunk {term: 1, index: 2, indexTerm: 1, offset: 0,
-      total: 139, data:
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[{\\"node\\":\\"z\\",\\"store\\":\\"sz\\",\\"links\\":[]}]}"}}
-    serving.index = 2; serving.text =
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[{\\"node\\":\\"z\\",\\"store\\":\\"sz\\",\\"links\\":[]}]}";
-      servedBefore = [{index: 1, term: 1, text:
-      "{\\"voters\\":[{\\"node\\":\\"a\\",\\"store\\":\\"sa\\"},{\\"node\\":\\"b\\",\\"store\\":\\"sb\\"},{\\"node\\":\\"c\\",\\"store\\":\\"sc\\"}],\\"members\\":[],\\"registers\\":{\\"cluster\\":\\"df65ec3e2c37e9e0\\",\\"term\\":1,\\"count\\":0,\\"records\\":[],\\"held\\":[],\\"conflicts\\":[]}}"}]
+    says wire.send of 355 characters, digest 25de13835a34be52
   replica.fetch, from c, index 1, term 1 → stays
     says wire.send of 349 characters, digest 2698e00d347f0925
   replica.fetch, from c, index 2, term 1 → stays
     says wire.send of 355 characters, digest 25de13835a34be52
 `);
 
-given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; replica.request', `
+given('a node; genesis.formed; election.elected; storage.written, ticket 1; replica.ack; replica.request, command district.admit z', `
   in primary
-  node.stopping → draining.waiting
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: district.admit, node: z, store: sz, links: []}}], commit: 1}}
-    drain of draining.waiting in 250 ms
+  node.stopping → draining.drained; says replica.drained {holders: [a]}
 `);
 
 given('a node; genesis.formed, voters b; election.elected; storage.written, ticket 1', `

@@ -236,16 +236,6 @@ given('a node; election.elected; timekeeper.synced', `
     local.aheadMs = 32400500; local.zoneMs = 7200000; host = {aheadMs: 28800000, zoneMs: 3600000};
       published.local.aheadMs = 32400500; published.local.zoneMs = 7200000; published.offsetMs =
       32400500; published.midnightMs = 53999500; published.planOffsetMs = 32400500
-  replica.committed, command district.admit a → stays
-    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
-      true, offsetMs: 500, planOffsetMs: 500}
-    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = 500;
-      published.midnightMs = null; published.planOffsetMs = 500
-  replica.restored → stays
-    says timebase.changed {source: leader, local: {aheadMs: 28800500, zoneMs: 3600000}, isConfirmed:
-      true, offsetMs: 500, planOffsetMs: 500}
-    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = 500;
-      published.midnightMs = null; published.planOffsetMs = 500
 `);
 
 given('a node; election.elected; timekeeper.synced, no isConfirmed, no local', `
@@ -378,16 +368,6 @@ given('a node; wait; clock.sampled', `
     local.aheadMs = 32400000; host.aheadMs = 32400000; published.local.aheadMs = 32400000;
       published.offsetMs = 32400000; published.midnightMs = 54000000; published.planOffsetMs =
       32400000
-  replica.committed, command district.admit a → stays
-    says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
-      false}
-    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = null;
-      published.midnightMs = null; published.planOffsetMs = null
-  replica.restored → stays
-    says timebase.changed {source: host, local: {aheadMs: 28800000, zoneMs: 3600000}, isConfirmed:
-      false}
-    state.members = [{node: a, store: sa, links: []}]; published.offsetMs = null;
-      published.midnightMs = null; published.planOffsetMs = null
 `);
 
 given('a node; election.elected; timekeeper.synced; election.lost', `

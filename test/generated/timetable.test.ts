@@ -31,7 +31,7 @@ const filed = {
 };
 const state = {
   voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
-  members: [{ node: 'b', store: 'sb', links: [], intersection, features: ['timeBase'] }],
+  members: [{ node: 'b', store: 'sb', links: [], intersection }],
   plan: {
     id: 'plan.t1.1', cycleS: 45,
     intersections: [
@@ -202,7 +202,7 @@ given('a node without a log', `
     leaderless of leaderless.waiting in 60000 ms
   replica.committed → stays
   replica.restored → stays
-    state.members = 483 characters, digest d9dff2ab1a67e20d; state.plan = {id: plan.t1.1, cycleS:
+    state.members = 461 characters, digest 9845bab099f77ba6; state.plan = {id: plan.t1.1, cycleS:
       45, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 15}, {stage: Q, splitS:
       15}, {stage: R, splitS: 15}]}]}
 `);

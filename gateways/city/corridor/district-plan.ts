@@ -60,7 +60,6 @@ export const computeOwnPlan = (
     term: 0,
     count: 0,
     reports: [],
-    absences: [],
     needsCommonCycle: true,
   });
 

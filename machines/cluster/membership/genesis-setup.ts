@@ -51,6 +51,8 @@ export interface Context extends Omit<GenesisInput, 'ballot'>, StoredBallot {
     readonly store: string;
     readonly round: number;
     readonly isSettled: boolean;
+    /** True if the node lacks a required feature, and so takes no part in the bootstrap. */
+    readonly isOutdated?: boolean;
   }>;
   /** The number of the present discovery window. */
   readonly round: number;
@@ -88,12 +90,18 @@ const RETRIES_MAX = 3;
 
 const selfAsVoter = ({ id, store }: Context): Voter => ({ node: id, store });
 
+const isOutdatedPeer = ({ groupless }: Context, peer: string): boolean =>
+  valueAt(groupless, peer)?.isOutdated === true;
+
+const listParticipants = ({ groupless }: Context) =>
+  groupless.filter(([, { isOutdated }]) => !isOutdated);
+
 /**
  * Returns the nodes that could bootstrap a cluster: this node and the discovered nodes without a
  * cluster.
  */
 const listCandidates = (context: Context): Voter[] => {
-  const others = context.groupless.map(([node, { store }]) => ({ node, store }));
+  const others = listParticipants(context).map(([node, { store }]) => ({ node, store }));
   return withNode(others, selfAsVoter(context));
 };
 
@@ -154,9 +162,12 @@ export const genesisSetup = setup({
      * turn.
      */
     canProposeImmediately: ({ context }) => {
-      const { id, expect, groupless, promised } = context;
-      if (promised !== null || expect < 2 || groupless.length + 1 < expect) return false;
-      return groupless.every(([node, { isSettled }]) => isSettled && id < node);
+      const { id, expect, promised } = context;
+      if (promised !== null || expect < 2) return false;
+      const peers = listParticipants(context);
+      return (
+        peers.length + 1 >= expect && peers.every(([node, { isSettled }]) => isSettled && id < node)
+      );
     },
     isPeerInCluster: ({ event }) => {
       assertEvent(event, 'membership.sighted');
@@ -164,11 +175,15 @@ export const genesisSetup = setup({
     },
     isHigherBallot: ({ context, event }) => {
       assertEvent(event, ['genesis.prepare', 'genesis.promise']);
-      return compareBallots(event.ballot, context.promised) > 0;
+      return (
+        !isOutdatedPeer(context, event.ballot.node) &&
+        compareBallots(event.ballot, context.promised) > 0
+      );
     },
     isAcceptable: ({ context, event }) => {
       assertEvent(event, 'genesis.propose');
       return (
+        !isOutdatedPeer(context, event.ballot.node) &&
         compareBallots(event.ballot, context.promised) >= 0 &&
         compareBallots(event.ballot, context.accepted?.ballot ?? null) > 0
       );
@@ -179,7 +194,7 @@ export const genesisSetup = setup({
     },
     isForOwnBallot: ({ context, event }) => {
       assertEvent(event, 'genesis.promise');
-      return isSameBallot(event.ballot, context.promised);
+      return !isOutdatedPeer(context, event.from) && isSameBallot(event.ballot, context.promised);
     },
     isUnanimous: ({ context }) => {
       const promised = new Set(context.promises.map(({ node }) => node));
@@ -199,7 +214,7 @@ export const genesisSetup = setup({
   actions: {
     recordCandidate: assign(({ context, event }) => {
       assertEvent(event, 'membership.sighted');
-      const { peer, store, group, phase } = event;
+      const { peer, store, group, phase, isOutdated } = event;
       const { groupless, timing } = context;
       // Competing ballots restart the discovery timer, so it alone would keep dead nodes for minutes.
       const round = Math.max(context.round, Math.floor(event.at / timing.discoveryMs));
@@ -213,11 +228,13 @@ export const genesisSetup = setup({
       if (
         previous?.store === store &&
         previous.round === round &&
-        previous.isSettled === isSettled
+        previous.isSettled === isSettled &&
+        previous.isOutdated === isOutdated
       ) {
         return {};
       }
-      return { groupless: withPair(groupless, peer, { store, round, isSettled }), round };
+      const record = { store, round, isSettled, ...(isOutdated && { isOutdated }) };
+      return { groupless: withPair(groupless, peer, record), round };
     }),
     recordPreferredCluster: assign(({ context: { isObserver, preferred }, event }) => {
       assertEvent(event, 'membership.sighted');
@@ -291,6 +308,7 @@ export const genesisSetup = setup({
     countAcceptance: assign(({ context, event }) => {
       assertEvent(event, 'genesis.accept');
       const { from: node, store, ballot } = event;
+      if (isOutdatedPeer(context, node)) return {};
       return { tally: addAcceptance(context.tally, ballot, { node, store }) };
     }),
     /** Counts this node's own acceptance once it has been persisted. */

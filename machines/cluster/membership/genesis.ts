@@ -20,6 +20,9 @@
  * join it as learners. An observer joins the best cluster that has responded during its duplicate id
  * check (`cluster-preference.ts`), so that a command does not go to whichever responds first.
  *
+ * A node that lacks a required feature would be refused as a member, so it must not become an initial
+ * voter. It does not count among the discovered nodes, and its ballots and responses are ignored.
+ *
  * A sole voter whose log has forked from that of its cluster (`consensus/lost-entries.ts`) keeps its
  * store, but restarts under a new cluster name. The two logs then merge like any two clusters.
  *

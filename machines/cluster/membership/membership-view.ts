@@ -2,8 +2,12 @@
  * Admits peers to the membership view, rejects incompatible ones, and removes those that have left.
  * Pure helper functions for `membership.ts`.
  */
+
 import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
+import { isOutdatedNode } from '../../../protocol/cluster/features.ts';
+
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
+
 import { contractDifferences, contractDigest } from '../../../protocol/district/timing.ts';
 import {
   lookUp,
@@ -87,6 +91,7 @@ const admit = (context: Context, event: Announce): Step => {
     phase,
     ...(leader !== undefined && !isObserver && { leader }),
     ...(isRetired && { isRetired }),
+    ...(group === '' && !isObserver && isOutdatedNode(event) && { isOutdated: true }),
     host,
     port,
   };

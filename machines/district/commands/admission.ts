@@ -9,11 +9,27 @@ import { contractDifferences } from '../../../protocol/district/timing.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { digestDescription } from './file-values.ts';
 
-const validateAdmission = (state: State, { node, store, intersection }: Member): string[] => {
-  if (isRetired(state, { node, store })) {
-    // `enrolment.ts` and released nodes match the wording of the refusals of an admission.
+/**
+ * Returns how a node's registration contradicts the roster: the node is retired, or the district
+ * describes its intersection otherwise. Nodes of 0.10.0 match the wording of these problems.
+ */
+export const findRosterDifferences = (state: State, member: Member): string[] => {
+  const { node, intersection } = member;
+  if (isRetired(state, member))
     return [`${node} was retired; to add it again, start it with an empty data directory`];
-  }
+  const agreed = intersection && descriptionOf(state, intersection.id);
+  if (!agreed) return [];
+  if (!nodesOf(agreed).includes(node))
+    return [`${agreed.id} is served by ${nodesOf(agreed).join(', ')} in this district`];
+  return contractDifferences(agreed, intersection).map(
+    (difference) => `the description of ${agreed.id} differs from the district's: ${difference}`,
+  );
+};
+
+const validateAdmission = (state: State, joining: Member): string[] => {
+  const { node, intersection } = joining;
+  const differences = findRosterDifferences(state, joining);
+  if (isRetired(state, joining)) return differences;
   const problems: string[] = [];
   const former = state.members.find((member) => member.node === node);
   if (!former && state.members.length >= MEMBERS_MAX)
@@ -27,17 +43,7 @@ const validateAdmission = (state: State, { node, store, intersection }: Member):
       `${node} serves ${former.intersection.id} in this district, not ${intersection.id}`,
     );
   }
-  const agreed = descriptionOf(state, intersection.id);
-  if (agreed && !nodesOf(agreed).includes(node)) {
-    problems.push(`${intersection.id} is served by ${nodesOf(agreed).join(', ')} in this district`);
-  } else if (agreed) {
-    problems.push(
-      ...contractDifferences(agreed, intersection).map(
-        (difference) =>
-          `the description of ${intersection.id} differs from the district's: ${difference}`,
-      ),
-    );
-  }
+  problems.push(...differences);
   for (const { path, message } of checkIntersection(intersection)) {
     problems.push(`${intersection.id}.${formatProblemPath(path)}: ${message}`);
   }

@@ -1,13 +1,10 @@
 /** Adopts a plan. Only a plan that an operator has selected survives a merge. */
 
 import { formatProblemPath } from '../../../protocol/assert.ts';
+import { isCommonFeature } from '../../../protocol/cluster/features.ts';
 import { planOf, withPlan } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
-import {
-  descriptionOf,
-  intersectionsOf,
-  listOutdatedMembers,
-} from '../../../protocol/cluster/roster.ts';
+import { descriptionOf, intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import { checkPlan } from '../../../protocol/district/check-intersection.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { Outcome, RegisterDefinition } from '../registers/register-definition.ts';
@@ -22,7 +19,7 @@ const applyPlan = (state: State, plan: Plan): State => {
   const { unplanned: _, ...rest } = state;
   const planned = new Set(plan.intersections.map(({ id }) => id));
   const unplanned = intersectionsOf(state).flatMap(({ id }) => (planned.has(id) ? [] : id));
-  const isRecorded = unplanned.length > 0 && listOutdatedMembers(state).length === 0;
+  const isRecorded = unplanned.length > 0 && isCommonFeature(state, 'roster');
   return { ...withPlan(rest, plan), ...(isRecorded && { unplanned }) };
 };
 

@@ -10,15 +10,16 @@
  * So does a node that waits for its district, until the log contains its intersection: a registration
  * would offer its file.
  *
- * An older leader also appends a repeated proposal. So the node does not propose while an entry
- * that it has yet to apply may be its registration: an entry of its stored log, or the one that the
- * leader has accepted. A proposal without a response is repeated, because it may have been lost.
+ * To spare a narrow link, the node does not propose while an entry that it has yet to apply may be
+ * its registration: an entry of its stored log, or the one that the leader has accepted.
+ * A proposal without a response is repeated, because it may have been lost.
  */
 
 import { and, assertEvent, assign, emit, not, setup } from 'xstate';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
+import { ROSTER_DIFFERS } from '../../../protocol/cluster/refusal-codes.ts';
 import { descriptionOf, isRetired } from '../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
@@ -59,14 +60,8 @@ const TICKET = 1;
 /** Limits the wait for an entry, in retry intervals, because a new leader may have discarded it. */
 const COMMIT_RETRIES_MAX = 5;
 
-/**
- * Matches the rejection of a description that differs from the district's. The answers of released
- * leaders have no code, so their wording is part of the protocol.
- */
-const DIFFERING_DESCRIPTION = /^(the description of \S+ differs|\S+ is described otherwise)/;
-
-/** Matches the rejection of a node that is retired, or that its intersection does not name. */
-const EXCLUDED = /^\S+ (was retired|is served by)/;
+/** A leader of 0.10.0 does not send the code `ROSTER_DIFFERS`, so its wording is matched. */
+const ROSTER_DIFFERS_TEXT = /^(the description of \S+ differs|\S+ (was retired|is served by))/;
 
 const toMember = ({
   id,
@@ -144,9 +139,10 @@ export const enrolmentMachine = setup({
     },
     isRejected: ({ event }) => {
       assertEvent(event, 'replica.answered');
-      const isFinal = event.problems.some(
-        (problem) => !DIFFERING_DESCRIPTION.test(problem) && !EXCLUDED.test(problem),
-      );
+      const isFinal =
+        event.code === undefined
+          ? event.problems.some((problem) => !ROSTER_DIFFERS_TEXT.test(problem))
+          : event.code !== ROSTER_DIFFERS;
       return event.owner === 'enrolment' && isFinal && !event.transient;
     },
     isAccepted: ({ event }) => {

@@ -2,11 +2,12 @@
  * Optimistic concurrency control for commands that replace a value by a modified copy of it. Such a
  * command names the value that it was derived from, as a comparison in an etcd transaction does.
  *
- * Only the leader compares, before it appends. Applying and merging ignore `basedOn`, so members of
- * earlier releases reach the same state. Like them, the reducer copies it into an override.
+ * Only the leader compares, before it appends. Applying and merging ignore `basedOn`, so a stored
+ * log keeps its effect. The reducer only copies it into an override.
  */
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import { formatTargets } from '../../../protocol/cluster/order-text.ts';
+import { ORDERS_CHANGED } from '../../../protocol/cluster/refusal-codes.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import {
   type GiveOrderCommand,
@@ -19,12 +20,6 @@ import {
 export const deriveFrom = (value: State['plan' | 'timetable']): { basedOn: string } => ({
   basedOn: digestOf(value ?? null),
 });
-
-/**
- * The code of the refusal of an outdated order, on which its client sends it again. The text also
- * begins with it, because earlier releases and gateways pass on nothing else.
- */
-export const ORDERS_CHANGED = 'ordersChanged';
 
 /** Returns the `basedOn` of an order: the digest of the overrides that it displaces in `state`. */
 export const digestDisplacedOrders = (state: State, command: GiveOrderCommand): string =>

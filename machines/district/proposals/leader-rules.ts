@@ -4,19 +4,25 @@
  */
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import {
-  findUnreadableDescriptions,
-  findUnreadableEntries,
+  findMissingFeatures,
   findUnsupported,
+  isOutdatedNode,
 } from '../../../protocol/cluster/features.ts';
 import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
+import {
+  NODE_OUTDATED,
+  ORDERS_CHANGED,
+  ROSTER_DIFFERS,
+} from '../../../protocol/cluster/refusal-codes.ts';
 import type { Origin } from '../../../protocol/cluster/registers.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
+import { findRosterDifferences } from '../commands/admission.ts';
 import { findRenewal } from '../orders/call-entries.ts';
 import { listOrdersInForce, mayChangeOrders } from '../orders/missed-orders.ts';
 import { validateCommand } from '../replicated-state/apply-command.ts';
 import { buildRegistersBegin, mayEndUpgrade } from '../replicated-state/register-upgrade.ts';
-import { findOutdatedBase, isOutdatedOrder, ORDERS_CHANGED } from './derived-commands.ts';
+import { findOutdatedBase, isOutdatedOrder } from './derived-commands.ts';
 
 interface Leader {
   readonly id: string;
@@ -36,14 +42,19 @@ export const findProposalProblems = (
 };
 
 /** Returns the code of the refusal of a command, if a program can act on it. */
-export const findRefusalCode = (state: State, command: Command): string | undefined =>
-  validateCommand(state, command).length === 0 && isOutdatedOrder(state, command)
-    ? ORDERS_CHANGED
-    : undefined;
+export const findRefusalCode = (state: State, command: Command): string | undefined => {
+  const problems = validateCommand(state, command);
+  const decoded = decodeCommand(command);
+  if (decoded.kind !== 'member.admit')
+    return problems.length === 0 && isOutdatedOrder(state, command) ? ORDERS_CHANGED : undefined;
+  if (problems.length === 0) return isOutdatedNode(decoded) ? NODE_OUTDATED : undefined;
+  const differences = findRosterDifferences(state, decoded);
+  return problems.every((problem) => differences.includes(problem)) ? ROSTER_DIFFERS : undefined;
+};
 
 /**
  * Makes the checks that apply only when a command is proposed. They are not repeated when an entry
- * is applied, so entries that earlier releases stored keep their effect.
+ * is applied, so stored entries keep their effect.
  */
 const findObstacles = (
   { id, planIds, log }: Leader,
@@ -51,10 +62,7 @@ const findObstacles = (
   command: Command,
 ): readonly string[] => {
   const decoded = decodeCommand(command);
-  if (decoded.kind === 'member.admit') {
-    const unreadable = findUnreadableEntries(state, decoded, log.entries);
-    return unreadable.length > 0 ? unreadable : findUnreadableDescriptions(state, decoded);
-  }
+  if (decoded.kind === 'member.admit') return findMissingFeatures(decoded);
   if (command.kind === 'timetable.set' && command.timetable && planIds) {
     const unknown = findUnknownPlans(command.timetable, planIds);
     const choices = planIds.length > 0 ? `has ${[...new Set(planIds)].join(', ')}` : 'has none';

@@ -4,6 +4,7 @@
  * them. When they begin, they inherit whatever is in force.
  */
 
+import { isCommonFeature } from '../../../protocol/cluster/features.ts';
 import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
 import {
   type Command,
@@ -19,7 +20,7 @@ import type {
   SuspendedRegisters,
   Target,
 } from '../../../protocol/cluster/registers.ts';
-import { supportsRegisters, VACANT } from '../../../protocol/cluster/roster.ts';
+import { VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { digestDescription } from '../commands/file-values.ts';
 import { orderTargetOf, withSuspended } from '../commands/overrides.ts';
@@ -150,6 +151,8 @@ const createRegisters = (
     conflicts: [],
   };
 };
+
+const supportsRegisters = (state: State): boolean => isCommonFeature(state, 'registers');
 
 /** False if a command shows that a member, or the leader, keeps no registers. */
 export const mayKeepRegisters = (after: State, command: Command): boolean => {

@@ -15,8 +15,8 @@
  * - A time that a majority has once *confirmed* prevails over one that none has. So a node that is
  *   elected just after its start inherits the time from its followers.
  *
- * Cycles count in cluster time instead while a member lacks the feature `timeBase`, while the leader
- * has no local time, and under a city's corridor plan, whose offsets the gateway computes in it.
+ * Cycles count in cluster time instead while the leader has no local time, and under a city's
+ * corridor plan, whose offsets the gateway computes in it.
  *
  * *Safety* does not depend on this machine. Its offset only selects force-offs, which the signals
  * approach within their minimum and maximum greens. Leases and durations use monotonic clocks.
@@ -26,7 +26,6 @@
  */
 import { assertEvent, assign, emit, enqueueActions, not, setup } from 'xstate';
 import type { Emitted, FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { isCommonFeature } from '../../../protocol/cluster/features.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import {
   CLOCK_TOLERANCE_MS,
@@ -93,8 +92,7 @@ export type Events =
 
 const describeTimeBase = (context: Context, source: TimeSource, atMs: number): Published => {
   const { local, clusterOffsetMs, state, followsPlan } = context;
-  const sinceMidnightMs =
-    local && isCommonFeature(state, 'timeBase') ? computeMidnightOffsetMs(local, atMs) : null;
+  const sinceMidnightMs = local && computeMidnightOffsetMs(local, atMs);
   const isCorridor = hasCorridorPlan(state);
   const planOffsetMs = (isCorridor ? null : sinceMidnightMs) ?? clusterOffsetMs;
   const ownMs = isCorridor && followsPlan ? null : sinceMidnightMs;

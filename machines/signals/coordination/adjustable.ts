@@ -3,10 +3,7 @@
  * cannot judge, and what would lose green by running stages in place of its green intervals.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
-import {
-  continuesOnSameStreet,
-  hasInnerStopLines,
-} from '../../../protocol/district/inner-stop-lines.ts';
+import { hasInnerStopLines } from '../../../protocol/district/inner-stop-lines.ts';
 import { followsPlan } from '../../../protocol/district/queries.ts';
 import type { ExclusionReason } from '../../../protocol/retiming-exclusion.ts';
 import { findCycleGreens, type SignalTiming } from '../signal-control/plans/existing-timing.ts';
@@ -22,12 +19,10 @@ export const findObstacle = (
 ): ExclusionReason | undefined => {
   if (!followsPlan(intersection)) return 'controlMode';
   if (hasInnerStopLines(intersection)) return 'innerStopLines';
-  // Releases that stretch no green intervals also take any two-way arm for an inner street.
-  if (!timing.stretchesCycleGreens && continuesOnSameStreet(intersection)) return 'earlierRelease';
   if (isStretchable(intersection, timing) || doStagesMatchCycleGreens(intersection, timing)) {
     return undefined;
   }
-  return timing.stretchesCycleGreens ? 'unstretchableTimetable' : 'earlierRelease';
+  return 'unstretchableTimetable';
 };
 
 /** Returns the timing with an offset that no existing program has, as after any retiming. */

@@ -3,12 +3,10 @@
  * replicated, so a plan may lack an intersection, or have been made for another description of it.
  *
  * One rule covers these cases: a plan runs wherever it can. Each other intersection gets a substitute
- * timing, and an alarm names it. A plan is skipped as a whole only if it times no intersection,
- * or if a member could not apply it.
+ * timing, and an alarm names it. A plan is skipped as a whole only if it times no intersection.
  */
 
-import { findUnsupported } from '../../../protocol/cluster/features.ts';
-import { createAdoptCommand, planOf } from '../../../protocol/cluster/free-plans.ts';
+import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Days } from '../../../protocol/district/calendar.ts';
@@ -21,10 +19,6 @@ import type { PlanSources } from '../../district/commands/plan-sources.ts';
 import { existingTimingOf } from '../signal-control/plans/existing-timing.ts';
 import { buildPlan } from './plan-builder.ts';
 import { applyPlanChanges } from './plan-changes.ts';
-
-/** True if every member can run the plan. Earlier releases know only one cycle, for example. */
-export const isSupported = (state: State, plan: Plan): boolean =>
-  findUnsupported(state, createAdoptCommand(plan)).length === 0;
 
 const indexes = new WeakMap<Plan['intersections'], ReadonlyMap<string, IntersectionPlan>>();
 
@@ -49,9 +43,6 @@ export const restrictPlan = (plan: Plan, state: State): Plan => {
   const intersections = plan.intersections.filter(({ id }) => ids.has(id));
   return { id: plan.id, cycleS: plan.cycleS, intersections };
 };
-
-const isUsable = (restricted: Plan, state: State): boolean =>
-  restricted.intersections.length > 0 && isSupported(state, restricted);
 
 /**
  * Returns a timing for an intersection that `plan` cannot time. In order of preference, it is the one
@@ -83,7 +74,7 @@ const findSubstitute = (
       ),
   );
   const fits = (timing: IntersectionPlan) =>
-    isUsable(restrictPlan({ ...plan, intersections: [timing] }, { ...state, members }), state);
+    !findTimingProblem({ ...plan, intersections: [timing] }, intersection);
   return [timings.find(fits) ?? []].flat();
 };
 
@@ -91,7 +82,7 @@ const findSubstitute = (
 const fitPlan = (configured: Plan, sources: PlanSources): Plan | undefined => {
   const { state } = sources;
   const plan = restrictPlan(configured, state);
-  if (!isUsable(plan, state)) return undefined;
+  if (plan.intersections.length === 0) return undefined;
   const timed = new Set(plan.intersections.map(({ id }) => id));
   const others = intersectionsOf(state).filter(({ id }) => !timed.has(id));
   const substitutes = others.flatMap((one) => findSubstitute(plan, one, sources));

@@ -6,8 +6,6 @@
  *
  * Plan changes are kept rare, because each change disrupts coordination for one or two cycles:
  * - The active plan is never proposed again.
- * - An intersection that is absent for a few minutes does not change the plan of the others
- *   (`short-absence.ts`).
  * - A plan computed from measured traffic must clearly reduce the expected delay, and the previous
  *   plan must have been active for five minutes.
  *
@@ -44,7 +42,6 @@ import {
   selectNextPlan,
   servesIntersection,
 } from './plan-selection.ts';
-import { reviewAbsences, updateAbsences } from './short-absence.ts';
 
 export interface CoordinationInput {
   readonly id: string;
@@ -183,7 +180,6 @@ export const coordinationMachine = setup({
         ...(hasTimetableChanged && {
           filed: resolveSchedule({ plans: context.configuredPlans }, state.timetable),
         }),
-        absences: updateAbsences(context.absences, context.state, event),
         ...(state.plan?.id !== context.state.plan?.id && { reviews: 0 }),
       };
     }),
@@ -234,19 +230,16 @@ export const coordinationMachine = setup({
       enqueue.emit(request);
     }),
     reviewPlan: enqueueActions(({ context, enqueue }) => {
-      const absences = reviewAbsences(context.absences);
       const reviews = Math.min(CORRIDOR_EXPIRY_REVIEWS, context.reviews + 1);
-      enqueue.assign({ absences, reviews });
+      enqueue.assign({ reviews });
       // `context.minute` (the time of day) is one minute old, so advance it. With the stale value,
       // the leader could adopt a signal plan whose scheduled period is about to end.
       const minute = context.minute === null ? null : (context.minute + 1) % MINUTES_PER_DAY;
-      const planning = { ...context, absences, minute, count: context.count + 1 };
-      const hasAbsenceExpired = absences.length < context.absences.length;
-      const isDue = context.reviews >= REVIEWS_BEFORE_CHANGE_MIN && absences.length === 0;
+      const planning = { ...context, minute, count: context.count + 1 };
+      const isDue = context.reviews >= REVIEWS_BEFORE_CHANGE_MIN;
       const isExpired = reviews === CORRIDOR_EXPIRY_REVIEWS && hasCorridorPlan(context.state);
       const selectPlan = () => {
         if (isExpired) return selectNextPlan(planning);
-        if (hasAbsenceExpired) return selectDesiredPlan(planning);
         // A plan whose time is over must not become the start of a retiming.
         return isDue && !isTimedChangeDue(planning) ? findBetterPlan(planning) : null;
       };
@@ -267,7 +260,6 @@ export const coordinationMachine = setup({
     count: 0,
     minute: null,
     reports: [],
-    absences: [],
     reviews: 0,
   }),
   initial: 'following',

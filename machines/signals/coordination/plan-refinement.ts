@@ -69,8 +69,6 @@ interface RefinementOptions {
   readonly configured: Plan | undefined;
   /** The cycle time at which the new plan would start. */
   readonly nowS: number;
-  /** True if the intersections must keep their cycles. */
-  readonly keepsCycles: boolean;
 }
 
 /** Returns a plan that is clearly better than `plan`, or null if none was found. */
@@ -149,14 +147,14 @@ const idOf = ({ intersection }: Site): string => intersection.id;
 
 /** Returns the timings after the best change to a region, or `before` if no change pays. */
 const refineRegion = (search: Search): Timings => {
-  const { model, region, before, keepsCycles } = search;
+  const { model, region, before } = search;
   const cycleS = before.get(region.map(idOf)[0] ?? '')?.cycleS ?? 0;
   const otherCyclesS = [
     CYCLES_S.findLast((one) => one <= cycleS * (1 - CYCLE_STEP_MIN)),
     CYCLES_S.find((one) => one >= cycleS * (1 + CYCLE_STEP_MIN)),
-  ].flatMap((one) => (one === undefined || keepsCycles ? [] : one));
+  ].flatMap((one) => one ?? []);
   const trials = [
-    ...(keepsCycles ? [] : [restoreExistingTimings(search)]),
+    restoreExistingTimings(search),
     ...[cycleS, ...otherCyclesS].map((one) => retimeRegion(search, one)),
   ];
   const hurdles = new Map(

@@ -15,7 +15,6 @@
  */
 
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import { isCommonFeature } from '../../../protocol/cluster/features.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
@@ -27,7 +26,6 @@ import { followsPlan, nodesOf } from '../../../protocol/district/queries.ts';
 import type { ExclusionReason, RetimingExclusion } from '../../../protocol/retiming-exclusion.ts';
 import type { Pairs } from '../../collections/immutable-map.ts';
 import {
-  allowsStretching,
   appendSuffix,
   isAutomaticPlan,
   isPlanReleased,
@@ -45,7 +43,7 @@ import {
   listTimings,
 } from '../signal-control/plans/existing-timing.ts';
 import { findObstacle } from './adjustable.ts';
-import { findDefaultPlan, findDuePlan, isSupported } from './configured-plans.ts';
+import { findDefaultPlan, findDuePlan } from './configured-plans.ts';
 import { estimateDelayS, type MeasuredFlows } from './delay-estimate.ts';
 import {
   computeDesignFlows,
@@ -55,7 +53,6 @@ import {
 } from './flow-history.ts';
 import { buildPlan } from './plan-builder.ts';
 import { refinePlan } from './plan-refinement.ts';
-import { type Absence, hasAbsentMember, restoreReturnedIntersections } from './short-absence.ts';
 
 export interface PlanningState extends PlanSources {
   /** All plans of the file, including those that an operator's timetable has dropped from `filed`. */
@@ -71,7 +68,6 @@ export interface PlanningState extends PlanSources {
   readonly days?: Days | undefined;
   /** The latest traffic report of each intersection. */
   readonly reports: Pairs<TrafficReport>;
-  readonly absences: readonly Absence[];
   /** The time in which the plan's cycles count, minus the node's clock, once it is known. */
   readonly clockOffsetMs?: number;
   /** True if a computed plan must have one cycle, as a corridor through several districts needs. */
@@ -144,10 +140,9 @@ export const selectDuePlan = (planning: PlanningState): Plan | undefined => {
  * or the members may have changed. A plan that only another node's file has is left alone.
  */
 const isLeftOver = (plan: Plan, planning: PlanningState): boolean => {
-  const { filed, configuredPlans = filed, minute, absences, state } = planning;
+  const { filed, configuredPlans = filed, minute } = planning;
   if (minute === null && filed.some(({ hours }) => hours)) return false;
-  if (plan.id === suffixOf(plan))
-    return !hasAbsentMember(absences, state) && findDefaultPlan(planning) !== undefined;
+  if (plan.id === suffixOf(plan)) return findDefaultPlan(planning) !== undefined;
   const isConfigured = configuredPlans.some((one) => isSelectionOf(plan, one));
   return isConfigured && !isSamePlan(findDefaultPlan(planning), plan);
 };
@@ -183,7 +178,7 @@ const withExistingTimings = ({ state, needsCommonCycle }: PlanningState, compute
   );
   const plan = assemblePlan(computed.id, timings);
   const hasOwnCycles = plan.intersections.some(({ cycleS }) => cycleS !== undefined);
-  return isSupported(state, plan) && !(needsCommonCycle && hasOwnCycles) ? plan : computed;
+  return needsCommonCycle && hasOwnCycles ? computed : plan;
 };
 
 /** Selects the plan to adopt when there is no active plan or the active plan must be replaced. */
@@ -194,30 +189,25 @@ export const selectNextPlan = (planning: PlanningState): Plan => {
   return findBetterPlan(planning, first) ?? first;
 };
 
-/**
- * Selects the plan that should be active, preferring the current plan. While a member is
- * temporarily offline, the plan changes only according to the time-of-day schedule.
- */
+/** Selects the plan that should be active, preferring the current plan. */
 export const selectDesiredPlan = (planning: PlanningState): Plan => {
-  const { state, absences } = planning;
-  const active = planOf(state);
-  if (active && isOperatorPlan(active, state)) return active;
-  const current = restoreReturnedIntersections(state, absences);
+  const { state } = planning;
+  const current = planOf(state);
   if (!current) return selectNextPlan(planning);
   if (isOperatorPlan(current, state)) return current;
+  const planned = new Set(current.intersections.map(({ id }) => id));
+  if (intersectionsOf(state).some(({ id }) => !planned.has(id))) return selectNextPlan(planning);
   const due = selectDuePlan(planning);
   if (due) return isSamePlan(current, due) ? current : due;
   if (isLeftOver(current, planning) || isPlanReleased(current)) return selectNextPlan(planning);
-  if (isMeasured(current) || hasAbsentMember(absences, state)) return current;
+  if (isMeasured(current)) return current;
   return isSamePlan(current, selectInitialPlan(planning)) ? current : selectNextPlan(planning);
 };
 
 const hasExistingTimings = (state: State): boolean => intersectionsOf(state).some(existingTimingOf);
 
-const canStretch = (state: State): boolean => isCommonFeature(state, 'stretchedTimetables');
-
 const nameMeasuredPlan = (state: State): string =>
-  canStretch(state) && hasExistingTimings(state) ? STRETCHING_NAME : MEASURED_NAME;
+  hasExistingTimings(state) ? STRETCHING_NAME : MEASURED_NAME;
 
 /** Returns why measured flows must not change any part of a plan, if that is so. */
 const findPlanObstacle = (planning: PlanningState, plan: Plan): ExclusionReason | undefined => {
@@ -268,8 +258,6 @@ export const findBetterPlan = (
   const { state, term, count } = planning;
   const reports = listRecentReports(planning);
   if (!plan || findPlanObstacle(planning, plan)) return null;
-  // A member of an earlier release has joined, and runs this plan stage by stage.
-  if (allowsStretching(plan) && !canStretch(state)) return selectInitialPlan(planning);
   if (reports.length === 0) return null;
   const id = appendSuffix(nameMeasuredPlan(state), `t${term}.${count}`);
   if (hasExistingTimings(state)) return findRefinedPlan(planning, plan, id);
@@ -286,21 +274,17 @@ export const findBetterPlan = (
     : null;
 };
 
-/** Adjusts a plan that started from existing timings, as far as every member can run the result. */
+/** Adjusts a plan that started from existing timings. */
 const findRefinedPlan = (planning: PlanningState, plan: Plan, id: string): Plan | null => {
   const { state } = planning;
   const reports = listRecentReports(planning);
-  const options = {
+  return refinePlan(state, plan, {
     id,
     measured: new Map(reports.map(([of, report]) => [of, computeDesignFlows(report)])),
     wellMeasured: new Set(reports.flatMap(([of, report]) => (isWellMeasured(report) ? of : []))),
     configured: withSuffix(findDefaultPlan(planning), planning),
     nowS: estimateCycleTimeS(planning),
-  };
-  const refined = refinePlan(state, plan, { ...options, keepsCycles: false });
-  if (!refined || isSupported(state, refined)) return refined;
-  const withSameCycles = refinePlan(state, plan, { ...options, keepsCycles: true });
-  return withSameCycles && isSupported(state, withSameCycles) ? withSameCycles : null;
+  });
 };
 
 /** Estimates cycle time from the latest report, which is half a minute old on average. */

@@ -1,13 +1,10 @@
 /**
  * Raises an alarm for each intersection at which a plan of the schedule cannot be used, whether or not
- * that plan is due. Only the leader's district file decides what runs, so the leader reports. One of
- * an earlier release cannot, so its followers then report the plans that it keeps from running.
+ * that plan is due. Only the leader's district file decides what runs, so the leader reports.
  */
 
 import type { CauseOf } from '../../../protocol/alarm-table.ts';
 import { ALARMS_MAX } from '../../../protocol/alarms.ts';
-import { findUnsupported, listLacking } from '../../../protocol/cluster/features.ts';
-import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
@@ -17,7 +14,7 @@ import { listScheduledPlans } from '../../../protocol/district/schedule.ts';
 import { formatList } from '../../../protocol/list-text.ts';
 import { endOthers, type NodeView, raise, type Watcher } from '../../district/alarms/watcher.ts';
 import type { PlanSources } from '../../district/commands/plan-sources.ts';
-import { findTimingProblem, restrictPlan } from './configured-plans.ts';
+import { findTimingProblem } from './configured-plans.ts';
 
 /** Delay between a change and the review, which batches the admissions of a starting district. */
 const REVIEW_DELAY_MS = 2_000;
@@ -40,26 +37,13 @@ interface Obstacle {
   readonly reason: string;
 }
 
-const findObstacles = (plan: Plan, { state }: PlanSources, { id }: NodeView): Obstacle[] => {
-  const command = createAdoptCommand(restrictPlan(plan, state));
-  const outdated = state.members.filter(
-    (member) => findUnsupported({ ...state, members: [member] }, command).length > 0,
-  );
-  if (outdated.length > 0) {
-    return outdated.map(({ node, intersection }) => ({
-      plan: plan.id,
-      about: intersection?.id ?? node,
-      cause: 'earlierRelease',
-      reason: `the scheduled plan ${plan.id} needs a newer release on ${node}, so all signals run the default plan in its place; upgrade ${node}`,
-    }));
-  }
-  return intersectionsOf(state).flatMap((one): Obstacle[] => {
+const findObstacles = (plan: Plan, { state }: PlanSources, { id }: NodeView): Obstacle[] =>
+  intersectionsOf(state).flatMap((one): Obstacle[] => {
     const problem = (isShared(one) || followsPlan(one)) && findTimingProblem(plan, one);
     if (!problem) return [];
     const reason = `the scheduled plan ${plan.id} ${problem}, so ${one.id} runs a substitute timing. Correct the plan in the district file of ${id}, and restart that node`;
     return [{ plan: plan.id, about: one.id, cause: 'noTiming', reason }];
   });
-};
 
 const listObstacles = (sources: PlanSources, node: NodeView): Obstacle[] => {
   const { timetable } = sources.state;
@@ -78,10 +62,7 @@ const listObstacles = (sources: PlanSources, node: NodeView): Obstacle[] => {
 
 const listReportedObstacles = (node: NodeView, leader: string | null): Obstacle[] => {
   const sources = node.readPlans();
-  if (!sources || leader === null) return [];
-  if (leader === node.id) return listObstacles(sources, node);
-  if (!listLacking(sources.state, 'freePlans').includes(leader)) return [];
-  return listObstacles(sources, node).filter(({ cause }) => cause === 'earlierRelease');
+  return sources && leader === node.id ? listObstacles(sources, node) : [];
 };
 
 interface Schedule {

@@ -13,7 +13,6 @@
 
 import { assertEvent, assign, emit, enqueueActions, setup } from 'xstate';
 import type { Emitted, FactOf } from '../../../protocol/cluster/event.ts';
-import { isCommonFeature, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../../protocol/cluster/roster.ts';
@@ -73,7 +72,7 @@ const findOwnState = ({ id, intersection, state }: Context): State => {
   if (!intersection || canonicalJson(described) === canonicalJson(intersection)) return state;
   return {
     ...initialState([]),
-    members: [{ node: id, store: id, intersection, links: [], features: [...NODE_FEATURES] }],
+    members: [{ node: id, store: id, intersection, links: [] }],
     ...(state.timetable && { timetable: state.timetable }),
   };
 };
@@ -91,7 +90,6 @@ const selectOwnPlan = (context: Context, time: FactOf<'clock.told'>): Plan | und
     term: 0,
     count: count + 1,
     reports: [],
-    absences: [],
   };
   const isDue = !planning.state.plan || isTimedChangeDue(planning);
   return isDue ? selectDesiredPlan(planning) : undefined;
@@ -110,13 +108,8 @@ export const timetableMachine = setup({
       return event.source === 'leader';
     },
     hasChoice: ({ context }) => context.choice !== null,
-    /** Members of earlier releases would keep their plan, and lose step with those that change. */
-    canSelect: ({ context: { intersection, filed, state, hasLocalTime } }) =>
-      intersection !== null &&
-      !isShared(intersection) &&
-      filed.length > 0 &&
-      hasLocalTime &&
-      isCommonFeature(state, 'timeBase'),
+    canSelect: ({ context: { intersection, filed, hasLocalTime } }) =>
+      intersection !== null && !isShared(intersection) && filed.length > 0 && hasLocalTime,
   },
   actions: {
     /**

@@ -10,6 +10,7 @@ import type { Replica } from '../../../machines/cluster/consensus/replica-state.
 import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Entry } from '../../../protocol/cluster/log-commands.ts';
 import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';
@@ -87,7 +88,13 @@ export const admitRequest = (node: string): Emitted => ({
   type: 'replica.request',
   owner: 'client',
   ticket: 1,
-  command: { kind: 'district.admit', node, store: storeOf(node), links: [] },
+  command: {
+    kind: 'district.admit',
+    node,
+    store: storeOf(node),
+    links: [],
+    features: [...NODE_FEATURES],
+  },
 });
 
 const receives = ({ stimulus }: Transition, type: string): boolean =>

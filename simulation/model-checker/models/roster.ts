@@ -14,6 +14,7 @@ import {
 import { valueAt } from '../../../machines/collections/immutable-map.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Command, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import {
   buildRetireCommand,
@@ -77,6 +78,7 @@ const admit = (node: string, store: string, changes: Partial<Intersection> = {})
   node,
   store,
   links: [],
+  features: [...NODE_FEATURES],
   intersection: { ...agreed, node, ...changes },
 });
 

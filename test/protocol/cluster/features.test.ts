@@ -1,10 +1,15 @@
-/** Tests which commands are refused because a member could not apply them. */
+/** Tests which nodes and commands the leader refuses because of features. */
 import { expect, test } from 'vitest';
 import {
-  findUnreadableDescriptions,
-  findUnreadableEntries,
+  findProposalProblems,
+  findRefusalCode,
+} from '../../../machines/district/proposals/leader-rules.ts';
+import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
+import {
+  findUnmetNeed,
   findUnsupported,
   NODE_FEATURES,
+  REQUIRED_FEATURES,
 } from '../../../protocol/cluster/features.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
 import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
@@ -22,29 +27,51 @@ const stateWith = (features?: readonly string[]): State => ({
 });
 const flash = { kind: 'order.give', intersection: 'x1', order: 'flash' } as const;
 const preempt = { kind: 'preempt.call', id: 'c', intersection: 'x2', group: 'a', forS: 9 } as const;
-const plan = (splitS: number): Command => {
-  const splits = crossroads.stages.map(({ id }) => ({ stage: id, splitS }));
-  const intersections = [{ id: 'x1', offsetS: 0, splits }];
-  return { kind: 'plan.adopt', plan: { id: 'p', cycleS: splitS * splits.length, intersections } };
-};
+const current = stateWith(NODE_FEATURES);
+const admit = (joining: Member): Command => ({ kind: 'district.admit', ...joining });
+const propose = (state: State, command: Command) => ({
+  problems: findProposalProblems({ id: 'n1', log: { offset: 0, entries: [] } }, state, command),
+  code: findRefusalCode(state, command),
+});
 
-test.each<[string, Command, boolean]>([
-  ['an order at another intersection', flash, true],
-  ['a timetable', { kind: 'timetable.set' }, true],
-  ['the end of several orders', { ...flash, kind: 'order.end', alsoAt: ['x2'] }, true],
-  ['a plan with a split below its stage’s minimum', plan(1), true],
-  ['an ordinary plan', plan(30), false],
-  ['the end of one order', { ...flash, kind: 'order.end' }, false],
-  ['a preemption', preempt, false],
-])(
-  'with a member that announces nothing, %s is refused by name or not at all',
-  (_, command, isRefused) => {
-    expect(findUnsupported(stateWith(), command)).toEqual(
-      isRefused ? [expect.stringContaining('on n2:')] : [],
-    );
-    expect(findUnsupported(stateWith(NODE_FEATURES), command)).toEqual([]);
-  },
+test.each(REQUIRED_FEATURES)('a node without %s is refused, with the remedy', (missing) => {
+  const features = NODE_FEATURES.filter((feature) => feature !== missing);
+  const text = `n3 lacks required features (${missing}): upgrade to Greenwave 0.10.0 or later`;
+  expect(propose(current, admit(member(3, features)))).toEqual({
+    problems: [expect.stringContaining(text)],
+    code: 'nodeOutdated',
+  });
+});
+
+test('a node needs no optional feature to be admitted', () => {
+  expect(propose(current, admit(member(3, REQUIRED_FEATURES))).problems).toEqual([]);
+});
+
+test('the admission of an outdated node keeps its effect once it is in a log', () => {
+  expect(apply(current, admit(member(3))).members).toHaveLength(3);
+});
+
+test('the refusal of a node has a code if the log will tell the node what to do', () => {
+  const known = member(2, NODE_FEATURES);
+  const describe = (fields: object) =>
+    admit({ ...known, intersection: { ...crossroads, id: 'x2', node: 'n2', ...fields } });
+  const retired = { ...current, retired: [{ node: 'n2', store: 's' }] };
+  expect(propose(retired, admit(known)).code).toBe('rosterDiffers');
+  expect(propose(current, describe({ position: [9, 9] })).code).toBe('rosterDiffers');
+  expect(propose(current, describe({ id: 'x1' })).code).toBeUndefined();
+});
+
+test.each<Command>([{ ...flash, alsoAt: ['x2'] }, { kind: 'timetable.set' }, preempt])(
+  'an outdated member does not prevent $kind',
+  (command) => expect(findUnsupported(stateWith(), command)).toEqual([]),
 );
+
+test('a feature that every member needs is unmet while one lacks it', () => {
+  expect(findUnmetNeed(stateWith(REQUIRED_FEATURES), { feature: 'calls' })).toEqual([
+    'preemption and priority calls need a newer release on n2: upgrade first',
+  ]);
+  expect(findUnmetNeed(current, { feature: 'calls' })).toEqual([]);
+});
 
 test('a cabinet’s limits apply only to commands that name its intersection', () => {
   const state = stateWith(
@@ -54,49 +81,4 @@ test('a cabinet’s limits apply only to commands that name its intersection', (
   for (const command of [{ ...flash, alsoAt: ['x2'] }, preempt]) {
     expect(findUnsupported(state, command)).toEqual([expect.stringContaining('at x2 (n2)')]);
   }
-});
-
-test('an old node is not admitted to a log with new orders, but is to one that its release wrote', () => {
-  const admit = (command: Command) =>
-    findUnreadableEntries(stateWith(), member(3), [{ term: 1, command }]);
-  expect(admit({ ...flash, requestId: 'r' })).toHaveLength(1);
-  expect(admit({ ...preempt, requestId: 'r' })).toEqual([]);
-  expect(admit(flash)).toEqual([]);
-});
-
-test.each([
-  { pedestrianPriority: true },
-  { keepsStageOrder: true },
-  { dilemmaExtensionS: 0 },
-  { limitsRequests: true },
-  { groups: crossroads.groups.map((group) => ({ ...group, assumedMaxGreenS: 50 })) },
-])('a setting of adaptive control cannot join a member that would reject it (%#)', (fields) => {
-  const intersection = { ...crossroads, id: 'x3', node: 'n3', ...fields };
-  const joining = { ...member(3, NODE_FEATURES), intersection };
-  const earlier = NODE_FEATURES.filter((feature) => feature !== 'adaptiveSettings');
-  expect(findUnreadableDescriptions(stateWith(earlier), joining)).toEqual([
-    expect.stringContaining('on n2:'),
-  ]);
-  expect(findUnreadableDescriptions(stateWith(NODE_FEATURES), joining)).toEqual([]);
-});
-
-test('main-street priority cannot join a member of a release without it', () => {
-  const intersection = { ...crossroads, id: 'x3', node: 'n3', mainStreetPriority: true };
-  const joining = { ...member(3, NODE_FEATURES), intersection };
-  const earlier = NODE_FEATURES.filter((feature) => feature !== 'mainStreetPriority');
-  expect(findUnreadableDescriptions(stateWith(earlier), joining)).toEqual([
-    expect.stringContaining('main-street priority need a newer release on n2:'),
-  ]);
-  expect(findUnreadableDescriptions(stateWith(NODE_FEATURES), joining)).toEqual([]);
-});
-
-test('a group that is skipped without a call cannot join a member of a release without that', () => {
-  const groups = crossroads.groups.map((group) => ({ ...group, skipWithoutCall: true }));
-  const intersection = { ...crossroads, id: 'x3', node: 'n3', groups };
-  const joining = { ...member(3, NODE_FEATURES), intersection };
-  const earlier = NODE_FEATURES.filter((feature) => feature !== 'skipWithoutCall');
-  expect(findUnreadableDescriptions(stateWith(earlier), joining)).toEqual([
-    expect.stringContaining('skipped without a call need a newer release on n2:'),
-  ]);
-  expect(findUnreadableDescriptions(stateWith(NODE_FEATURES), joining)).toEqual([]);
 });

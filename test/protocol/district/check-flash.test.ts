@@ -2,8 +2,6 @@
 import { expect, test } from 'vitest';
 import { formatProblemPath } from '../../../protocol/assert.ts';
 import { findNeededFeatures } from '../../../protocol/cabinet/driver-features.ts';
-import { findUnreadableDescriptions, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
-import type { Member } from '../../../protocol/cluster/log-commands.ts';
 import { checkFlash, findFlashWarnings } from '../../../protocol/district/check-flash.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { junction } from './junction.ts';
@@ -41,20 +39,4 @@ test('a shared intersection is warned that its fault display is ignored', () => 
   const { node: _, ...site } = junction({}, { main: { ...amber, latchDisplay: 'dark' } });
   const nodes = { main: 'n1', left: 'n1', walk: 'n1', side: 'n2' };
   expect(findFlashWarnings({ ...site, nodes })).toMatchObject([{ code: 'ignoredFaultDisplay' }]);
-});
-
-test('a stated sequence and a node that cannot decode it never meet in one district', () => {
-  const older = { node: 'n2', store: 's', links: [], features: ['orders'] };
-  const newer = {
-    ...older,
-    node: 'n1',
-    features: [...NODE_FEATURES],
-    intersection: junction({ flashSequence }),
-  };
-  const join = (member: Member, joining: Member) =>
-    findUnreadableDescriptions({ voters: [], members: [member] }, joining).join();
-  expect(join(older, newer)).toMatch(/on n2: upgrade first$/);
-  expect(join(newer, older)).toMatch(/^this district uses/);
-  expect(join(older, { ...newer, intersection: junction() })).toBe('');
-  expect(join({ ...older, node: 'n1' }, newer)).toBe('');
 });

@@ -1,5 +1,7 @@
 /** What `docs/reference/library.md` says about the stores, the roster and the limits of members. */
+
 import { expect, test } from 'vitest';
+import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import { MEMBERS_MAX } from '../../../protocol/cluster/log-commands.ts';
 import { FREE_PLACES } from '../../../runtime/cluster-member/roster-eviction.ts';
 import { startCluster } from './scenarios.ts';
@@ -141,7 +143,7 @@ test('a member with data that was retired while it was down joins again with a n
 /** Registers ids that never run, in batches that fit into the places that the leader keeps free. */
 const fillRoster = async (members: SimulatedMembers, leader: Member, count: number) => {
   for (let k = 0; k < count; k += 1) {
-    const member = { node: `pod-${k}`, store: `s${k}`, links: [] };
+    const member = { node: `pod-${k}`, store: `s${k}`, links: [], features: [...NODE_FEATURES] };
     void leader.handle?.currentNode.propose({ kind: 'district.admit', ...member });
     if (k % 25 === 0) await members.run(100);
   }

@@ -7,6 +7,7 @@
 import { logKey } from '../../../machines/cluster/consensus/log.ts';
 import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Bounds } from '../../../simulation/model-checker/fault-budget.ts';
 import type { Model } from '../../../simulation/model-checker/model.ts';
 import type * as All from '../../../simulation/model-checker/models/all-models.ts';
@@ -140,7 +141,13 @@ const admit: Emitted = {
   type: 'replica.request',
   owner: 'client',
   ticket: 1,
-  command: { kind: 'district.admit', node: 'y', store: 'sy', links: [] },
+  command: {
+    kind: 'district.admit',
+    node: 'y',
+    store: 'sy',
+    links: [],
+    features: [...NODE_FEATURES],
+  },
 };
 
 const changeTo = (...nodes: string[]): Emitted => ({

@@ -86,6 +86,7 @@ export const genesis: EventDomain = {
     'membership.sighted group': ['', 'g'],
     'membership.sighted phase': ['member', 'observer'],
     'membership.sighted isRetired': [undefined],
+    'membership.sighted isOutdated': [undefined],
     'membership.sighted leader': [undefined],
     'storage.written ticket': ({ ticket }) => [ticket, 0],
   },

@@ -81,6 +81,7 @@ export const merge: EventDomain = {
     'election.elected leader': ['b', 'a'],
     'membership.sighted phase': ['member'],
     'membership.sighted isRetired': [undefined],
+    'membership.sighted isOutdated': [undefined],
     'membership.sighted leader': ['a', undefined],
     'storage.written ticket': [1, 0],
   },

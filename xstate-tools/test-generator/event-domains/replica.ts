@@ -6,7 +6,7 @@ import type { Context, EventDomain } from '../event-domain.ts';
 import type { MachineEvent } from '../machine-run.ts';
 import type { Fields } from '../schema-examples.ts';
 import { part, replicaCases } from './replica-cases.ts';
-import { admit, messageFrom, receive, self, state, voters, wait } from './shared-values.ts';
+import { messageFrom, receive, self, state, voters, wait } from './shared-values.ts';
 
 const entry = (term: number) => ({ term, command: { kind: 'term.open', leader: 'a' } });
 interface Log {
@@ -32,7 +32,7 @@ const request: MachineEvent = {
   type: 'replica.request',
   owner: 'x',
   ticket: 1,
-  command: admit('z'),
+  command: { kind: 'timetable.set' },
 };
 const offer = messageFrom('z', {
   type: 'merge.offer',

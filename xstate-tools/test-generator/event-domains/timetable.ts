@@ -19,7 +19,7 @@ const morning = {
   hours: { from: '07:00', to: '09:30' },
 };
 const stored = {
-  members: [{ ...member('b', soleIntersection), features: ['timeBase'] }],
+  members: [member('b', soleIntersection)],
   plan: { ...plan, id: 'plan.t1.1' },
 };
 const node = {

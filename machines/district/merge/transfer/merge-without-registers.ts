@@ -3,10 +3,12 @@
  * Its commands then say nothing about what they replaced, so the two clusters merge only if no
  * command has to be weighed against another.
  */
+
+import { isCommonFeature, listOutdatedNodes } from '../../../../protocol/cluster/features.ts';
 import type { Command, Member, State } from '../../../../protocol/cluster/log-commands.ts';
 import type { MergeRecord } from '../../../../protocol/cluster/merge-record.ts';
 import { buildMergeStep } from '../../../../protocol/cluster/preempt-clear.ts';
-import { descriptionOf, listOutdatedMembers, VACANT } from '../../../../protocol/cluster/roster.ts';
+import { descriptionOf, VACANT } from '../../../../protocol/cluster/roster.ts';
 import { digestDescription, toDescription } from '../../commands/file-values.ts';
 import { isFile, toValues, type Value } from '../../registers/register-values.ts';
 import type { ReceivedPart } from './part-entry.ts';
@@ -27,7 +29,7 @@ export const findUpgradeObstacle = (state: State, part: ReceivedPart): string | 
       (one) => digestDescription(descriptionOf(state, one.id) ?? one) !== digestDescription(one),
     );
   if (!hasCommands && !differs) return undefined;
-  const [outdated = 'a member'] = listOutdatedMembers(state, 'registers');
+  const [outdated = 'a member'] = listOutdatedNodes(state);
   return `${outdated} of the other cluster runs an earlier release`;
 };
 
@@ -38,7 +40,7 @@ export const buildMergeRecord = (
 ): Command => (state.registers ? { kind: 'merge.record', ...merge } : buildMergeStep(merge));
 
 /** Members before release 0.3.0 would not follow their cluster's decision to yield. */
-export const mayYield = (state: State): boolean => listOutdatedMembers(state).length === 0;
+export const mayYield = (state: State): boolean => isCommonFeature(state, 'roster');
 
 /**
  * Returns the store under which a member enters the roster of another cluster. One that is not

@@ -2,12 +2,14 @@
  * Fixtures for replica tests: log entries, commands, and the messages that a replica receives and
  * sends.
  */
+
 import {
   type ReplicaInput,
   replicaMachine,
 } from '../../../../machines/cluster/consensus/replica.ts';
 import type { StoredLog } from '../../../../machines/cluster/consensus/replica-state.ts';
 import type { Message } from '../../../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Command, Entry, Voter } from '../../../../protocol/cluster/log-commands.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
@@ -21,6 +23,7 @@ export const admitting = (node: string, store = `s${node}`): Command => ({
   node,
   store,
   links: [],
+  features: [...NODE_FEATURES],
 });
 export const changing = (of: readonly Voter[]): Command => ({
   kind: 'voters.change',

@@ -3,8 +3,10 @@
  * numbers refer to Raft (Ongaro and Ousterhout 2014, mainly 5.3, 5.4 and 6); "thesis" refers to
  * Ongaro's dissertation.
  */
+
 import { describe, expect, test } from 'vitest';
 import type { replicaMachine } from '../../../../machines/cluster/consensus/replica.ts';
+import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { FRAME_BYTES_MAX } from '../../../../transport/transport.ts';
 import { only, receivedFrom, sent } from '../../machine-runner.ts';
@@ -271,7 +273,16 @@ describe('a leader', () => {
         lengthM: 9,
         speedMps: 9,
       }));
-      runStep(runner, request({ kind: 'district.admit', node: `n${k}`, store: 's', links }));
+      runStep(
+        runner,
+        request({
+          kind: 'district.admit',
+          node: `n${k}`,
+          store: 's',
+          links,
+          features: [...NODE_FEATURES],
+        }),
+      );
     }
     const flushed = sent(runStep(runner, written(1)));
     const repaired = sent(runStep(runner, nack('c', 1, 2)));

@@ -161,6 +161,20 @@ describe('a node', () => {
       state: 'refused',
     },
     {
+      proves: 'stays if the code of the rejection says that the log will inform it',
+      given: [elected('a', 1)],
+      when: { ...answered(['one']), code: 'rosterDiffers' },
+      emits: [],
+      state: 'asking',
+    },
+    {
+      proves: 'recognises that rejection by its wording if the leader runs 0.10.0',
+      given: [elected('a', 1)],
+      when: answered(["the description of x1 differs from the district's: position"]),
+      emits: [],
+      state: 'asking',
+    },
+    {
       proves: 'sends no more requests once it is rejected',
       given: [elected('a', 1), answered(['one'])],
       when: timing.retryMs * 3,

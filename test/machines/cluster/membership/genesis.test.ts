@@ -9,6 +9,7 @@ import { only } from '../../machine-runner.ts';
 import { prove, type Row, runStep, runSteps, sends } from '../../table.ts';
 import { voter } from '../consensus/replica-fixtures.ts';
 import {
+  accept,
   ballot,
   ballotWrite,
   clusterWrite,
@@ -30,6 +31,45 @@ const { discoveryMs, retryMs } = timing;
 
 /** Node b has started a ballot, persisted its own promise and sent the prepare request. */
 const preparing = [settled, sighted('c'), sighted('d'), discoveryMs, written(1)];
+
+describe('a peer that lacks a required feature', () => {
+  const outdated = { ...sighted('a'), isOutdated: true };
+  const collecting = [settled, outdated, sighted('c'), discoveryMs, written(1)];
+  rows(
+    {
+      proves: 'does not count towards the expected nodes',
+      given: [settled, outdated],
+      when: discoveryMs * 3,
+      emits: [],
+    },
+    {
+      proves: 'has no turn to propose',
+      given: [settled, outdated, sighted('c')],
+      when: discoveryMs,
+      emits: [ballotWrite(ours)],
+    },
+    {
+      proves: 'gets no promise',
+      given: [settled, outdated],
+      when: prepare(ofA.ballot),
+      emits: [],
+    },
+    { proves: 'gets no acceptance', given: [settled, outdated], when: propose(ofA), emits: [] },
+    {
+      proves: 'is no initial voter, although it has promised',
+      given: [...collecting, promise('a', ours)],
+      when: promise('c', ours),
+      emits: [ballotWrite(ours, expect.objectContaining({ voters: [voter('b')] }))],
+    },
+    {
+      proves: 'does not count among the nodes that have accepted',
+      given: [...collecting, promise('c', ours), written(2)],
+      when: accept('a', ours),
+      emits: [],
+      state: { groupless: 'proposing' },
+    },
+  );
+});
 
 describe('a node without a cluster', () => {
   rows(

@@ -1,9 +1,11 @@
 /** Inputs and announcements for tests of `membership.ts`. */
+
 import {
   type MembershipInput,
   membershipMachine,
 } from '../../../../machines/cluster/membership/membership.ts';
 import type { Message, Only } from '../../../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import { contractDigest } from '../../../../protocol/district/timing.ts';
 import { contract, MachineRunner } from '../../machine-runner.ts';
 
@@ -34,6 +36,7 @@ export const announce = (
   phase: 'member',
   asks: false,
   versions: [1, 1],
+  features: [...NODE_FEATURES],
   contract: contractDigest(contract()),
   term: 0,
   ...rest,

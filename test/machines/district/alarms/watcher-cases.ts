@@ -10,7 +10,6 @@ import type { ClockFault } from '../../../../machines/district/time-base/majorit
 import type { nodeWatchers } from '../../../../machines/node.ts';
 import { SENSOR_FAULTS } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Message } from '../../../../protocol/cluster/event.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { State } from '../../../../protocol/cluster/log-commands.ts';
 import { VACANT } from '../../../../protocol/cluster/roster.ts';
 import type { ConfiguredPlan } from '../../../../protocol/district/plan.ts';
@@ -53,11 +52,8 @@ const roster = (absent: string[], fields: Partial<State> = {}) =>
     }),
   });
 const night = { ...createFreePlan(3), hours: { from: '22:00', to: '06:00' } };
-const plans = (plan: ConfiguredPlan, outdated = '', fields: Partial<State> = {}) => {
-  const featuresOf = (node: string) =>
-    NODE_FEATURES.filter((feature) => node !== outdated || feature !== 'freePlans');
-  const known = members.map((one) => ({ ...one, features: featuresOf(one.node) }));
-  const state = { voters: members, members: known, ...fields };
+const plans = (plan: ConfiguredPlan, fields: Partial<State> = {}) => {
+  const state = { voters: members, members, ...fields };
   return view({ readPlans: () => ({ filed: [plan], state }) });
 };
 const withConflicts = (...conflicts: string[]): Input => ({
@@ -131,24 +127,9 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
       '2 +planUnusable x3, 7 -planUnusable x3',
     ],
     [
-      'names the intersection of a member that is too old, also if that member leads',
-      [
-        committed,
-        plans(night, 'n2'),
-        elected('n3'),
-        5_000,
-        elected('n2'),
-        5_000,
-        plans(night),
-        elected('n2'),
-        5_000,
-      ],
-      '7 +planUnusable x2, 12 -planUnusable x2',
-    ],
-    [
       'names itself if its file lacks a plan of the timetable',
       [
-        plans(night, '', {
+        plans(night, {
           timetable: {
             week: Array(7).fill(1),
             tables: [{ number: 1, switches: [{ minute: 0, plan: 'other' }] }],

@@ -4,11 +4,7 @@ import {
   apply,
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
-import {
-  findUnreadableEntries,
-  findUnsupported,
-  NODE_FEATURES,
-} from '../../../../protocol/cluster/features.ts';
+import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
 import { buildRetireCommand } from '../../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
@@ -65,16 +61,6 @@ test('a changeover outlasts the leases of a removed node', () => {
   const [changeover] = commands.reduce(apply, empty).changeovers ?? [];
   expect(changeover?.waiting).toEqual(['n1']);
   expect(changeover?.redMs).toBeGreaterThan(45_000 + 1_500);
-});
-
-test('only the members that remain need to support a removal', () => {
-  const old = (k: number) => ({ ...admit(crossroad(k)), features: ['intersectionChanges'] });
-  const mixed = [old(1), old(2)].reduce(apply, base);
-  for (const command of [retire('n1'), change(moved)]) {
-    expect(findUnsupported(mixed, command)).toEqual([expect.stringContaining('release on n2:')]);
-  }
-  expect(findUnsupported(mixed, retire('n1', 'x2'))).toEqual([]);
-  expect(findUnreadableEntries(apply(base, retire('n1')), old(1), [])).toHaveLength(1);
 });
 
 test('an id must name exactly one node or intersection', () => {

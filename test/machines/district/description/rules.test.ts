@@ -5,7 +5,6 @@ import {
   validateCommand,
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { listDifferences } from '../../../../protocol/change/differences.ts';
-import { findUnsupported } from '../../../../protocol/cluster/features.ts';
 import {
   type Command,
   isOperatorCommand,
@@ -135,12 +134,6 @@ describe('a change', () => {
   ])('is rejected with "%s"', (text, state, command) => {
     expect(validateCommand(state, command).join()).toContain(text);
     expect(apply(state, command)).toBe(state);
-  });
-
-  test('is refused by name while a member is of an earlier release', () => {
-    expect(findUnsupported(stateWith(base), change(base, longer))).toEqual([
-      'changes of an intersection need a newer release on n1: upgrade first',
-    ]);
   });
 
   test('can be repeated without effect', () => {

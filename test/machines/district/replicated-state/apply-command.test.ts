@@ -70,7 +70,7 @@ describe('the replicated state', () => {
 
   test('replaces a member that is admitted again with a new store', () => {
     const { members } = stateWith(admitting('c'), admitting('c', 'anew'));
-    expect(members).toEqual([{ node: 'c', store: 'anew', links: [] }]);
+    expect(members).toMatchObject([{ node: 'c', store: 'anew' }]);
   });
 
   test('drops an intersection and its part of the plan when its last node is dismissed', () => {

@@ -5,7 +5,6 @@ import { initialState } from '../../../../machines/district/replicated-state/app
 import { applyZoneChange } from '../../../../machines/district/time-base/local-time.ts';
 import { correctToMedian } from '../../../../machines/district/time-base/time-base-vote.ts';
 import { type Events, timebaseMachine } from '../../../../machines/district/time-base/timebase.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 
 const HOUR_MS = 3_600_000;
@@ -58,14 +57,8 @@ describe('a follower', () => {
     local: clock(7, 25),
     at: 0,
   } as const;
-  const member = (features: readonly string[]) => ({
-    node: 'a',
-    store: 'a',
-    links: [],
-    features: [...features],
-  });
-  const follow = (features: readonly string[], ...events: Events[]) => {
-    const state = { ...initialState([]), members: [member(features)] };
+  const follow = (...events: Events[]) => {
+    const state = initialState([]);
     const actor = createActor(timebaseMachine, {
       input: { timing: lan(), followsPlan: true, state },
     }).start();
@@ -80,28 +73,17 @@ describe('a follower', () => {
     return published;
   };
 
-  test('counts from midnight once every member can, and until then in cluster time', () => {
-    const upgraded = { ...initialState([]), members: [member(NODE_FEATURES)] };
-    expect(follow(['roster'])?.offsetMs).toBe(500);
-    const restored = {
-      type: 'replica.restored',
-      index: 9,
-      term: 1,
-      state: upgraded,
-      at: 1,
-    } as const;
-    expect(follow(['roster'], restored)?.offsetMs).toBe(HOUR_MS + 7_500);
+  test('counts from midnight', () => {
+    expect(follow()?.offsetMs).toBe(HOUR_MS + 7_500);
   });
 
   test('does not take a former leader that still tells the time for a leader', () => {
     const lost = { type: 'election.lost', term: 1, reason: 'it has stepped down', at: 1 } as const;
-    expect(follow(NODE_FEATURES, lost, synced)?.source).toBe('carried');
+    expect(follow(lost, synced)?.source).toBe('carried');
   });
 
   test('carries the time on if the leader stops answering', () => {
-    const sources = [9_000, 11_000].map(
-      (at) => follow(NODE_FEATURES, { type: 'clock.sampled', at })?.source,
-    );
+    const sources = [9_000, 11_000].map((at) => follow({ type: 'clock.sampled', at })?.source);
     expect(sources).toEqual(['leader', 'carried']);
   });
 });

@@ -30,7 +30,6 @@ const planOf = (count: number): Plan =>
     count,
     minute: null,
     reports: [],
-    absences: [],
   });
 
 /** Starts the coordination machine on node n1. Each helper returns the plans that n1 proposes. */

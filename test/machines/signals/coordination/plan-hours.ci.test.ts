@@ -41,7 +41,6 @@ const computed = selectNextPlan({
   count: 1,
   minute: null,
   reports: [],
-  absences: [],
 });
 
 /** Returns the computed plan with its cycle extended by `moreS` seconds. */

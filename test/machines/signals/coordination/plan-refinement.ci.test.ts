@@ -17,7 +17,7 @@ import {
   findCycleGreens,
   listTimings,
 } from '../../../../machines/signals/signal-control/plans/existing-timing.ts';
-import { findUnsupported, NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
+
 import type { Member } from '../../../../protocol/cluster/log-commands.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { Group, Intersection, Link } from '../../../../protocol/district/district.ts';
@@ -50,19 +50,18 @@ const withProgram = (id: string, cycleS = 90, offsetS = 0, more: { actuated?: tr
 
 const planningOf = (
   intersections: readonly Intersection[],
-  { links = [], features = [...NODE_FEATURES] }: { links?: Link[]; features?: string[] } = {},
+  { links = [] }: { links?: Link[] } = {},
 ): PlanningState => {
   const members = intersections.map(
     (intersection): Member => ({
       node: `n-${intersection.id}`,
       store: 's',
       links,
-      features,
       intersection,
     }),
   );
   const state = { voters: [], members };
-  return { filed: [], state, term: 1, count: 1, minute: null, reports: [], absences: [] };
+  return { filed: [], state, term: 1, count: 1, minute: null, reports: [] };
 };
 
 type Volumes = readonly [a: number, b: number];
@@ -91,7 +90,6 @@ const runLeader = (
   }
   for (const plan of plans) {
     expect(checkPlan(plan, intersections)).toEqual([]);
-    expect(findUnsupported(planning.state, { kind: 'plan.adopt', plan })).toEqual([]);
   }
   return plans;
 };
@@ -117,13 +115,6 @@ describe('the first plan', () => {
   test('has one cycle for a corridor through several districts', () => {
     const plan = selectNextPlan({ ...planningOf(mixed), needsCommonCycle: true });
     expect(cyclesOf([plan])).toEqual([[90, 90, 90]]);
-  });
-
-  test('and all later ones have one cycle while a member runs an earlier release', () => {
-    const volumesAt = (id: string): Volumes => (id === 'x' ? [750, 100] : [60, 60]);
-    const plans = runLeader(planningOf(mixed, { features: [] }), 30, volumesAt);
-    expect(plans.length).toBeGreaterThan(1);
-    expect(plans.flatMap((plan) => plan.intersections.filter(({ cycleS }) => cycleS))).toEqual([]);
   });
 });
 
@@ -257,8 +248,6 @@ test('a program whose greens all equal their minimum keeps its timetable', () =>
   expect(listTimings(plan).map((timing) => findCycleGreens(tight, timing))).toEqual([timetable]);
 });
 
-const EARLIER_FEATURES = NODE_FEATURES.filter((feature) => feature !== 'stretchedTimetables');
-
 describe('a timetable that stages cannot express', () => {
   const both = [withLead('x'), withProgram('y')];
   const volumes = (): Volumes => [900, 150];
@@ -271,20 +260,6 @@ describe('a timetable that stages cannot express', () => {
     expect(a?.untilS).toBeCloseTo((timing?.splits[0]?.splitS ?? 0) - 5);
     expect(b?.untilS).toBeCloseTo(cycleS - 11);
     expect(c?.fromS).toBeCloseTo(cycleS - 6);
-  });
-
-  test('is left alone while a member cannot stretch it, but its neighbour is retimed', () => {
-    const plan = runLeader(planningOf(both, { features: EARLIER_FEATURES }), 60, volumes).at(-1);
-    const [x, y] = timingsOf(plan);
-    expect(plan?.id).toBe('measured.t1.1');
-    expect(x).toEqual(existingTimingOf(withLead('x')));
-    expect(y?.splits[0]?.splitS).toBeGreaterThan(0.6 * (y?.cycleS ?? Number.NaN));
-  });
-
-  test('returns to its existing timing when such a member joins', () => {
-    const retimed = runLeader(planningOf(both), 60, volumes).at(-1);
-    const plan = findBetterPlan(planningOf(both, { features: EARLIER_FEATURES }), retimed);
-    expect(timingsOf(plan ?? undefined)).toEqual(both.map(existingTimingOf));
   });
 });
 
@@ -323,9 +298,7 @@ describe('the leader leaves an intersection alone, and says why', () => {
     ['actuatedProgram', [planningOf([withProgram('x', 90, 0, { actuated: true })])]],
     ['innerStopLines', [planningOf([{ ...withProgram('x'), groups: inRow }])]],
     ['innerStopLines', [planningOf([withArms('x', 'y')])]],
-    ['earlierRelease', [planningOf([withArms('x')], { features: EARLIER_FEATURES })]],
     ['controlMode', [planningOf([{ ...withProgram('x'), control: 'fixed' }])]],
-    ['earlierRelease', [planningOf([withLead('x')], { features: EARLIER_FEATURES })]],
     ['unstretchableTimetable', [planningOf([{ ...withLead('x'), programs: unequal ?? [] }])]],
     ['operatorPlan', [planning, { ...first, id: 'mine' }]],
     ['actuatedCoordination', [planning, { ...first, intersections: coordinated }]],

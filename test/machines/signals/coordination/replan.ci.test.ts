@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest';
 import { coordinationMachine } from '../../../../machines/signals/coordination/coordination.ts';
 import { selectNextPlan } from '../../../../machines/signals/coordination/plan-selection.ts';
 import type { Emitted } from '../../../../protocol/cluster/event.ts';
-import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Command, Member } from '../../../../protocol/cluster/log-commands.ts';
 import type { ConfiguredPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
@@ -29,7 +28,6 @@ const planOf = (id: string, term = 1): Plan => ({
     count: 1,
     minute: null,
     reports: [],
-    absences: [],
   }),
   id,
 });
@@ -73,8 +71,7 @@ const startLeader = (plan: Plan | undefined, ...configured: ConfiguredPlan[]) =>
     index += 1;
     handle(runner.send({ type: 'replica.committed', index, term: 2, command }));
   };
-  const current = members.map((one) => ({ ...one, features: [...NODE_FEATURES] }));
-  const state = { voters: [], members: current, ...(plan && { plan }) };
+  const state = { voters: [], members, ...(plan && { plan }) };
   runner.send({ type: 'replica.restored', index, term: 1, state });
   runner.send({ type: 'election.elected', leader: 'n1', term: 2 });
   commit({ kind: 'term.open', leader: 'n1' });
