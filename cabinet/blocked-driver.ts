@@ -14,7 +14,7 @@ export const buildRefusal = (
   switch (line.type) {
     case 'lamps.sequence': {
       const { intersection, incarnation, counter } = line;
-      // With this prefix, nodes of every release raise an urgent alarm that gives the reason.
+      // With this prefix, the node raises an urgent alarm that gives the reason.
       const refused = `${LATCHED_PREFIX}${reason}`;
       return { type: 'lamps.answer', intersection, incarnation, counter, refused };
     }

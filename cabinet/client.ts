@@ -169,8 +169,8 @@ class LampsConnection implements LampsClient {
    */
   #pendingRegistration: LampsEntered | undefined;
   #features: readonly string[] = [];
-  /** The number of unanswered requests that determine the driver's features. */
-  #probeCount = 0;
+  /** True while the request for the driver's features is unanswered. */
+  #isProbing = false;
   #hasClosedOnProbe = false;
   #isClosed = false;
   #failures = 0;
@@ -287,13 +287,8 @@ class LampsConnection implements LampsClient {
     });
     socket.on('connect', () => {
       this.#features = [];
-      // One release has `lamps.flash` but announces nothing. It is the first to answer `lamps.status`.
-      const probes: LineFromNode[] =
-        needsFeatures || !this.#hasClosedOnProbe
-          ? [{ type: 'lamps.status' }, { type: 'lamps.features', intersection }]
-          : [];
-      this.#probeCount = probes.length;
-      for (const probe of probes) this.#write(probe);
+      this.#isProbing = needsFeatures || !this.#hasClosedOnProbe;
+      if (this.#isProbing) this.#write({ type: 'lamps.features', intersection });
       this.#write({ type: 'lamps.enter', node, intersection, incarnation });
       this.#syncClock(INITIAL_SYNC_COUNT);
     });
@@ -305,8 +300,8 @@ class LampsConnection implements LampsClient {
   }
 
   #handleDisconnect(reason: string): void {
-    this.#hasClosedOnProbe = this.#probeCount > 0;
-    this.#probeCount = 0;
+    this.#hasClosedOnProbe = this.#isProbing;
+    this.#isProbing = false;
     clearTimeout(this.#syncTimer);
     this.#isRegistered = false;
     this.#keys.close();
@@ -321,13 +316,11 @@ class LampsConnection implements LampsClient {
 
   #receive(line: LineFromDriver): void {
     const { handlers, now } = this.#options;
-    // The first replies on a connection answer the probes, unless the driver ignores unknown lines.
-    const isProbeReply = this.#probeCount > 0;
-    this.#probeCount = line.type === 'lamps.entered' ? 0 : Math.max(0, this.#probeCount - 1);
+    // The first reply on a connection answers the probe, unless the driver ignores unknown lines.
+    const isProbeReply = this.#isProbing;
+    this.#isProbing = false;
     if (isProbeReply && line.type === 'lamps.refused') return;
-    if (line.type === 'lamps.status') this.#features = ['flash'];
-    else if (line.type === 'lamps.features')
-      this.#features = [...new Set([...line.features, ...this.#features])];
+    if (line.type === 'lamps.features') this.#features = line.features;
     else if (line.type === 'lamps.armed') handlers.onArmed?.(line.refused);
     else if (line.type === 'lamps.schedule') this.#receiveSchedule(line.schedule);
     else if (line.type === 'lamps.loading') handlers.onLoading?.(line.refused);

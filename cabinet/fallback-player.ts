@@ -140,7 +140,7 @@ export class FallbackPlayer {
     if (this.#armed?.incarnation === incarnation) this.#isNodeBehind = true;
   }
 
-  /** Another incarnation may be of an earlier release, and would never withdraw the cycle. */
+  /** Another incarnation may not know of the cycle, and would then never withdraw it. */
   onSequence({ incarnation, bridge }: Pick<LampsSequence, 'incarnation' | 'bridge'>): void {
     const before = this.#armed;
     this.disarm();

@@ -3,8 +3,8 @@
  * vehicles that entered on the protected green may still be in the junction. The signal group
  * therefore passes through amber and red, and the opposing movement waits until the junction is
  * clear.
- * Current nodes schedule this transition themselves, but nodes of earlier versions schedule a
- * continuous green. The driver then inserts the amber itself. Subsequent greens start later and
+ * Nodes schedule this transition themselves, but the driver does not rely on that. If a node schedules
+ * a continuous green, the driver inserts the amber itself. Subsequent greens start later and
  * keep their minimum duration. New sequences are still validated against the node's original
  * schedule, so that they are not rejected because of a delay that the node cannot know about.
  */

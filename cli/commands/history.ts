@@ -24,8 +24,7 @@ export const historyCommand: DocumentedCommand = new DocumentedCommand('history'
       `The district keeps its last ${HISTORY_MAX} orders, plans, timetables, preemptions, ` +
         'timing changes and acknowledgements. Older ones remain in the journals of the nodes.',
       'The leader verifies the key and sets the time. The user is the name that the client ' +
-        'stated: the login name, or the value of `--by`. Commands from clients of earlier ' +
-        'releases carry no such data and are not listed.',
+        'stated: the login name, or the value of `--by`.',
     ],
     examples: [
       {

@@ -19,7 +19,7 @@ const SHARED_KEYS_GROUP = 'Commands for shared keys, until a district has migrat
 
 export const keyCommand: DocumentedCommand = new DocumentedCommand('key')
   .enablePositionalOptions()
-  .argument('<file>', 'without a command: shared key file to create, as in earlier releases')
+  .argument('<file>', 'without a command: shared key file to create')
   .option(
     '--no-operator',
     'with FILE: do not create an operator key; anyone who has the file can then issue commands',

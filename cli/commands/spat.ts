@@ -126,7 +126,7 @@ const CONDITIONS: Readonly<Record<Condition, string>> = {
   noClock:
     'the clock is not known to be synchronised; sending unknown times. Set up NTP, or use --clock-check or --trust-clock',
   noForecast:
-    'no forecast, because the node is down, starting, overridden or of an older release; sending unknown times',
+    'no forecast, because the node is down, starting or overridden; sending unknown times',
 };
 
 const formatText = (event: SenderEvent): string | undefined => {

@@ -102,8 +102,8 @@ export const formatConfirmation = ({ confirmed, unconfirmed }: Confirmation): st
   const cabinets = namesOf(unconfirmed, 'node');
   const drivers = namesOf(unconfirmed, 'driver').filter((name) => !cabinets.includes(name));
   const groups = [
-    [cabinets, 'cabinets', 'off, unreachable, slow, not upgraded, or unable to store the records'],
-    [drivers, 'the lamp drivers of', 'stopped, not upgraded, or unable to store the records'],
+    [cabinets, 'cabinets', 'off, unreachable, slow, or unable to store the records'],
+    [drivers, 'the lamp drivers of', 'stopped, or unable to store the records'],
     [namesOf(unconfirmed, 'gateway'), 'gateways', 'stopped or unreachable'],
   ] as const;
   return [

@@ -26,7 +26,7 @@ export const formatCallsInForce = (calls: readonly CallOutcome[]): string | unde
   return waiting
     .map(({ intersection, group, afterS, forS, isOverdue }) =>
       isOverdue
-        ? `The call for ${intersection} ${group} has outlasted its time, but stays in force: a node of an earlier release would still serve it.`
+        ? `The call for ${intersection} ${group} has outlasted its time, but stays in force until the leader clears it.`
         : `The call for ${intersection} ${group} stays in force until ${Math.ceil(afterS + forS)} s after its commit, and is served if that becomes possible.`,
     )
     .join('\n');

@@ -20,7 +20,7 @@ const formatLocalTime = (localMs: number, zoneMs: number): string => {
   return `${new Date(localMs).toISOString().slice(0, 10)} ${time}`;
 };
 
-/** Formats one row for each time and source, with its nodes. Earlier releases report none. */
+/** Formats one row for each time and source, with its nodes. Another implementation may report none. */
 export const formatTimeBases = (nodes: readonly NodeStatus[]): string[] => {
   const byText = new Map<string, string[]>();
   const shownMs: number[] = [];

@@ -14,8 +14,8 @@ import type { CityEvent } from './messages.ts';
 
 /** Time after the start by which every running node has reported its alarms. */
 const REPORT_TIMEOUT_MS = 25_000;
-/** Gateways of earlier releases learn of a change up to this late. */
-const POLLING_DELAY_MS = 10_000;
+/** A gateway's last summary may omit the changes of this period, because a report can be lost. */
+const REPORT_DELAY_MS = 10_000;
 
 type Report = Pick<InboundMessageOf<'node.alarms'>, 'from' | 'alarms' | 'ended'>;
 
@@ -59,7 +59,7 @@ export class AlarmReporter {
     this.#sinceMs =
       reportedUntilMs === undefined
         ? startMs
-        : Math.min(startMs, reportedUntilMs) - POLLING_DELAY_MS;
+        : Math.min(startMs, reportedUntilMs) - REPORT_DELAY_MS;
     for (const report of this.#reports.values()) this.#emitChanges(report, undefined);
   }
 

@@ -215,7 +215,7 @@ export class Gateway {
   #startPolling(last: Summary | null, startMs: number): void {
     this.#alarms.start(last?.toldMs, startMs);
     this.#poll();
-    // The summary covers alarms whose events have expired, or that an earlier release stored.
+    // The summary covers alarms whose events have expired, or that a gateway of 0.1.0 stored only in `past`.
     this.#inheritAlarms(
       (last?.alarms ?? []).map((alarm) => alarmToEvent(this.#header(), alarm, 'raised')),
     );

@@ -51,7 +51,7 @@ export const querySchema = Type.Object({
     'revocations',
   ]),
   after: Type.Optional(count),
-  /** True if the client accepts overrides with audit data in the nodes' reports. */
+  /** Without this, a gateway of 0.10.0 removes the audit data from the nodes' reports. */
   acceptsAudit: Type.Optional(Type.Boolean()),
   /**
    * True if the client can sign operator commands. Set in a gateway discovery query only if the
@@ -110,7 +110,7 @@ export const responseChecks = {
       gateway: tokenSchema,
       /** The reason why the gateway would reject this client's commands. */
       objection: Type.Optional(Type.String({ maxLength: 1000 })),
-      /** True if the gateway sets `isUnknown` in its error responses, and records audit data. */
+      /** Without this, a client of 0.10.0 distrusts the gateway's refusals and history. */
       reportsOutcomes: Type.Optional(Type.Boolean()),
       /** The ids of the revocations that the gateway knows, if it has a key of its own. */
       revocations: Type.Optional(Type.Array(hashSchema, { maxItems: RECORDS_MAX })),
@@ -152,6 +152,8 @@ export type GatewayResponses = {
 export const errorResponseCheck = schemaCheck(
   Type.Object({
     refusal: Type.String({ maxLength: 100_000 }),
+    /** The code of the leader's refusal, if it has one. */
+    code: Type.Optional(tokenSchema),
     /** True if the error is temporary and the client should retry. */
     isBusy: Type.Optional(Type.Literal(true)),
     /** True if the command was proposed and may still be committed. */

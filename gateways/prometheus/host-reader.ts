@@ -8,7 +8,6 @@ import { readSocketLines } from '../../cabinet/host/lines.ts';
 import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import {
   type LampsStatus,
-  type LineFromDriver,
   parseLineFromDriver,
   serialiseLampLine,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
@@ -51,8 +50,6 @@ export class HostReader {
   readonly #drivers = new Set<string>();
   /** The intersections that have an external signal controller instead of a lamp driver. */
   readonly #external = new Set<string>();
-  /** The PIDs of lamp drivers that do not support the status request, keyed by socket path. */
-  readonly #legacyDrivers = new Map<string, number>();
   #pendingRead: Promise<HostReading> | undefined;
 
   constructor(district: District, nodes: readonly string[]) {
@@ -103,10 +100,7 @@ export class HostReader {
     return { id: node, intersection, isUp: status !== undefined, ...(status && { status }) };
   }
 
-  /**
-   * Queries a lamp driver's PID and then its status. Lamp drivers of older versions log an error
-   * for each status request, so their PIDs are cached and the request is not repeated.
-   */
+  /** Queries a lamp driver's PID and then its status, which another driver need not report. */
   async #readDriver(id: string): Promise<Reading<LampsStatus>> {
     const path = cabinetSocket(this.#district, id);
     let isUp = false;
@@ -116,24 +110,14 @@ export class HostReader {
         const line = parseLineFromDriver(text);
         if (line?.type === 'lamps.process') {
           isUp = true;
-          if (this.#legacyDrivers.get(path) === line.pid) end();
-          else {
-            this.#legacyDrivers.set(path, line.pid);
-            send(serialiseLampLine({ type: 'lamps.status' }));
-          }
-        } else if (isStatus(line)) {
-          this.#legacyDrivers.delete(path);
-          end(line);
-        } else end();
+          send(serialiseLampLine({ type: 'lamps.status' }));
+        } else end(line?.type === 'lamps.status' ? line : undefined);
       },
       serialiseLampLine({ type: 'lamps.process' }),
     );
     return { id, intersection: id, isUp, ...(status && { status }) };
   }
 }
-
-const isStatus = (line: LineFromDriver | undefined): line is LampsStatus =>
-  line?.type === 'lamps.status';
 
 type LineHandler<T> = (
   text: string,

@@ -24,7 +24,7 @@ export class OperatorError extends Error {
 
 /** Thrown when the district has refused a command. */
 export class RefusalError extends OperatorError {
-  /** The code of the refusal, if it has one. A leader of an earlier release gives none. */
+  /** The code of the refusal, if it has one. */
   readonly code: string | undefined;
 
   constructor(message: string, code?: string) {

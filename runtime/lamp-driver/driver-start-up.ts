@@ -169,7 +169,7 @@ const readStart = (path: string, pins: string, latch: string | undefined) => {
   return { district, intersection, storedMs: statSync(path).mtimeMs };
 };
 
-/** Drivers of earlier releases stored only their description. */
+/** The state directories of early releases have only the description. */
 const isDescriptionWithoutStart = (path: string): boolean =>
   extname(path) === '.description' &&
   !existsSync(join(path, '..', basename(path, '.description') + START_EXTENSION));

@@ -89,7 +89,7 @@ export const lampsAt =
         onRegistered: (line, features) => {
           if (checkSuperseded(line.last)) return;
           if (isWithdrawn) setFallback(undefined);
-          // An older driver cannot have the same digest, so report the more specific cause first.
+          // A driver that lacks a feature may also compute another digest, so report that cause first.
           const missing = describeMissingFeatures(intersection, neededFeatures, features);
           if (missing !== undefined) readiness.markMismatched(missing, 'missingFeatures');
           else if (line.digest === digest)

@@ -47,8 +47,8 @@ export const isStoredByNode = async (node: StoredNode): Promise<boolean> => {
 
 /**
  * Gives a driver of simulated lamps the description in a node's store, unless it has stored one
- * itself. Drivers of early releases did not, and could not load the agreed description once the file
- * has changed. A driver of real lamps must never take its tables from a node.
+ * itself. The state directories of early releases have none, so the driver could not load the agreed
+ * description once the file has changed. A driver of real lamps must never take its tables from a node.
  */
 export const seedSimulatedDriver = async (node: StoredNode, latchFolder: string): Promise<void> => {
   const configured = intersectionOf(node.district, node.id);

@@ -28,7 +28,7 @@ export interface Acknowledgement {
  * Records an acknowledgement in the district's history. Resolves to false if that fails, which does
  * not affect the acknowledgement itself.
  */
-export const recordAcknowledgement = (
+const recordAcknowledgement = (
   client: DistrictClient,
   about: string,
   by: Audit,

@@ -22,11 +22,8 @@ export const flashAtCabinet = (
   prepare: (driver) => ({
     send: async () => {
       const response = await driver.request({ type: 'lamps.latch', intersection });
-      if (response.type === 'lamps.refused') {
-        throw new OperatorError(
-          `the lamp driver refused, and may need an upgrade: ${response.reason}`,
-        );
-      }
+      if (response.type === 'lamps.refused')
+        throw new OperatorError(`the lamp driver refused: ${response.reason}`);
       driver.pollStatus();
     },
     targets: [intersection],

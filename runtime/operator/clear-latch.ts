@@ -18,9 +18,6 @@ import { assertUnlimited, type KeyOptions, loadOptionalKeyring } from '../keys/k
 import { locateDriverKeys } from '../lamp-driver/driver-keys.ts';
 import { DriverLink } from './driver-link.ts';
 
-const OLD_DRIVER_REASON =
-  'the lamp driver is too old for the keys of holders; upgrade it, or pass the shared operator key';
-
 export interface ClearOptions extends KeyOptions {
   /** The Unix socket of the lamp driver. If omitted, the intersection's default socket is used. */
   readonly socket?: string;
@@ -107,8 +104,6 @@ const requestClear = async (
         throw new OperatorError(`${OPERATOR_KEY_NEEDED}: pass it with --key-file`);
       const proof = keyring.signText(formatClearChallenge(intersection, line.nonce));
       line = await driver.request({ ...request, proof, ...(grant && { grant }) });
-      // A driver of an earlier release rejects the certificate as a malformed line.
-      if (line.type === 'lamps.refused' && grant) throw new OperatorError(OLD_DRIVER_REASON);
     }
     if (line.type !== 'lamps.cleared')
       throw new OperatorError(

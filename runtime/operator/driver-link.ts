@@ -24,7 +24,7 @@ interface Request {
 
 export class DriverLink {
   lamps: Lamps = {};
-  /** Undefined until the driver has responded, and for a driver of an early release. */
+  /** Undefined until the driver has responded, and for a driver that reports no status. */
   status: LampsStatus['intersections'][number] | undefined;
   readonly #path: string;
   readonly #intersection: string;

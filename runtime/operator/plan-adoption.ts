@@ -114,7 +114,7 @@ export const adoptPlan = (
     times.record(moment, node);
     if (moment === 'lit' && !firstStages.has(node)) firstStages.set(node, stage);
   });
-  const findRival = watchRivals(client, plan);
+  const findReplacement = watchReplacement(client, plan);
   const ownCyclesS = [plan, state.plan].flatMap(
     (one) => one?.intersections.map(({ cycleS = one.cycleS }) => cycleS) ?? [],
   );
@@ -141,16 +141,16 @@ export const adoptPlan = (
       const open = nodes
         .filter((one) => one.site.id === id && !isConfirmed(resultOf(one)))
         .map(({ node }) => node);
-      if (open.length === 0 && findRival() !== plan.id) return { status: 'done' };
+      if (open.length === 0 && findReplacement() !== plan.id) return { status: 'done' };
       const isSilent =
         elapsedMs >= SILENCE_TIMEOUT_MS &&
         !open.some((node) => modes.has(node)) &&
         !session.awaitsReport(open);
-      const status = isSilent || findRival() !== undefined ? 'failed' : 'waiting';
+      const status = isSilent || findReplacement() !== undefined ? 'failed' : 'waiting';
       return { status, obstacle: session.findObstacle(id) };
     },
     result: () => {
-      const replacedBy = findRival();
+      const replacedBy = findReplacement();
       const result = { plan: plan.id, ...readCommit(), nodes: nodes.map(resultOf), uncoordinated };
       return { ...result, ...(replacedBy !== undefined && { replacedBy }) };
     },
@@ -170,22 +170,16 @@ export const listPlanUndo = (
     : [];
 };
 
-/**
- * Returns a function that gives the id of a plan that has replaced `plan`, or that shares its id. A
- * leader of an earlier release commits both of two modifications, which get the same id.
- */
-const watchRivals = (observer: DistrictClient, plan: Plan) => {
-  const isOwn = (other: Plan | undefined) => isIdentical(other, plan);
-  const isNamesake = (other: Plan | undefined) => other?.id === plan.id && !isOwn(other);
-  let rival: string | undefined;
-  observer.onCommit((command, before) => {
-    if (command.kind !== 'plan.adopt' || isOwn(planOf(command))) return;
+/** Returns a function that gives the id of the plan with which another operator has replaced `plan`. */
+const watchReplacement = (client: DistrictClient, plan: Plan) => {
+  let replacedBy: string | undefined;
+  client.onCommit((command, before) => {
     // The leader's own plans have no request id.
-    const isReplacement = isOwn(planOf(before)) && requestIdOf(command) !== undefined;
-    if (isReplacement || isNamesake(planOf(command))) rival ??= command.plan.id;
+    if (command.kind !== 'plan.adopt' || requestIdOf(command) === undefined) return;
+    if (isIdentical(planOf(before), plan) && !isIdentical(planOf(command), plan))
+      replacedBy ??= command.plan.id;
   });
-  // A snapshot can deliver a plan without its command.
-  return () => (isNamesake(planOf(observer.state())) ? plan.id : rival);
+  return () => replacedBy;
 };
 
 /**

@@ -34,7 +34,7 @@ const lineSchema = Type.Object({
   status: optionalText,
   /** True while the node shows no green because the host lacks its address. */
   awaitsAddress: Type.Optional(Type.Boolean()),
-  /** What may keep a command at the cabinet from taking effect. Absent in earlier releases. */
+  /** What may keep a command at the cabinet from taking effect. */
   report: Type.Optional(Type.Object({ orders, control, preemption })),
   nonce: optionalText,
   refused: optionalText,

@@ -65,8 +65,8 @@ export const parseRecords = (
   if (keys.some((key, k) => key !== logKey(first + k)) || first > (base?.index ?? 0) + 1) {
     throw new CorruptError('log entries are missing');
   }
-  // Verify the whole-store checksum only if it is up to date. Earlier Greenwave releases write to
-  // the store without updating it.
+  // Verify the whole-store checksum only if it is up to date. In a store that an early
+  // release has written last, it is not.
   if (sum?.write === lastWrite && sum.value !== index.sum) {
     throw new CorruptError('records from earlier writes are missing');
   }

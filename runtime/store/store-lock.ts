@@ -2,7 +2,7 @@
  * Excludes every other process from a store, without changing it. The operating system releases
  * both of these locks when the process dies:
  *
- * - **LevelDB's lock** on the file `LOCK` is the one that earlier releases and other containers
+ * - **LevelDB's lock** on the file `LOCK` is the one that other LevelDB programs and containers
  *   respect. Node.js has no file locks, so an empty database takes it, through a symbolic link. It
  *   cannot be taken on a read-only disk, and it lapses while it passes to the store's own database.
  * - **A listening socket**, which is named after the directory's inode, covers those two cases. It

@@ -90,7 +90,7 @@ test('oncoming traffic waits for vehicles that entered during the protected turn
 });
 
 /**
- * Simulates the signal cycle of a node from an earlier release: the protected turn, then the
+ * Simulates the signal cycle of a node that omits the amber: the protected turn, then the
  * permissive turn with oncoming traffic, then the side road. Each stage lasts its minimum green of
  * 5 s plus 200 ms.
  */

@@ -1,7 +1,7 @@
 /**
  * Runs the lamp driver with every combination of late timers and slow bulbs, then repeats the
- * search with injected bugs, each of which must be detected. The lamp sequences are those of an
- * earlier release: a protected turn becomes permissive when oncoming traffic gets green.
+ * search with injected bugs, each of which must be detected. The lamp sequences omit an
+ * amber: a protected turn becomes permissive when oncoming traffic gets green.
  */
 import { describe, expect, test } from 'vitest';
 import type * as Drivers from '../../cabinet/driver.ts';

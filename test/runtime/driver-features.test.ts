@@ -42,8 +42,8 @@ test.each<[string[], Intersection]>([
   expect(findNeededFeatures(intersection)).toEqual(needed);
 });
 
-/** Serves the handshake of an earlier release, which rejects unknown lines. */
-const serveEarlierDriver = (path: string, intersection: Intersection, { closes = false } = {}) => {
+/** Serves only the required handshake, and rejects unknown lines. */
+const serveMinimalDriver = (path: string, intersection: Intersection, { closes = false } = {}) => {
   const received = new Set<string>();
   const server = createServer((socket) => {
     socket.on('error', () => {});
@@ -110,16 +110,16 @@ test('the lamp driver announces all features', async () => {
   });
 });
 
-test('a driver that announces nothing counts as the oldest release, and its rejections are no error', async () => {
+test('a driver that announces nothing has no features, and its rejections are no error', async () => {
   const path = join(temporaryFolder(), 's');
-  const received = serveEarlierDriver(path, crossing());
+  const received = serveMinimalDriver(path, crossing());
   expect(await connect(path, crossing())).toEqual({ features: [], lacksFlash: true });
-  expect([...received]).toEqual(['lamps.status', 'lamps.features', 'lamps.enter', 'lamps.time']);
+  expect([...received]).toEqual(['lamps.features', 'lamps.enter', 'lamps.time']);
 });
 
 test('a driver that closes the connection on an unknown line is not asked again', async () => {
   const path = join(temporaryFolder(), 's');
-  serveEarlierDriver(path, crossing(), { closes: true });
+  serveMinimalDriver(path, crossing(), { closes: true });
   const ready = vi.fn();
   const ignore = () => {};
   const port = lampsAt({ door: { path } })(
@@ -138,9 +138,9 @@ test('a driver that closes the connection on an unknown line is not asked again'
   await waitFor(() => expect(ready).toHaveBeenCalled());
 });
 
-test('an earlier driver supports no feature, which is reported before its different digest', async () => {
+test('a missing feature is reported before a different digest', async () => {
   const path = join(temporaryFolder(), 's');
-  serveEarlierDriver(path, crossing());
+  serveMinimalDriver(path, crossing());
   expect(await connect(path, TIMED)).toEqual({
     reason: expect.stringContaining('the lamp driver of crossing does not support intergreens'),
     code: 'missingFeatures',

@@ -209,7 +209,7 @@ test('a mismatch is reported again only if its reason changes', () => {
   expect(reasons).toEqual(['copy the file', 'restart the driver']);
 });
 
-test('a latched driver rejects commands with the prefix that release 0.1 matches, and the client adds the code', async () => {
+test('a latched driver rejects commands with a fixed prefix, and the client adds the code', async () => {
   const path = join(temporaryFolder(), 's');
   const cabinet = await openCabinet({ path }, openOptions);
   cabinet.drivers.get('crossing')?.fail('a bulb failed');

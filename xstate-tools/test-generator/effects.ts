@@ -115,15 +115,6 @@ export const describeStep = (
   ...(after.status === 'done' ? [state({ is: 'done', 'with output': after.output })] : []),
 ];
 
-/** Describes a step for table format 1, which has only emitted events and the names of actions. */
-export const describeStepInFormat1 = (actions: readonly Action[]): Statement[] =>
-  actions.flatMap((action): Statement[] => {
-    const { type } = action;
-    if (type === 'xstate.raise' || type === 'xstate.cancel') return [];
-    const event = type === 'xstate.emit' ? paramsOf(action).event : { type: 'acts', action: type };
-    return [[['says', event]]];
-  });
-
 export interface Timer {
   readonly id: string | undefined;
   readonly atMs: number;
@@ -134,18 +125,16 @@ export interface TimerOptions {
   readonly nowMs: number;
   /** If true, an emitted `clock.wake` starts a timer, as it does on a node's event bus. */
   readonly hasBus: boolean;
-  readonly isFormat1: boolean;
 }
 
-const toTimer = (action: Action, { nowMs, hasBus, isFormat1 }: TimerOptions): Timer | undefined => {
+const toTimer = (action: Action, { nowMs, hasBus }: TimerOptions): Timer | undefined => {
   const { event, id, delay } = paramsOf(action);
   if (action.type === 'xstate.emit' && hasBus && event.type === 'clock.wake') {
     const wake = { id: event['id'], atMs: event['atMs'] as number };
     return { id: `wake ${wake.id}`, atMs: wake.atMs, event: { type: 'clock.due', ...wake } };
   }
   const isDelayedRaise = action.type === 'xstate.raise' && delay !== undefined;
-  const isSentToSelf =
-    action.type === 'xstate.sendTo' && receiverOf(action) === 'self' && !isFormat1;
+  const isSentToSelf = action.type === 'xstate.sendTo' && receiverOf(action) === 'self';
   return isDelayedRaise || isSentToSelf ? { id, atMs: nowMs + (delay ?? 0), event } : undefined;
 };
 
@@ -160,7 +149,7 @@ export const updateTimers = (
       return timers.filter(({ id }) => id !== paramsOf(action).sendId);
     const timer = toTimer(action, options);
     if (!timer) return timers;
-    // Timers without an id are independent, but in format 1 each replaces the previous one.
-    const isIndependent = timer.id === undefined && !options.isFormat1;
+    // Timers without an id are independent.
+    const isIndependent = timer.id === undefined;
     return [...timers.filter(({ id }) => isIndependent || id !== timer.id), timer];
   }, pending);

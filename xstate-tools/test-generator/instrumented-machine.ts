@@ -84,9 +84,9 @@ export class InstrumentedMachine {
   #entered: string[] = [];
 
   /** If `isInstrumented` is false, the machine is used unmodified and no coverage is recorded. */
-  constructor(machine: AnyStateMachine, { isInstrumented = true, hasParent = true } = {}) {
+  constructor(machine: AnyStateMachine, { isInstrumented = true } = {}) {
     this.machine = isInstrumented ? copyMachine(machine) : machine;
-    this.#system = new TestSystem({ hasParent });
+    this.#system = new TestSystem();
     this.#scope = this.#createScope();
     this.transitions = listTransitions(this.machine);
     this.transitionNames = new Set(this.transitions.map(({ name }) => name));

@@ -9,7 +9,6 @@ import { listStateNodes, pathOf } from './chart-elements.ts';
 import { Checkpoint, copyDeeply } from './checkpoint.ts';
 import {
   describeStep,
-  describeStepInFormat1,
   type MachineEvent,
   type Statement,
   type Timer,
@@ -43,12 +42,8 @@ export type Move =
 
 /** How a machine is run and how its steps are described. A test file records these settings. */
 export interface RunSettings {
-  /**
-   * The table format. Without it, a table has format 1, which is replayed but never generated.
-   * Format 1 implies `bus`, and omits parameters, sent events, children, tags and output.
-   * Format 3 groups the events that have no effect, and reads the getters of context values.
-   */
-  readonly format?: 2 | 3;
+  /** The table format. Format 3 groups the events without effect, and reads the context's getters. */
+  readonly format: 2 | 3;
   /** See `Alphabet.bus`. */
   readonly bus?: boolean;
   /** See `Alphabet.fakeGlobals`. */
@@ -89,7 +84,6 @@ export class MachineRun {
   readonly machine: InstrumentedMachine;
   readonly globals: FakeGlobals | undefined;
   readonly hasBus: boolean;
-  readonly isFormat1: boolean;
   readonly groupsIgnoredEvents: boolean;
   /** True once a large value has been summarised, so that a replay needs that setting too. */
   hasSummarised = false;
@@ -102,15 +96,14 @@ export class MachineRun {
   readonly delayNames: ReadonlyMap<string, string>;
 
   constructor(machine: AnyStateMachine, settings: RunSettings, { isInstrumented = true } = {}) {
-    this.isFormat1 = settings.format === undefined;
     this.groupsIgnoredEvents = settings.format === 3;
     this.#readsHiddenFields = settings.format === 3;
     this.#summarises = settings.summarises === true;
     this.#largeValues = isInstrumented ? new Map() : undefined;
     this.#masked = settings.masked ?? [];
-    this.hasBus = this.isFormat1 || settings.bus === true;
+    this.hasBus = settings.bus === true;
     this.globals = settings.fakeGlobals ? new FakeGlobals() : undefined;
-    this.machine = new InstrumentedMachine(machine, { isInstrumented, hasParent: !this.isFormat1 });
+    this.machine = new InstrumentedMachine(machine, { isInstrumented });
     this.delayNames = new Map(
       listStateNodes(machine.root).flatMap((node) =>
         node.after.map(({ eventType, delay }) => [
@@ -186,7 +179,7 @@ export class MachineRun {
 
   #step(runState: RunState, event: MachineEvent): RunState {
     const { snapshot, nowMs } = runState;
-    if (snapshot.status === 'done' && !this.isFormat1) return withoutEffects(runState);
+    if (snapshot.status === 'done') return withoutEffects(runState);
     const delivered = this.hasBus ? { ...event, at: nowMs } : event;
     try {
       const step = () => this.machine.step(snapshot, delivered);
@@ -221,7 +214,7 @@ export class MachineRun {
     { snapshot, actions, visited, entered }: StepResult,
     { isIntact }: { readonly isIntact: boolean },
   ): RunState {
-    const { hasBus, isFormat1 } = this;
+    const { hasBus } = this;
     const { nowMs } = origin;
     const options = { readsHiddenFields: this.#readsHiddenFields };
     const mask = (value: unknown) => maskFields(value, this.#masked);
@@ -234,12 +227,10 @@ export class MachineRun {
         : mask(hasBus ? snapshot.context : this.toPlain(snapshot.context, options)),
       nowMs,
       randomIndex: this.globals?.randomIndex ?? 0,
-      timers: updateTimers(origin.timers, actions, { nowMs, hasBus, isFormat1 }),
-      statements: isFormat1
-        ? describeStepInFormat1(actions)
-        : describeStep(actions, origin.snapshot, snapshot).map((clauses) =>
-            clauses.map(([keyword, value]) => [keyword, mask(this.toPlain(value))]),
-          ),
+      timers: updateTimers(origin.timers, actions, { nowMs, hasBus }),
+      statements: describeStep(actions, origin.snapshot, snapshot).map((clauses) =>
+        clauses.map(([keyword, value]) => [keyword, mask(this.toPlain(value))]),
+      ),
       visited,
       entered,
     };

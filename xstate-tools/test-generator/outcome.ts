@@ -47,14 +47,9 @@ const diffFields = (before: unknown, after: unknown, pathPrefix = ''): Record<st
   );
 };
 
-const DELAY_ID_PATTERN = /^xstate\.after\.([^.]+)\.[^.]+\.?(.*)$/;
-
 /** Names the timer of a delayed transition. Returns undefined for other timers. */
-const nameDelay = (run: MachineRun, { id = '' }: Timer): string | undefined => {
-  if (!run.isFormat1) return run.delayNames.get(id);
-  const [, delay, state] = DELAY_ID_PATTERN.exec(id) ?? [];
-  return state ? `${delay} of ${state}` : delay;
-};
+const nameDelay = (run: MachineRun, { id = '' }: Timer): string | undefined =>
+  run.delayNames.get(id);
 
 const diffDelays = (
   run: MachineRun,

@@ -128,7 +128,7 @@ export const renderTable = (
  * format.
  * @param situation - The moves that lead to the state under test, and the expected table.
  * @returns The table, rendered from the machine's actual behaviour.
- * @throws If a move is not a defined event, `wait` or `stall N`.
+ * @throws If the definitions have no format, or a move is not a defined event, `wait` or `stall N`.
  * @example
  * ```ts
  * const definitions = { format: 3, starts, events } as const;
@@ -141,6 +141,8 @@ export const retold = (
   definitions: Words,
   { given, table }: Situation,
 ): string => {
+  if (!definitions.format)
+    throw new Error('these tests have no `format`; run `greenwave generate` again');
   const [start = '', ...moves] = given.split(SEPARATOR);
   const input = definitions.starts[start];
   const run = new MachineRun(machine, definitions, { isInstrumented: false });

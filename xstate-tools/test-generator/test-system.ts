@@ -23,9 +23,9 @@ export class TestSystem {
   #lastId = 0;
   #missingId: string | undefined;
 
-  constructor({ hasParent }: { readonly hasParent: boolean }) {
+  constructor() {
     const parent = createActor(INERT_LOGIC, { id: 'parent' });
-    this.self = createActor(INERT_LOGIC, { id: 'self', ...(hasParent && { parent }) });
+    this.self = createActor(INERT_LOGIC, { id: 'self', parent });
     Object.assign(this.self, { sessionId: 'self', getSnapshot: () => this.#snapshot });
     Object.assign(this.self.system, {
       _bookId: () => this.#nextId(),

@@ -1,7 +1,7 @@
 /**
  * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, its counts
  * and its units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
- * configuration names that file in a processing instruction, whose target earlier releases ignore.
+ * configuration names that file in a processing instruction.
  */
 import { FOOT_M } from '../../../protocol/length.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';

@@ -108,20 +108,3 @@ const buildSource = (
     ...(domain !== undefined && { external: { api: `$JS.${domain}.API`, deliver: fetched } }),
   };
 };
-
-/** Matches the server versions that check a copied message's expected sequence number again. */
-const RECHECKING_VERSIONS = /^2\.(9\.|10\.(\d|1[0-3])\b)/;
-
-/**
- * Unblocks a source at which a gateway of an earlier release has repeated an event. Such a gateway
- * publishes events on condition that their subject is empty, and old servers retry the copy forever
- * while the hub has the first one. The events remain in the control centre's event stream.
- */
-export const unblockSource = async (
-  manager: JetStreamManager,
-  { district, serverVersion }: { district: string; serverVersion: string },
-): Promise<void> => {
-  if (!RECHECKING_VERSIONS.test(serverVersion)) return;
-  const { events } = subjectsOf(toSubjectToken(district));
-  await manager.streams.purge(centreStreams.past, { filter: events });
-};

@@ -22,7 +22,7 @@ import { onReconnect } from '../client/connection.ts';
 import { fetchStreamInfo, readStored } from '../client/streams.ts';
 import { type CityEvent, decodeJson, messageChecks } from '../messages.ts';
 import { centreStreams, fromSubjectToken, subjectsOf } from '../subjects.ts';
-import { CentreStreams, fetchSourceDistricts, unblockSource } from './centre-streams.ts';
+import { CentreStreams, fetchSourceDistricts } from './centre-streams.ts';
 import type { CityState, Delivery, DistrictUpdate } from './city-state.ts';
 import type { DeliveryAlarms } from './delivery-alarms.ts';
 import { DistrictPoller } from './district-poller.ts';
@@ -157,7 +157,7 @@ export class CityReader {
         if (event) this.#handleEvent(event, { isPast: true, isStored: true });
       }
     } else if (hasPast) {
-      // An earlier release has reported these events, but had no event stream.
+      // A control centre of 0.1.0 has reported these events, and stored them only in `past`.
       await this.#streams.prepareEvents(manager);
       for await (const message of readStored(this.#client, { stream: past, subjects: events }))
         this.#handleCopy(message, { isPast: true });
@@ -248,21 +248,11 @@ export class CityReader {
     const task = new PeriodicTask(async () => {
       monitor.recordPollStart(performance.now());
       const result = await poller.poll();
-      const isStalled = monitor.recordPoll(result, performance.now());
-      if (isStalled && this.#archive.isUpToDate) await this.#repairSource(district);
+      monitor.recordPoll(result, performance.now());
       return !('error' in result);
     }, POLL_SCHEDULE);
     this.#polls.set(district, task);
     task.runIn(0);
-  }
-
-  async #repairSource(district: string): Promise<void> {
-    const serverVersion = this.#options.connection.info?.version ?? '';
-    try {
-      await unblockSource(await this.#client.jetstreamManager(false), { district, serverVersion });
-    } catch (error) {
-      this.#reportStatus('check', error as Error);
-    }
   }
 
   #reportStatus(part: 'check' | 'archive', error: Error | undefined): void {

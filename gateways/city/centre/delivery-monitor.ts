@@ -98,35 +98,33 @@ export class DeliveryMonitor {
     this.#poll = { startMs: nowMs, summaryMs: this.#summaryMs };
   }
 
-  /** Records the result of a poll. Returns true if the hub's source needs a repair. */
-  recordPoll(result: PollResult, nowMs: number): boolean {
+  recordPoll(result: PollResult, nowMs: number): void {
     if ('error' in result) {
       this.#pollFailureMs ??= this.#poll.startMs;
       // A link that is down delays the logs too, and raises only `districtUnresponsive`.
       if (this.#stall) this.#stall.sinceMs = nowMs;
       if (this.#poll.summaryMs - this.#pollFailureMs >= FAILURE_DELAY_MS)
         this.#set('streamsUnreachable', `events do not reach the control centre: ${result.error}`);
-      return false;
+      return;
     }
     this.#pollFailureMs = undefined;
     this.#set('streamsUnreachable', undefined);
-    return this.#checkSource(result.lastSequence, nowMs);
+    this.#checkSource(result.lastSequence, nowMs);
   }
 
-  #checkSource(lastSequence: number, nowMs: number): boolean {
+  #checkSource(lastSequence: number, nowMs: number): void {
     const before = this.#lastPoll;
     this.#lastPoll = { startMs: this.#poll.startMs, lastSequence };
-    if (!before || lastSequence === 0 || [...this.#copied.values()].includes(lastSequence))
-      return false;
+    if (!before || lastSequence === 0 || [...this.#copied.values()].includes(lastSequence)) return;
     const hasNewMessage = lastSequence !== before.lastSequence;
     // Without any copy, the message of a quiet district may just have expired on the hub.
     const isStalled = this.#copyMs === undefined ? hasNewMessage : this.#copyMs < before.startMs;
     if (!this.#stall) {
       // The first finding proves nothing, because the message may be on its way.
       if (isStalled) this.#stall = { sinceMs: nowMs, hasNewMessage: false };
-      return false;
+      return;
     }
-    // A repair may skip the message that blocked the source, so only a new one proves a failure.
+    // The source may have skipped that message, so only a new one proves a failure.
     this.#stall.hasNewMessage ||= hasNewMessage;
     if (this.#stall.hasNewMessage && nowMs - this.#stall.sinceMs >= SOURCE_ALARM_DELAY_MS) {
       this.#set(
@@ -135,7 +133,6 @@ export class DeliveryMonitor {
           'check the log of the hub, and see docs/operate/cities.md#faults',
       );
     }
-    return true;
   }
 
   #set(alarm: DeliveryAlarmKind, text: string | undefined): void {

@@ -55,7 +55,7 @@ export class DistrictPoller {
         await this.#read({ stream: past, subjects: subjectsOf(toSubjectToken(district)).events });
       this.#pastSequence = lastSequence;
       await this.#read({ stream: events }).catch((error) => {
-        // Gateways of earlier releases create no event stream.
+        // A gateway creates the event stream last.
         if (!isStreamMissing(error)) throw error;
       });
       return { lastSequence };

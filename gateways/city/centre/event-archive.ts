@@ -33,10 +33,6 @@ export class EventArchive {
     this.#onError = onError;
   }
 
-  get isUpToDate(): boolean {
-    return this.#queue.size === 0;
-  }
-
   /**
    * Queues an event unless the stream has it. Returns true if the event is new to this process.
    * `isStored` is set for an event that was read from the stream.

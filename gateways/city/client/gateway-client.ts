@@ -5,7 +5,11 @@
 import { randomUUID } from 'node:crypto';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { COMMIT_TIMEOUT_MS } from '../../../actors/requests/command-submitter.ts';
-import { OperatorError, UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
+import {
+  OperatorError,
+  RefusalError,
+  UnknownOutcomeError,
+} from '../../../runtime/files/operator-error.ts';
 import type { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { buildSignedText, type RemoteCommand } from '../order-authoriser.ts';
 import {
@@ -25,11 +29,6 @@ const LIFETIME_MS = 10_000;
  * not overtaken by a late proposal.
  */
 const ORDER_TIMEOUT_MS = LIFETIME_MS + COMMIT_TIMEOUT_MS;
-/**
- * A gateway of an earlier release reports a timeout as a refusal. Its refusal is certain only if it
- * arrives before that gateway can have repeated its proposal.
- */
-const CERTAIN_REFUSAL_MS = 1_000;
 
 /** Thrown if the gateway is overloaded and has not processed the request. */
 export class BusyError extends OperatorError {}
@@ -38,7 +37,6 @@ export class BusyError extends OperatorError {}
 interface Nonce {
   readonly number: string;
   readonly gateway: string;
-  readonly reportsOutcomes: boolean;
 }
 
 interface GatewayTarget {
@@ -53,7 +51,6 @@ export class GatewayClient {
   readonly #target: GatewayTarget;
   readonly #subjects: ReturnType<typeof subjectsOf>;
   #gateway = '';
-  #reportsOutcomes = false;
 
   constructor(connection: NatsConnection, target: GatewayTarget) {
     this.#connection = connection;
@@ -66,11 +63,6 @@ export class GatewayClient {
     return this.#gateway;
   }
 
-  /** True if the gateway belongs to a release without outcomes and audit data. */
-  get isOutdated(): boolean {
-    return !this.#reportsOutcomes;
-  }
-
   /**
    * Discovers a gateway. Throws `OperatorError` if no gateway responds, or if the client needs to
    * send commands and the gateway would reject them.
@@ -80,11 +72,10 @@ export class GatewayClient {
     const orders: GatewayQuery['orders'] = keyring?.isOperator ? 'signed' : 'unsigned';
     const query = { about: 'gateway' as const, ...(isForOrders && { orders }) };
     try {
-      const { gateway, objection, reportsOutcomes = false, revocations } = await this.#query(query);
+      const { gateway, objection, revocations } = await this.#query(query);
       await this.#learnRevocations(gateway, revocations ?? []);
       if (objection !== undefined) throw new OperatorError(objection);
       this.#gateway = gateway;
-      this.#reportsOutcomes = reportsOutcomes;
     } catch (error) {
       if (!(error instanceof NoResponseError) || !error.hasNoResponders) throw error;
       throw new OperatorError(
@@ -102,17 +93,16 @@ export class GatewayClient {
   }
 
   async fetchNonce(): Promise<Nonce> {
-    const issuer = { gateway: this.#gateway, reportsOutcomes: this.#reportsOutcomes };
-    return { ...issuer, number: (await this.query('number')).number };
+    return { gateway: this.#gateway, number: (await this.query('number')).number };
   }
 
   /**
    * Makes one attempt. Throws `NoResponseError` or `UnknownOutcomeError` if the command may have
    * been accepted, and another `OperatorError` if it was not.
    */
-  async sendOrder(
+  sendOrder(
     command: RemoteCommand,
-    { gateway, number, reportsOutcomes }: Nonce,
+    { gateway, number }: Nonce,
   ): Promise<GatewayResponses['order']> {
     const { district, keyring } = this.#target;
     const order = { gateway, number, district, lifetimeMs: LIFETIME_MS, command };
@@ -120,16 +110,7 @@ export class GatewayClient {
       proof: keyring.signText(buildSignedText(order)),
       ...(keyring.grant !== undefined && { grant: keyring.grant }),
     };
-    const startMs = performance.now();
-    return this.#send('order', { ...order, ...signature }).catch((error: Error) => {
-      const isRefusal = !(error instanceof NoResponseError || error instanceof BusyError);
-      const isCertain = reportsOutcomes || performance.now() - startMs < CERTAIN_REFUSAL_MS;
-      if (!isRefusal || isCertain) throw error;
-      throw new UnknownOutcomeError(
-        `${error.message}. The gateway runs an earlier release, which does not say whether the ` +
-          'command may still take effect; check with `greenwave status`',
-      );
-    });
+    return this.#send('order', { ...order, ...signature });
   }
 
   close(): void {
@@ -170,7 +151,8 @@ export class GatewayClient {
     );
     if (errorResponseCheck.isValid(response)) {
       if (response.isUnknown) throw new UnknownOutcomeError(response.refusal);
-      throw response.isBusy ? new BusyError(response.refusal) : new OperatorError(response.refusal);
+      if (response.isBusy) throw new BusyError(response.refusal);
+      throw new RefusalError(response.refusal, response.code);
     }
     if (!responseChecks[kind].isValid(response)) {
       throw new NoResponseError(

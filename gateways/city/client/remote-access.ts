@@ -145,11 +145,6 @@ class RemoteAccess implements DistrictClient {
   /** Loads the district's state, then polls for events in the background. */
   async open(): Promise<void> {
     await this.#loadState();
-    if (this.#client.isOutdated) {
-      warn(
-        'the gateway runs an earlier release, so the history and the list of overrides may be incomplete',
-      );
-    }
     void this.#pollEvents();
   }
 
@@ -169,7 +164,7 @@ class RemoteAccess implements DistrictClient {
     const { limits } = this.#options;
     const violation = limits && checkKeyLimits(limits, command, this.#state);
     if (violation !== undefined) throw new OperatorError(violation);
-    // Neither a gateway nor a leader of an earlier release checks the members' features.
+    // A gateway of 0.10.0 cannot name the members that lack a later feature.
     const unsupported = findUnsupported(this.#state, command);
     if (unsupported.length > 0) throw rejectionError(unsupported);
   }
@@ -181,12 +176,7 @@ class RemoteAccess implements DistrictClient {
     const sinceMs = performance.now();
     const { user } = this.#options;
     const requestId = requestIdOf(command) ?? randomUUID();
-    // A gateway of an earlier release does not set `via` itself.
-    const by = {
-      ...(user !== undefined && { user }),
-      ...('by' in command && command.by),
-      via: 'nats',
-    };
+    const by = { ...(user !== undefined && { user }), ...('by' in command && command.by) };
     const identified = { ...command, requestId, by };
     let listener: EventCallback = () => {};
     // The entry proves the commit even if the response to the command is lost.
@@ -208,8 +198,6 @@ class RemoteAccess implements DistrictClient {
   }
 
   acknowledge(about: string, by: string, alarm?: string): void {
-    if (alarm !== undefined && this.#client.isOutdated)
-      throw new OperatorError('the gateway must be upgraded to acknowledge a single alarm');
     if (this.#acknowledgement === 'none') this.#acknowledgement = 'sent';
     const kind = alarm !== undefined && { alarm };
     const command = { kind: 'alarm.acknowledge', about, by, ...kind, isRecorded: true } as const;

@@ -1,8 +1,4 @@
-/**
- * Creates a district's JetStream streams, and applies a changed size limit to existing ones. The
- * configuration of `past` and `last` must stay as it is, because earlier gateways fail if a stream
- * exists with another configuration.
- */
+/** Creates a district's JetStream streams, and applies a changed size limit to existing ones. */
 import { JetStreamApiError, type JetStreamManager, type StreamConfig } from '@nats-io/jetstream';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { computeLimits, fetchStreamInfo } from '../client/streams.ts';

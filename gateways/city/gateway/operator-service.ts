@@ -24,13 +24,7 @@ import {
   type SignedOrder,
   signedOrderSchema,
 } from '../order-authoriser.ts';
-import {
-  type GatewayQuery,
-  type GatewayResponses,
-  querySchema,
-  type RelayedEvent,
-  tokenSchema,
-} from '../queries.ts';
+import { type GatewayQuery, type GatewayResponses, querySchema, tokenSchema } from '../queries.ts';
 import { subjectsOf, toSubjectToken } from '../subjects.ts';
 import { CommandExecutor, type CommandReply } from './command-executor.ts';
 import { addCommittedOrders } from './committed-orders.ts';
@@ -135,11 +129,7 @@ export class OperatorService {
     const { district, acceptsUnsignedOrders, keys, log } = this.#options;
     if (keys?.holder && keys.holder.role !== 'gateway') log(WRONG_ROLE_WARNING);
     const { ask, order } = subjectsOf(toSubjectToken(district));
-    this.#serve(ask, checks.question, async (query) => {
-      const reply = await this.#handleQuery(query, observer);
-      if (query.acceptsAudit || !('events' in reply)) return reply;
-      return { ...reply, events: reply.events.map(removeAuditData) };
-    });
+    this.#serve(ask, checks.question, (query) => this.#handleQuery(query, observer));
     this.#serve(order, checks.order, (signed) => this.#handleOrder(signed, observer));
     log(
       this.#authoriser.findObjection(true) ??
@@ -294,15 +284,6 @@ export class OperatorService {
     return true;
   }
 }
-
-/**
- * A client of an earlier release recognises its override in a node's report only if the two are
- * equal in every field.
- */
-const removeAuditData = (event: RelayedEvent): RelayedEvent =>
-  event.type === 'node.alarms' && event.orders
-    ? { ...event, orders: event.orders.map(({ by: _, requestId, ...order }) => order) }
-    : event;
 
 const isRevocation = ({ content }: SignedRecord): boolean => content.kind === 'revocation';
 

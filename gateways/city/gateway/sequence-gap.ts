@@ -39,7 +39,7 @@ export const leaveSequenceGap = async (options: GapOptions): Promise<void> => {
     await manager.streams.purge(stream, { seq: Math.max(state.last_seq + GAP_LENGTH, Date.now()) });
     return;
   }
-  // The hub does not copy this subject. Earlier gateways refuse a stream that keeps it.
+  // The hub does not copy this subject.
   const filler = `greenwave_gap.${stream}`;
   await manager.streams.update(stream, { subjects: [...subjects, filler] });
   try {
@@ -49,8 +49,6 @@ export const leaveSequenceGap = async (options: GapOptions): Promise<void> => {
     onWarning(
       `the hub may skip messages after a power cut; allow the gateway to publish to ${filler}`,
     );
-  } finally {
-    await manager.streams.update(stream, { subjects });
   }
 };
 

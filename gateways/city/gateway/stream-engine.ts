@@ -5,8 +5,7 @@
  * local file to track its progress. After any error or reconnection the streams are checked again,
  * because the server may have lost its store, or its latest messages (`sequence-gap.ts`).
  *
- * Each event is also written to the stream that holds the logs. The hub copies that stream at once,
- * and control centres of earlier releases read no other.
+ * Each event is also written to the stream that holds the logs, which the hub copies at once.
  *
  * Rejected alternative: deduplicating events only with `Nats-Msg-Id`. The server's duplicate window
  * covers only the last few minutes, so a gateway that is disconnected for longer would store events

@@ -26,10 +26,8 @@ type Report = Pick<InboundMessageOf<'node.alarms'>, 'from' | 'alarms' | 'ended' 
 export class ActiveAlarms {
   readonly #now: () => number;
   readonly #watch = new AlarmWatch();
-  readonly #nodes = new Map<
-    string,
-    { readonly reportedMs: number; readonly isSelective: boolean }
-  >();
+  /** When each node last reported. */
+  readonly #reportedMs = new Map<string, number>();
   #alarms: readonly DistrictAlarm[] = [];
 
   /** `now` returns monotonic time in milliseconds. */
@@ -39,11 +37,7 @@ export class ActiveAlarms {
 
   /** Applies the changes in a report one by one, and calls `onChange` after each. */
   record(report: Report, onChange: (change: TimedAlarmChange) => void): void {
-    // The time in reports was introduced together with the acknowledgement of single alarms.
-    this.#nodes.set(report.from, {
-      reportedMs: this.#now(),
-      isSelective: report.wallMs !== undefined,
-    });
+    this.#reportedMs.set(report.from, this.#now());
     for (const change of this.#watch.record(report)) {
       this.#alarms = applyAlarmChange(this.#alarms, change, change.atMs);
       onChange(change);
@@ -66,13 +60,8 @@ export class ActiveAlarms {
     return this.#alarms.filter((alarm) => isReportedAt(alarm, intersection) && !isOutdated(alarm));
   }
 
-  /** False for a node of an earlier release, which acknowledges all alarms of a subject at once. */
-  canAcknowledgeSingly(node: string): boolean {
-    return this.#nodes.get(node)?.isSelective === true;
-  }
-
   #isReporting(node: string): boolean {
-    const reportedMs = this.#nodes.get(node)?.reportedMs ?? Number.NEGATIVE_INFINITY;
+    const reportedMs = this.#reportedMs.get(node) ?? Number.NEGATIVE_INFINITY;
     return this.#now() - reportedMs <= CONTACT_TIMEOUT_MS;
   }
 }

@@ -2,9 +2,6 @@
  * Forwards a supervisor's acknowledgement of an SXL alarm to the nodes, for exactly the district
  * alarms that it represents. An acknowledgement is a datagram, so it is repeated until the nodes
  * confirm it.
- *
- * A node of an earlier release applies an acknowledgement to all alarms of its subject, such as an
- * intersection. It is then held back until the supervisor has acknowledged all of them.
  */
 import type { DistrictAlarm } from '../../../protocol/alarms.ts';
 import { toAuditName } from '../../../protocol/cluster/audit.ts';
@@ -20,7 +17,6 @@ const RETRY_MAX_MS = 60_000;
 interface Options {
   readonly view: Pick<IntersectionView, 'alarms' | 'ownNumbers' | 'detectors'>;
   readonly client: Pick<DistrictClient, 'acknowledge'>;
-  readonly canAcknowledgeSingly: (node: string) => boolean;
   /** Returns monotonic time in milliseconds. */
   readonly now: () => number;
   readonly onError: (text: string) => void;
@@ -66,17 +62,13 @@ export class AlarmForwarder {
   /** Call this several times a second. */
   poll(): void {
     if (this.#pending.size === 0) return;
-    const { view, now, canAcknowledgeSingly } = this.#options;
+    const { view, now } = this.#options;
     const open = view.alarms().filter(({ by }) => by === undefined);
     const keys = new Set(open.map(keyOf));
     for (const key of this.#pending.keys()) if (!keys.has(key)) this.#pending.delete(key);
     for (const alarm of open) {
       const pending = this.#pending.get(keyOf(alarm));
-      if (!pending || now() < pending.dueMs) continue;
-      const affected = open.filter(
-        (other) => subjectOf(other) === subjectOf(alarm) && !canAcknowledgeSingly(other.node),
-      );
-      if (affected.every((other) => this.#pending.has(keyOf(other)))) this.#send(alarm, pending);
+      if (pending && now() >= pending.dueMs) this.#send(alarm, pending);
     }
   }
 

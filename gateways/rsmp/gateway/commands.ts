@@ -120,7 +120,6 @@ const findLampOverride = ({ view }: CommandContext, { orders = [] }: State): Ord
 const setNormalControl = async (context: CommandContext, forMs: number) => {
   const { view, positionReturn, supervisor } = context;
   const active = findLampOverride(context, await context.state());
-  // Nodes of earlier releases can end only one kind of override with a command.
   const kinds = active
     ? { order: active.order }
     : { order: 'flash' as const, alsoEnds: ['dark' as const] };

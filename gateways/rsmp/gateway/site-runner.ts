@@ -104,7 +104,6 @@ export class SiteRunner {
     this.#alarmForwarder = new AlarmForwarder({
       view: this.view,
       client: observer,
-      canAcknowledgeSingly: (node) => alarms.canAcknowledgeSingly(node),
       now: realClock.now,
       onError: (text) => this.#emit('refused', text),
     });

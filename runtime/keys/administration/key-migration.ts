@@ -97,9 +97,7 @@ const createAdministrator = (district: string, options: MigrationOptions): Issue
 const listen = async (session: KeySession): Promise<void> => {
   await session.waitUntil(() => listSilent(session).length < session.nodes.length, JOIN_TIMEOUT_MS);
   if (session.reports.length === 0) {
-    throw session.unreachableError(
-      'Only nodes of release 0.4.0 or later respond, and only until the shared keys are disabled.',
-    );
+    throw session.unreachableError('Nodes respond only until the shared keys are disabled.');
   }
   await session.fetchState();
   await session.waitUntil(() => listSilent(session).length === 0);
@@ -215,7 +213,7 @@ export const disableSharedKeys = (
       const names = [...new Set(missing.map(({ name }) => name))];
       throw new OperatorError(
         `the shared keys stay enabled, because these have not confirmed the migration: ${missing.map(formatParty).join(', ')}. ` +
-          'Start or upgrade them, and repeat greenwave key migrate. ' +
+          'Start them, and repeat greenwave key migrate. ' +
           `To lock them out until they get a new key file, add --without ${names.join()}`,
       );
     }

@@ -1,14 +1,14 @@
 /**
  * Lets the revocation of a board's key carry the board's retirement, because the revocation is all
  * that the district still sends to that board. A board signs no commands, so the list of commands in
- * its revocation is free to hold the mark, and earlier releases store and pass on such a record.
+ * its revocation is free to hold the mark.
  *
  * The mark names the key. A board joins again only with a new key, so no replay can retire it.
  *
  * Rejected alternatives:
  * - Sending the command from the log. It names only a node id, which a replacement shares, and may
  *   not fit in a datagram.
- * - A new kind of record, which earlier releases would refuse, so that digests would differ for ever.
+ * - A new kind of record, which 0.10.0 would refuse, so that digests would differ for ever.
  */
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import { commandDigest } from './key-pair.ts';

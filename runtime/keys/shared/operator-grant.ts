@@ -3,7 +3,7 @@
  * permissions to another key. The certificate is attached to every message that the delegated key
  * signs, so nodes need no prior knowledge of that key.
  * A certificate is `CONTENT.SIGNATURE`, followed by `.NAME.SIGNATURE` if the key has a name. The
- * name is signed separately, because earlier releases reject unknown content but ignore the suffix.
+ * name is signed separately, which is the format of the certificates in stored key files and logs.
  *
  * Revocation: each rotation starts a new key generation, and renews the certificates that take part
  * by a third pair, `.GENERATION.SIGNATURE`. Nodes reject a certificate that is older than all of

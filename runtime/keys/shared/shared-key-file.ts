@@ -1,5 +1,5 @@
 /**
- * The key file of releases 0.1.0 to 0.3.0. It holds a district's shared secret (two during a
+ * The shared key file. It holds a district's shared secret (two during a
  * rotation) and the operator key pair. `../key-file.ts` reads and writes it.
  */
 import { randomBytes } from 'node:crypto';

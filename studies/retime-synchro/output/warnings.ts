@@ -232,17 +232,14 @@ const listInputKinds = (summary: UtdfSummary): Kind[] => {
   });
   const belongsTo = ({ id, nodes }: SignalSummary, place: string) =>
     id === place || nodes.includes(place);
-  /**
-   * Takes the warnings with a code, and omits `phrase`, which the topic replaces. One without a
-   * code, as in a summary of an earlier release, is recognised by that phrase.
-   */
+  /** Takes the warnings with a code, or all, and omits `phrase`, which the topic replaces. */
   const takeWith = (phrase: string, wanted?: string) => {
-    const own = take(({ code, message }) =>
-      code && wanted ? code === wanted : message.includes(phrase),
-    ).map(({ location, message }) => ({
-      location,
-      message: message.replace(phrase, ''),
-    }));
+    const own = take(({ code }) => wanted === undefined || code === wanted).map(
+      ({ location, message }) => ({
+        location,
+        message: message.replace(phrase, ''),
+      }),
+    );
     return {
       general: own
         .filter(({ location }) => !signals.some((signal) => belongsTo(signal, location)))

@@ -28,6 +28,6 @@ test('names the cabinets that run on their own clock, and their own plan', () =>
   ]);
 });
 
-test('says nothing about nodes of earlier releases', () => {
+test('says nothing about nodes that report no time', () => {
   expect(format(undefined)).toEqual([]);
 });

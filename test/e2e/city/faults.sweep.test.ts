@@ -4,7 +4,7 @@
  * this process. `server-faults.sweep.test.ts` repeats this with real processes.
  */
 import { setTimeout as wait } from 'node:timers/promises';
-import { jetstream, jetstreamManager } from '@nats-io/jetstream';
+import { jetstreamManager } from '@nats-io/jetstream';
 import { afterAll, describe, type TestContext, test, vi } from 'vitest';
 import { CityState } from '../../../gateways/city/centre/city-state.ts';
 import { CityStream } from '../../../gateways/city/centre/city-stream.ts';
@@ -12,8 +12,7 @@ import { classifyCondition } from '../../../gateways/city/centre/condition.ts';
 import { runCentre } from '../../../gateways/city/centre/run-centre.ts';
 import { connectPersistently } from '../../../gateways/city/client/connection.ts';
 import { StreamEngine } from '../../../gateways/city/gateway/stream-engine.ts';
-import { encodeJson } from '../../../gateways/city/messages.ts';
-import { centreStreams, streamsOf, subjectsOf } from '../../../gateways/city/subjects.ts';
+import { centreStreams, streamsOf } from '../../../gateways/city/subjects.ts';
 import { event, summary } from '../../gateways/city/centre/district-messages.ts';
 import { Sandbox } from '../processes.ts';
 import { ConfiguredCity } from './configured-city.ts';
@@ -123,24 +122,6 @@ describe.skipIf(!hasNats('city fault tests')).concurrent('faults', { timeout: 24
     await eventually(() => context.expect(printed).toContain('north ended streamsUnreachable'));
     context.expect(printed).toContain('second');
     context.expect(condition()).toEqual(['well']);
-  });
-
-  test('an event that an earlier gateway repeats blocks no later message', async (context) => {
-    const { city, expectPrinted } = await openCity(context);
-    const client = jetstream(await city.connect('leaf'));
-    const publishAsEarlierGateway = (id: string) =>
-      client.publish(subjectsOf('north').event(id), encodeJson(event('north', id, Date.now())), {
-        expect: { lastSubjectSequence: 0 },
-      });
-    await publishAsEarlierGateway('repeated');
-    await expectPrinted(['first', 'repeated']);
-    await city.floodWithLogs();
-    await publishAsEarlierGateway('repeated');
-    await publishAsEarlierGateway('later');
-    await expectPrinted(['first', 'repeated', 'later']);
-    await eventually(async () =>
-      context.expect(await city.readEventIds('hub', centreStreams.past)).toContain('later'),
-    );
   });
 
   test('after the leaf is restored from a backup, events with reused numbers arrive', async (context) => {

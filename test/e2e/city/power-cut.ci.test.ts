@@ -8,7 +8,7 @@ import { CentreStreams } from '../../../gateways/city/centre/centre-streams.ts';
 import { connectPersistently } from '../../../gateways/city/client/connection.ts';
 import { readStored } from '../../../gateways/city/client/streams.ts';
 import { StreamEngine } from '../../../gateways/city/gateway/stream-engine.ts';
-import { centreStreams, streamsOf, subjectsOf } from '../../../gateways/city/subjects.ts';
+import { centreStreams, streamsOf } from '../../../gateways/city/subjects.ts';
 import { Sandbox } from '../processes.ts';
 import { ConfiguredCity } from './configured-city.ts';
 import { hasNats } from './nats.ts';
@@ -78,12 +78,6 @@ describe.skipIf(!hasNats('power cut tests')).concurrent('a leaf', () => {
     await city.start('hub');
     await expectChunks('leaf', [1, 5, 7, 8]);
     await expectChunks('hub', [1, 2, 3, 4, 5, 6, 7, 8]);
-
-    // Earlier gateways need the subjects unchanged.
-    const leaf = await jetstreamManager(await city.connect('leaf'));
-    const { events, logs } = subjectsOf('north');
-    const { config } = await leaf.streams.info(streamsOf('north').past);
-    context.expect(config.subjects).toEqual([events, logs]);
   });
 
   test('whose permissions prevent a sequence gap stores chunks, with a warning', async (context) => {

@@ -5,7 +5,7 @@ import { BusyError } from '../../../gateways/city/client/gateway-client.ts';
 import { NoResponseError } from '../../../gateways/city/client/request-reply.ts';
 import { OperatorError, UnknownOutcomeError } from '../../../runtime/files/operator-error.ts';
 
-const NONCE = { number: 'n', gateway: 'g', reportsOutcomes: true };
+const NONCE = { number: 'n', gateway: 'g' };
 const COMMAND = { kind: 'order.give', intersection: 'x1', order: 'dark' } as const;
 
 const ERRORS = {

@@ -75,7 +75,7 @@ test.each<[Control, string]>([
   expect(await adopt(control, mode, 'lit')).toEqual({ unconfirmed: [], waitedMs: 0 });
 });
 
-test('a confirmation does not count if an earlier leader has committed another plan under the id', async () => {
+test('a confirmation does not count if another operator has committed a different plan under the id', async () => {
   const adoptWith = (other: Plan) => adopt('coordinated', 'coordinated', 'lit', other);
   expect(await adoptWith(plan(20, 40))).toEqual({ unconfirmed: ['x'], waitedMs: 0 });
   expect(await adoptWith(plan(30, 30))).toEqual({ unconfirmed: [], waitedMs: 0 });

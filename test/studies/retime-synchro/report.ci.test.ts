@@ -91,7 +91,6 @@ describe('warnings', () => {
     ['no-volume', 'reworded', 'Lanes without a volume'],
     ['no-turn-on-red', 'reworded', 'Right turns that cross other traffic'],
     ['no-volume', `${IMPLAUSIBLE_VOLUME}reworded`, 'Lanes without a volume'],
-    [undefined, `${IMPLAUSIBLE_VOLUME}reworded`, 'Implausible volumes'],
     [undefined, 'reworded', 'Other warnings about the input'],
   ])('a warning with the code %s and the text "%s" belongs to: %s', (code, message, topic) => {
     const warnings = [{ location: '1', message, ...(code && { code }) }];

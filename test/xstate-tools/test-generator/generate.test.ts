@@ -124,7 +124,7 @@ test('exploration does not continue after a step that throws', () => {
 
 test('a generated test file extracts a long, repeated value into a constant', () => {
   const timing = Object.fromEntries(Array.from({ length: 20 }, (_, k) => [`field${k}`, k]));
-  const examples = { starts: { a: { timing }, b: { timing } }, events: {} };
+  const examples = { format: 2, starts: { a: { timing }, b: { timing } }, events: {} } as const;
   const text = sourceOf(
     { words: examples, situations: [], steps: 0, counts: {} },
     {

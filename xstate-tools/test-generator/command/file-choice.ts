@@ -1,6 +1,6 @@
 /**
  * Chooses the test file of a machine. An existing file is replaced only if it has the generator's
- * header and imports the same export of the same module. Files of all releases have both.
+ * header and imports the same export of the same module.
  */
 import { lstatSync } from 'node:fs';
 import { basename, dirname, join, parse, resolve } from 'node:path';

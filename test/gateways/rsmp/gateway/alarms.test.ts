@@ -114,25 +114,19 @@ test('yellow flash because of a fault is reported by S0011', () => {
   expect([site.read('S0011', 'status'), site.read('S0011', 'source')]).toEqual(['True', 'other']);
 });
 
-const createForwarder = (wallMs?: number) => {
+test('only the named alarm is acknowledged in the district, until its node confirms it', () => {
   const site = new SampleSite();
   const sent: string[] = [];
   const forwarder = new AlarmForwarder({
     view: site.view,
     now: site.now,
     client: { acknowledge: (...fields) => void sent.push(fields.join()) },
-    canAcknowledgeSingly: (node) => site.alarms.canAcknowledgeSingly(node),
     onError: (text) => expect.unreachable(text),
   });
   site.report({
     alarms: [alarmAt('lampsLost'), alarmAt('sensorsSilent')],
-    ...(wallMs && { wallMs }),
+    wallMs: 1,
   });
-  return { site, sent, forwarder };
-};
-
-test('only the named alarm is acknowledged in the district, until its node confirms it', () => {
-  const { site, sent, forwarder } = createForwarder(1);
   forwarder.acknowledge({ component, code: 'A0003' }, 'room:1');
   forwarder.acknowledge({ component, code: 'A0002' }, 'room:1');
   site.nowMs = 1_000;
@@ -144,12 +138,4 @@ test('only the named alarm is acknowledged in the district, until its node confi
   site.nowMs = 10_000;
   forwarder.poll();
   expect(sent).toEqual(Array(2).fill('x1,RSMP room:1,sensorsSilent'));
-});
-
-test('a node of an earlier release is informed only when all alarms of the subject are acknowledged', () => {
-  const { sent, forwarder } = createForwarder();
-  forwarder.acknowledge({ component, code: 'A0002' }, 'room:1');
-  expect(sent).toEqual([]);
-  forwarder.acknowledge({ component, code: 'A0001' }, 'room:1');
-  expect(sent).not.toEqual([]);
 });

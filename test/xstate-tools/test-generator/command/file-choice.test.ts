@@ -15,7 +15,7 @@ test.each([
   ['an empty file', '', 'door.generated'],
   ['the tests of another module', HEADER + IMPORT.replace('./', './back/'), 'door.generated'],
   ['the tests of another export', HEADER + IMPORT.replace('Machine', ''), 'door.generated'],
-  ['its tests from an earlier release', HEADER + IMPORT, 'door'],
+  ['its tests', HEADER + IMPORT, 'door'],
   [
     'its reformatted tests',
     (HEADER + IMPORT).replaceAll("'", '"').replaceAll('\n', '\r\n'),
