@@ -40,7 +40,7 @@ export const mustSuspend = (displaced: readonly Order[], author: Audit): boolean
 /** Returns the order as it must be given in `state`. */
 const deriveOrder = (state: State, order: GiveOrderCommand, author: Audit): GiveOrderCommand => {
   const displaced = listReplacedOrders(state, order).flatMap(withSuspended);
-  // A leader of an earlier release ignores `basedOn`, and may commit a crew's order first.
+  // Suspending erases nothing, so an order replaces only what its author has seen.
   const suspends = displaced.length === 0 || mustSuspend(displaced, author);
   return { ...order, ...(suspends && { suspends }), basedOn: digestDisplacedOrders(state, order) };
 };

@@ -290,7 +290,7 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
     this.#timer = realClock.setTimeout(this.#surveyAgain, this.#requestIntervalMs());
     const needsState = this.#needs === 'state' && this.#doesWithoutLeader();
     const responding = [...this.reports.byNode.keys()].filter((node) => !this.#isSilent(node));
-    // The nodes take turns, because those of earlier releases supply no state.
+    // The nodes take turns, because a node of another implementation may supply no state.
     const turn = Math.floor(realClock.now() / REQUEST_INTERVAL_MS) % responding.length;
     this.client.survey(SUBSCRIPTION_MS, needsState ? responding[turn] : undefined);
   };

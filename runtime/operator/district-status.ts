@@ -44,13 +44,13 @@ export interface NodeStatus {
    */
   readonly contract: string | null;
   readonly nextContract: string | null;
-  /** The control mode. Absent if the node does not report it, as in earlier releases. */
+  /** The control mode. Absent if the node does not report it. */
   readonly mode?: string;
   /** Why the intersection is not under adaptive control. */
   readonly modeReason?: string;
-  /** The start-up status. Absent if the node does not report it, as in earlier releases. */
+  /** The start-up status. Absent if the node does not report it. */
   readonly startup?: string;
-  /** The local time and its source. Absent if the node does not report it, as in earlier releases. */
+  /** The local time and its source. Absent if the node does not report it. */
   readonly timeBase?: TimeBaseStatus;
   /** Set if an operator has retired the node, which is still running. */
   readonly isRetired?: true;
@@ -74,7 +74,7 @@ export interface ClusterStatus {
   readonly leader: string | null;
   readonly term: number;
   readonly commit: number;
-  /** The voters. Absent if the leader's report is missing, and for earlier releases. */
+  /** The voters. Absent if the leader's report is missing. */
   readonly voters?: readonly VoterStatus[];
   /** How many more voters may fail at once. Negative without a majority. */
   readonly failuresTolerated?: number;

@@ -185,7 +185,7 @@ class Effect {
       reports.every((one) => description && doLampsFollow(spec, one?.lamps ?? {}, description));
     const knownMs = this.summary.knownMs ?? (isKnown ? sinceStartMs : null);
     const lampsMs = this.summary.lampsMs ?? (isShown ? sinceStartMs : null);
-    // A node without a data directory, or of an earlier release, does not report on its store.
+    // A node without a data directory does not report on its store.
     const mustBeStored =
       command.kind === 'order.give' && orderedLamps([command]) && knownMs !== null;
     const unstoredAt = nodes.filter(

@@ -109,7 +109,7 @@ export const commitRetirement = async (
 
 /**
  * Waits until those of the retired nodes that run know of their retirement. Once its key is revoked,
- * a node of an earlier release learns nothing more, and would keep cycling.
+ * a node can no longer report that.
  */
 export const waitUntilInformed = async (
   session: DistrictSession,
