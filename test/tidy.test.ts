@@ -9,8 +9,10 @@ import { lampsEvents } from '../actors/io/lamps.ts';
 import { storageEvents } from '../actors/io/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
 import { concerns } from '../machines/node.ts';
+import { otherMachines } from '../machines/other-machines.ts';
 import { facts } from '../protocol/cluster/local-events.ts';
 import { messages } from '../protocol/cluster/messages.ts';
+import { findMachineFile } from '../xstate-tools/test-generator/command/machine-file.ts';
 import {
   CLUSTER_IMPORTS,
   CLUSTER_MACHINES,
@@ -256,8 +258,8 @@ describe('the layers', () => {
     expect([...links.keys()].filter((folder) => reachableFrom(folder).has(folder))).toEqual([]);
   });
 
-  test('do not import one machine from another, except in node.ts and member.ts', () => {
-    const composers = ['machines/node.ts', 'machines/member.ts'];
+  test('do not import one machine from another, except in the files that list them', () => {
+    const composers = ['machines/node.ts', 'machines/member.ts', 'machines/other-machines.ts'];
     const files = new Set(
       within('machines')
         .filter(
@@ -265,9 +267,9 @@ describe('the layers', () => {
         )
         .map(({ path }) => path),
     );
-    // `incarnations.ts`, `departure.ts`, `rejoin.ts` and `command.ts` belong to a process, and
-    // `peer.ts` to the detector.
-    expect(files.size).toBe(Object.keys(concerns).length + 5);
+    expect(new Set([...files, 'machines/node.ts'])).toEqual(
+      new Set(Object.keys({ ...concerns, ...otherMachines }).map((name) => findMachineFile(name))),
+    );
     const forbidden = imports.filter(
       ({ from, to, isType }) =>
         files.has(to) && !isType && from.startsWith('machines/') && !composers.includes(from),

@@ -18,21 +18,18 @@ import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
 import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
-import { rejoinMachine } from '../../machines/cluster/member-lifecycle/rejoin.ts';
-import { peerMachine } from '../../machines/cluster/membership/peer.ts';
-import { commandMachine } from '../../machines/district/operator/command.ts';
-import { incarnationsMachine } from '../../machines/incarnations.ts';
 import { concerns } from '../../machines/node.ts';
-import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
+import { otherMachines } from '../../machines/other-machines.ts';
+import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { ROOT } from '../source-text.ts';
 import { ANY_EVENT, listUses, type Use } from './wiring.ts';
 
+const { node: _, ...others } = otherMachines;
 const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
-  ...Object.entries(concerns).map(([name, machine]) => ({ file: fileOfMachine(name), machine })),
-  { file: 'machines/incarnations.ts', machine: incarnationsMachine },
-  { file: fileOfMachine('command'), machine: commandMachine },
-  { file: fileOfMachine('peer'), machine: peerMachine },
-  { file: fileOfMachine('rejoin'), machine: rejoinMachine },
+  ...Object.entries({ ...concerns, ...others }).map(([name, machine]) => ({
+    file: findMachineFile(name),
+    machine,
+  })),
   { file: 'gateways/city/corridor/corridor.ts', machine: corridorMachine },
   { file: 'gateways/city/outbox.ts', machine: outboxMachine },
   { file: 'gateways/rsmp/session/session.ts', machine: sessionMachine },

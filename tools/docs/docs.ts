@@ -1,11 +1,10 @@
 /**
- * `npm run docs`: regenerates the marked sections of docs/ from the code: message and command
- * tables from the schemas, statecharts from the machines, and the traffic tables and chart from their
- * file of results. A test fails if any output is stale.
+ * Generates the marked sections of the manual from the code: message and command tables from the
+ * schemas, statecharts from the machines, and the traffic tables and chart from their file of
+ * results. `npm run generate` writes them, and a test fails if one is stale.
  */
 
-import { readFileSync, writeFileSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+import { readFileSync } from 'node:fs';
 import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
 import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { peerMachine } from '../../machines/cluster/membership/peer.ts';
@@ -39,7 +38,7 @@ import {
   requirements,
 } from '../../simulation/conformance/requirements.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
-import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
+import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { mutantReport, mutantScores } from '../mutation/report.ts';
 import { alarmCodes, alarmKinds } from './alarm-page.ts';
 import { formatChartTables } from './chart-tables.ts';
@@ -151,7 +150,7 @@ const contractExample = (): string => {
 
 /** Returns the first sentence of the header comment of a machine's source file. */
 const readMachineSummary = (machineName: string): string => {
-  const text = readFileSync(`${ROOT}${fileOfMachine(machineName)}`, 'utf8');
+  const text = readFileSync(`${ROOT}${findMachineFile(machineName)}`, 'utf8');
   const comment = /^\/\*\*([\s\S]*?)\*\//.exec(text)?.[1] ?? '';
   const header = comment
     .replace(/\s*\*\s?/g, ' ')
@@ -167,7 +166,7 @@ const charts = (): string =>
         `## ${topic}`,
         ...machines.flatMap(([machineName, machine]) => [
           `### ${machineName}`,
-          `${readMachineSummary(machineName)} (\`${fileOfMachine(machineName)}\`)`,
+          `${readMachineSummary(machineName)} (\`${findMachineFile(machineName)}\`)`,
           formatMermaid(readChart(machineName, machine)),
           ...formatChartTables(readChart(machineName, machine)),
         ]),
@@ -276,7 +275,3 @@ const replaceSections = (current: string, file: string): string =>
       return `${begin}\n${generate()}\n\n${end}`;
     },
   );
-
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  for (const file of GENERATED_FILES) writeFileSync(`${ROOT}${file}`, regenerateFile(file).text);
-}

@@ -11,7 +11,7 @@ import { commandTable } from '../../protocol/cluster/log-commands.ts';
 import { appendTo } from '../../protocol/collections.ts';
 import { journalTable, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
-import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
+import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { type Field, fieldsOf, formatType } from './schema-text.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
@@ -51,7 +51,7 @@ const EFFECT_TOPICS: Readonly<Record<string, string>> = {
 const topicOf = (name: string): string => {
   const [owner = ''] = name.split('.');
   if (!Object.hasOwn(concerns, owner) && owner !== 'peer') return EFFECT_TOPICS[owner] ?? 'Node';
-  const folder = fileOfMachine(owner).split('/').at(-2) ?? '';
+  const folder = findMachineFile(owner).split('/').at(-2) ?? '';
   return `${folder[0]?.toUpperCase()}${folder.slice(1).replaceAll('-', ' ')}`;
 };
 

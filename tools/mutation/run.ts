@@ -6,7 +6,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { startVitest } from 'vitest/node';
-import { dependsOn } from './imports.ts';
+import { dependsOn } from '../build/source-imports.ts';
 import type { MutantJob } from './suite.ts';
 
 const SUITE = 'tools/mutation/suite.ts';

@@ -4,9 +4,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
 import { listStateNodes } from '../../xstate-tools/test-generator/chart-elements.ts';
+import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { allMachines } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
-import { fileOfMachine } from '../../xstate-tools/test-generator/machine-file.ts';
-import { listDependencies } from './imports.ts';
+import { listDependencies } from '../build/source-imports.ts';
 import { type Mutation, Mutations } from './mutations.ts';
 
 /** Package root, whether this file runs from source or from `dist/`. */
@@ -95,9 +95,9 @@ export const roundsOf = (suite: TestSuite, subject: Subject): readonly (readonly
 
 /** Lists the file of a machine and its parts, such as `phases-setup.ts` beside `phases.ts`. */
 const listParts = (name: Machine): string[] => {
-  const folder = dirname(fileOfMachine(name));
+  const folder = dirname(findMachineFile(name));
   const parts = readdirSync(`${ROOT}${folder}`).filter((file) => file.startsWith(`${name}-`));
-  return [...parts.sort().map((file) => `${folder}/${file}`), fileOfMachine(name)];
+  return [...parts.sort().map((file) => `${folder}/${file}`), findMachineFile(name)];
 };
 
 /**
@@ -105,8 +105,8 @@ const listParts = (name: Machine): string[] => {
  * which no behaviour shows.
  */
 const listModules = (name: Machine): string[] => {
-  const folder = dirname(fileOfMachine(name));
-  const loaded = listDependencies(resolve(ROOT, fileOfMachine(name)));
+  const folder = dirname(findMachineFile(name));
+  const loaded = listDependencies(resolve(ROOT, findMachineFile(name)));
   return readdirSync(`${ROOT}${folder}`)
     .filter((file) => file !== 'invariants.ts')
     .sort()

@@ -5,24 +5,15 @@ import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { steeringMachine } from '../../gateways/ntcip/steering/steering.ts';
 import { alarmMachine } from '../../gateways/rsmp/session/alarm.ts';
 import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
-import { departureMachine } from '../../machines/cluster/member-lifecycle/departure.ts';
-import { rejoinMachine } from '../../machines/cluster/member-lifecycle/rejoin.ts';
-import { peerMachine } from '../../machines/cluster/membership/peer.ts';
-import { commandMachine } from '../../machines/district/operator/command.ts';
-import { incarnationsMachine } from '../../machines/incarnations.ts';
-import { concerns, nodeMachine } from '../../machines/node.ts';
+import { concerns } from '../../machines/node.ts';
+import { otherMachines } from '../../machines/other-machines.ts';
 import { memberRoleMachine } from '../../runtime/cluster-member/member-role.ts';
 
 export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
   [
     ...Object.values(concerns),
-    peerMachine,
-    nodeMachine,
-    incarnationsMachine,
-    departureMachine,
+    ...Object.values(otherMachines),
     memberRoleMachine,
-    rejoinMachine,
-    commandMachine,
     corridorMachine,
     outboxMachine,
     steeringMachine,

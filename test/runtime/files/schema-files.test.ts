@@ -9,7 +9,7 @@ const published = (name: string) =>
 const shipped = new URL('../../../districts/arterial.json', import.meta.url);
 
 test.each([...buildSchemaFiles()])(
-  'protocol/schema/%s is up to date (npm run schema)',
+  'protocol/schema/%s is up to date (npm run generate)',
   (name, text) => {
     expect(published(name)).toBe(text);
   },

@@ -1,4 +1,4 @@
-/** The file of results that `tables.ts` writes, and from which `npm run docs` generates the tables. */
+/** The file of results that `tables.ts` writes, and from which `npm run generate` generates the tables. */
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';

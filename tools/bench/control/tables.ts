@@ -104,7 +104,7 @@ try {
     if (isTrial) continue;
     const conditions = { version: VERSION, sumo };
     writeResults(replaceTables(readResults(), { conditions, rows: measured }));
-    console.error(`wrote ${name} to ${RESULTS_FILE}; run npm run docs to update the pages`);
+    console.error(`wrote ${name} to ${RESULTS_FILE}; run npm run generate to update the pages`);
   }
 } finally {
   pool.close();

@@ -8,11 +8,11 @@ import type { Coverage } from '../coverage.ts';
 import type { EventDomain } from '../event-domain.ts';
 import type { TestableMachine } from '../event-domains/all-machines.ts';
 import { generatePaths } from '../generate.ts';
-import { fileOfMachine } from '../machine-file.ts';
 import { renderTests, type SourceOptions, sourceOf } from '../test-source.ts';
 import { assertValidAlphabet } from './alphabet-validation.ts';
 import type { MachineIdentity } from './file-choice.ts';
 import { toImportPath, withImportExtension } from './import-paths.ts';
+import { findMachineFile } from './machine-file.ts';
 import type { ReportProgress } from './progress.ts';
 
 /** A machine under test, together with the import details that its generated test file needs. */
@@ -42,7 +42,7 @@ export const builtInMachineSource = (subject: TestableMachine, output: string): 
   exported: `${subject.name}Machine`,
   ...(existsSync(LIBRARY_SOURCE)
     ? {
-        from: toImportPath(output, fileOfMachine(subject.name)),
+        from: toImportPath(output, findMachineFile(subject.name, '.')),
         library: toImportPath(output, LIBRARY_SOURCE),
         by: 'npm run generate',
       }

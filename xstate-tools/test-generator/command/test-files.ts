@@ -41,7 +41,7 @@ interface Options {
   readonly report: ReportProgress;
 }
 
-const isModulePath = (name: string): boolean => /[./\\]/.test(name);
+export const isModulePath = (name: string): boolean => /[./\\]/.test(name);
 
 /** Throws an `OperatorError` if a name is neither a built-in machine nor the path of a module. */
 export const assertKnownMachines = (names: readonly string[]): void => {
@@ -91,27 +91,28 @@ export const generateTests = async (
     files.set(file, existing.replaceAll('\r\n', '\n') === one.text ? existing : one.text);
   }
   const { chart } = options;
-  if (chart !== undefined) files.set(chart, serialiseCoverage(suites, chart));
+  if (chart !== undefined) files.set(chart, serialiseCoverage(suites, readCoverageFile(chart)));
   return { suites, files, failures, notes };
 };
 
 /**
  * Serialises the coverage file for the web UI, which holds the number of test cases for each state
- * and transition. Preserves the file's existing entries for other machines.
+ * and transition. Preserves the `existing` entries of other machines.
  */
-const serialiseCoverage = (results: readonly MachineTests[], file: string): string => {
+export const serialiseCoverage = (
+  results: readonly MachineTests[],
+  existing: readonly { machine: string }[],
+): string => {
   const updated = results.map(({ suite: { counts }, coverage: { machine, uncovered } }) => ({
     machine,
     counts,
     uncovered,
   }));
-  const byMachine = new Map(
-    [...readCoverageFile(file), ...updated].map((entry) => [entry.machine, entry]),
-  );
+  const byMachine = new Map([...existing, ...updated].map((entry) => [entry.machine, entry]));
   return `${JSON.stringify([...byMachine.values()])}\n`;
 };
 
-const readCoverageFile = (file: string): { machine: string }[] => {
+export const readCoverageFile = (file: string): { machine: string }[] => {
   const text = readOrEmpty(file);
   if (text === '') return [];
   try {

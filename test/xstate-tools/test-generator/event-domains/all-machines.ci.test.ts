@@ -30,7 +30,7 @@ describe.each(allMachines)('the machine $name', (subject) => {
     expect(coverage.needless).toEqual([]);
   });
 
-  test('has the same coverage in the data file of the web UI', () => {
+  test('has the same coverage in the data file of the web UI (npm run generate)', () => {
     const published = JSON.parse(read('visualizer/views/statecharts/coverage.json')) as {
       machine: string;
     }[];

@@ -1,0 +1,17 @@
+/** Lists the machines that are not children of a node, for the test generator and the inspector. */
+import { departureMachine } from './cluster/member-lifecycle/departure.ts';
+import { rejoinMachine } from './cluster/member-lifecycle/rejoin.ts';
+import { peerMachine } from './cluster/membership/peer.ts';
+import { commandMachine } from './district/operator/command.ts';
+import { incarnationsMachine } from './incarnations.ts';
+import { nodeMachine } from './node.ts';
+
+/** The supervisor of a node, the machines of a process, and the detector's chart of one peer. */
+export const otherMachines = {
+  node: nodeMachine,
+  incarnations: incarnationsMachine,
+  departure: departureMachine,
+  rejoin: rejoinMachine,
+  command: commandMachine,
+  peer: peerMachine,
+};
