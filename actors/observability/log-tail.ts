@@ -1,12 +1,8 @@
 /** Describes the end of a node's log for the journal, with the operators' uncommitted commands. */
 import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
-import {
-  type Command,
-  isOperatorCommand,
-  requestIdOf,
-} from '../../protocol/cluster/log-commands.ts';
+import { formatLogCommand, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
+import { type Command, requestIdOf } from '../../protocol/cluster/log-commands.ts';
 import type { LogTail } from '../../protocol/journal/journal.ts';
 
 /** Number of entries whose terms are listed. */

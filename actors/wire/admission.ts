@@ -6,9 +6,10 @@
  */
 import type { NodeInput } from '../../machines/node-input.ts';
 import { type Decoded, hasOpenScope } from '../../protocol/cluster/codec.ts';
+import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
-import { type Command, isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
+import type { Command } from '../../protocol/cluster/log-commands.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type Authorship,

@@ -9,7 +9,7 @@
  * A key rotation voids no signature: the certificate in an old command never shows its renewals.
  */
 
-import { type DecodedCommand, decodeCommand } from '../../protocol/cluster/decoded-command.ts';
+import { signatureRuleOf } from '../../protocol/cluster/command-traits.ts';
 import { certifiedKeyOf, SHARED_KEY } from '../../protocol/cluster/key-records.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
@@ -41,41 +41,9 @@ type CabinetCommand = Extract<
   { kind: 'order.give' | 'district.dismiss' | 'district.admit' }
 >;
 
-/** Whether the affected cabinet verifies a command itself. A new kind does not compile without a row. */
-const IS_VERIFIED_BY_CABINET: Readonly<Record<DecodedCommand['kind'], boolean>> = {
-  'order.give': true,
-  'description.change': true,
-  'member.dismiss': true,
-  'roster.retire': true,
-  'order.end': false,
-  'preempt.call': false,
-  'preempt.end': false,
-  'priority.request': false,
-  'priority.checkOut': false,
-  'plan.adopt': false,
-  'timetable.set': false,
-  'alarm.acknowledge': false,
-  'contract.prepare': false,
-  'contract.withdraw': false,
-  'merge.record': false,
-  'merge.step': false,
-  'term.open': false,
-  'registers.begin': false,
-  'voters.change': false,
-  'member.admit': false,
-  'flash.ready': false,
-  'changeover.ready': false,
-  'contract.ready': false,
-  'contract.switch': false,
-  'timescale.open': false,
-  'right.enter': false,
-  'right.grant': false,
-  'right.release': false,
-  'right.rest': false,
-};
-
+/** True if the affected cabinet verifies the command itself. */
 export const isCabinetCommand = (command: Command): command is CabinetCommand =>
-  IS_VERIFIED_BY_CABINET[decodeCommand(command).kind];
+  signatureRuleOf(command) === 'endToEnd';
 
 /**
  * Returns why no cabinet would follow this process's command. A leader does not check its own

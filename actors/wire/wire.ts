@@ -11,8 +11,9 @@
 import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node-input.ts';
 import { type decode, encode } from '../../protocol/cluster/codec.ts';
+import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { BusEvent, InboundMessage, Message } from '../../protocol/cluster/event.ts';
-import { isOperatorCommand, type State } from '../../protocol/cluster/log-commands.ts';
+import type { State } from '../../protocol/cluster/log-commands.ts';
 import type {
   Authorship,
   MessageAuthenticator,

@@ -6,7 +6,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import pc from 'picocolors';
 import type { SensorFault } from '../../protocol/cabinet/sensor-readings.ts';
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/operator-orders.ts';

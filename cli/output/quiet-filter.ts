@@ -5,8 +5,8 @@
  * Crash reports and event logs still receive every line.
  */
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 
 const NOTABLE_FACTS: ReadonlySet<string> = new Set<Fact['type']>([

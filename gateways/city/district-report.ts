@@ -6,13 +6,9 @@
 import { formatAlarm } from '../../protocol/alarm-rows.ts';
 import type { DistrictAlarm } from '../../protocol/alarms.ts';
 import { formatAuthor } from '../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { formatLogCommand, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import { planOf } from '../../protocol/cluster/free-plans.ts';
-import {
-  type Command,
-  isOperatorCommand,
-  type State,
-} from '../../protocol/cluster/log-commands.ts';
+import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { markFreeIntersections, summariseCycle } from '../../protocol/district/plan.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

@@ -7,18 +7,17 @@
  * clock, so wall-clock time matters only for a person's key that expires.
  */
 import { type Audit, MAIN_KEY_NAME, readAudit } from '../../protocol/cluster/audit.ts';
+import { findLimitViolation, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { certifiedKeyOf, findKeyProblem, type Holder } from '../../protocol/cluster/key-records.ts';
 import {
   type Command,
   commandSchema,
-  isOperatorCommand,
   nameSchema,
   type State,
 } from '../../protocol/cluster/log-commands.ts';
 import {
   findAcknowledgeViolation,
-  findLimitViolation,
   type OperatorLimits,
 } from '../../protocol/cluster/operator-limits.ts';
 import { canonicalJson } from '../../protocol/digest.ts';

@@ -1,8 +1,10 @@
 /** The preemption and transit priority calls that nodes report to operators (`node.alarms`). */
+
 import { type Static, Type } from '../schema.ts';
 import { formatTimeSpan } from '../time-span.ts';
+import { decodeCommand } from './decoded-command.ts';
 import { entityId } from './event-fields.ts';
-import { nameSchema, PREEMPTIONS_MAX, type State } from './log-commands.ts';
+import { type Command, nameSchema, PREEMPTIONS_MAX, type State } from './log-commands.ts';
 
 /** Maximum number of transit priority calls that a node counts down. The oldest is dropped. */
 export const PRIORITY_CALLS_MAX = 64;
@@ -72,3 +74,11 @@ export const formatCall = ({ kind, group, isActive, startsInMs, leftMs }: CallSt
   ]
     .filter(Boolean)
     .join(', ');
+
+/** A call that an operator or a gateway has placed, as opposed to a cabinet's contact. */
+export type NetworkCall = Extract<Command, { kind: 'preempt.call' | 'priority.call' }>;
+
+/** True for the commands that start or renew a call whose time all nodes count down. */
+export const isNetworkCall = (command: Command): boolean =>
+  (command.kind === 'preempt.call' && !command.isLocal) ||
+  decodeCommand(command).kind === 'priority.request';

@@ -13,7 +13,7 @@ export const COMMAND_BYTES_MAX = 260_000;
 const COMMAND_DEPTH_MAX = DEPTH_MAX - 8;
 
 const validators = new Map(
-  Object.entries(commandTable).map(([kind, schema]) => [kind, schemaCheck<TSchema>(schema)]),
+  Object.entries(commandTable).map(([kind, { schema }]) => [kind, schemaCheck<TSchema>(schema)]),
 );
 const encoder = new TextEncoder();
 

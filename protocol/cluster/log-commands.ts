@@ -2,22 +2,34 @@
  * The commands of the replicated log and the state that they produce. A voter is identified by its
  * node id *and* its store id, so a node that has lost its disk is a different voter.
  */
-
 import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
-import { planSchema } from '../district/plan.ts';
+import { describeCycle, planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
 import { timingSchema } from '../district/timing.ts';
 import { type Static, Type } from '../schema.ts';
 import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import { decodeCommand } from './decoded-command.ts';
-import { freeIntersectionsSchema } from './free-plans.ts';
+import { defineCommand, defineOverloadedCommand } from './command-definition.ts';
+import { freeIntersectionsSchema, planOf } from './free-plans.ts';
 import {
   changeIdSchema,
   changeoverSchema,
   intersectionChangeSchema,
 } from './intersection-change.ts';
 import { followsSchema, mergeRecordSchema, mergesSchema } from './merge-record.ts';
-import { ORDERS_MAX, orderEndFields, orderGiveFields, orderSchema } from './operator-orders.ts';
+import { WHOLE_DISTRICT } from './operator-limits.ts';
+import {
+  ORDERS_MAX,
+  orderEndFields,
+  orderGiveFields,
+  orderSchema,
+  targetsOf,
+} from './operator-orders.ts';
+import {
+  formatEndedOverride,
+  formatOrderDuration,
+  formatOverride,
+  formatTargets,
+} from './order-text.ts';
 import {
   commandRecordSchema,
   originSchema,
@@ -32,7 +44,7 @@ import {
   timescaleFields,
   timescaleSchema,
 } from './right-of-way.ts';
-import { contractStateSchema } from './timing-change.ts';
+import { contractStateSchema, listTimingChanges } from './timing-change.ts';
 
 export const VOTERS_MAX = 7;
 export const MEMBERS_MAX = 1000;
@@ -128,20 +140,33 @@ export const mergedMemberSchema = Type.Object({
 });
 export type MergedMember = Static<typeof mergedMemberSchema>;
 
+/** The text of every entry that a merge appends. */
+export const MERGE_TEXT = 'records a merge with another cluster';
+
 export const commandTable = {
   /**
    * The first log entry of every term. Committing this entry also commits the entries of earlier
    * leaders (Raft, section 5.4.2). A leader that keeps registers states the `origin` of the commands
    * that follow.
    */
-  'term.open': Type.Object({ leader: nameSchema, origin: Type.Optional(originSchema) }),
+  'term.open': defineCommand({
+    schema: Type.Object({ leader: nameSchema, origin: Type.Optional(originSchema) }),
+    signature: 'none',
+    permission: null,
+    text: ({ leader }) => `${leader} starts its term as leader`,
+  }),
   /**
    * Creates the registers from what is in force, once the last member has been upgraded. A new
    * cluster does that with its first `term.open`. The values have `seen` the cluster's earlier ones.
    */
-  'registers.begin': Type.Object({
-    origin: originSchema,
-    seen: Type.Optional(suspendedRegistersSchema),
+  'registers.begin': defineCommand({
+    schema: Type.Object({
+      origin: originSchema,
+      seen: Type.Optional(suspendedRegistersSchema),
+    }),
+    signature: 'none',
+    permission: null,
+    text: () => 'all members are upgraded, and record the origins of commands',
   }),
   /**
    * Records a step of a merge with another cluster: its `direction`, a part of a state transfer,
@@ -151,110 +176,185 @@ export const commandTable = {
    * signature, and `timing` is the timing that is in effect in it. `atMs` is the time of day, for
    * conflicts in the history.
    */
-  'merge.record': Type.Object({
-    direction: mergeRecordSchema.properties.direction,
-    receipts: mergeRecordSchema.properties.receipts,
-    records: Type.Optional(Type.Array(commandRecordSchema)),
-    held: Type.Optional(Type.Array(commandRecordSchema)),
-    roster: Type.Optional(Type.Array(mergedMemberSchema, { maxItems: MEMBERS_MAX })),
-    history: mergeRecordSchema.properties.history,
-    unverified: Type.Optional(Type.Array(Type.String())),
-    timing: Type.Optional(timingSchema),
-    atMs: Type.Optional(Type.Number({ minimum: 0 })),
-    keeper: Type.Optional(Type.Object({ node: idSchema, follows: followsSchema })),
+  'merge.record': defineCommand({
+    schema: Type.Object({
+      direction: mergeRecordSchema.properties.direction,
+      receipts: mergeRecordSchema.properties.receipts,
+      records: Type.Optional(Type.Array(commandRecordSchema)),
+      held: Type.Optional(Type.Array(commandRecordSchema)),
+      roster: Type.Optional(Type.Array(mergedMemberSchema, { maxItems: MEMBERS_MAX })),
+      history: mergeRecordSchema.properties.history,
+      unverified: Type.Optional(Type.Array(Type.String())),
+      timing: Type.Optional(timingSchema),
+      atMs: Type.Optional(Type.Number({ minimum: 0 })),
+      keeper: Type.Optional(Type.Object({ node: idSchema, follows: followsSchema })),
+    }),
+    signature: 'operator',
+    permission: null,
+    text: () => MERGE_TEXT,
   }),
   /**
    * Adds a node and the configuration of its intersection to the district. Any node that later
    * registers the same intersection must have the same configuration. With `change`, an operator
    * replaces the configuration instead.
    */
-  'district.admit': Type.Object({
-    node: nameSchema,
-    store: nameSchema,
-    intersection: Type.Optional(intersectionSchema),
-    links: Type.Array(linkSchema, { maxItems: 64 }),
-    features: Type.Optional(featuresSchema),
-    change: Type.Optional(intersectionChangeSchema),
-    ...auditFields,
+  'district.admit': defineOverloadedCommand({
+    schema: Type.Object({
+      node: nameSchema,
+      store: nameSchema,
+      intersection: Type.Optional(intersectionSchema),
+      links: Type.Array(linkSchema, { maxItems: 64 }),
+      features: Type.Optional(featuresSchema),
+      change: Type.Optional(intersectionChangeSchema),
+      ...auditFields,
+    }),
+    meanings: {
+      'member.admit': {
+        signature: 'none',
+        permission: null,
+        text: ({ node, intersection }) =>
+          `admits ${node}${intersection ? ` with ${intersection.id}` : ''}`,
+      },
+      'description.change': {
+        signature: 'endToEnd',
+        permission: ({ intersection }) =>
+          intersection && { command: 'change', intersections: [intersection.id] },
+        text: ({ intersection }) => `changes the description of ${intersection?.id}`,
+      },
+    },
   }),
   /**
    * With `retire`, an operator removes nodes or intersections from the roster. Otherwise the
    * command removes `node` with its intersection, as leaders of earlier releases do when a node
    * stops.
    */
-  'district.dismiss': Type.Object({
-    node: nameSchema,
-    retire: Type.Optional(retirementSchema),
-    ...auditFields,
+  'district.dismiss': defineOverloadedCommand({
+    schema: Type.Object({
+      node: nameSchema,
+      retire: Type.Optional(retirementSchema),
+      ...auditFields,
+    }),
+    meanings: {
+      'member.dismiss': {
+        signature: 'endToEnd',
+        permission: null,
+        text: ({ node }) => `removes ${node}`,
+      },
+      'roster.retire': {
+        signature: 'endToEnd',
+        permission: null,
+        text: ({ retire }) => `retires ${retire?.intersections.concat(retire.nodes).join(', ')}`,
+      },
+    },
   }),
   /** Replaces the set of voters. The new set differs from the previous set by exactly one voter. */
-  'voters.change': Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
+  'voters.change': defineCommand({
+    schema: Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
+    signature: 'none',
+    permission: null,
+    text: ({ voters }) => `voters are ${voters.map(({ node }) => node).join(', ')}`,
+  }),
   /**
    * Adopts a plan for the intersections that the plan lists. `basedOn` is the digest of the plan that
    * it was derived from. The leader refuses the command if a third plan is active.
    */
-  'plan.adopt': Type.Object({
-    plan: planSchema,
-    free: Type.Optional(freeIntersectionsSchema),
-    basedOn: Type.Optional(digest),
-    ...auditFields,
+  'plan.adopt': defineCommand({
+    schema: Type.Object({
+      plan: planSchema,
+      free: Type.Optional(freeIntersectionsSchema),
+      basedOn: Type.Optional(digest),
+      ...auditFields,
+    }),
+    signature: 'operator',
+    permission: ({ plan }) => ({
+      command: 'plan',
+      intersections: plan.intersections.map(({ id }) => id),
+    }),
+    text: (command) => `plan ${command.plan.id}, ${describeCycle(planOf(command))}`,
   }),
   /**
    * Makes the current leader's clock the time reference for right-of-way leases at shared
    * intersections. The optional `to` field gives an upper bound on the offset between this clock
    * and an earlier leader's clock.
    */
-  'timescale.open': Type.Object({
-    ...timescaleFields,
-    to: Type.Optional(Type.Object({ term: count, boundMs: Type.Number({ minimum: 0 }) })),
+  'timescale.open': defineCommand({
+    schema: Type.Object({
+      ...timescaleFields,
+      to: Type.Optional(Type.Object({ term: count, boundMs: Type.Number({ minimum: 0 }) })),
+    }),
+    signature: 'none',
+    permission: null,
+    text: ({ term }) => `sets the leader’s clock as the time reference for term ${term}`,
   }),
   /**
    * Registers the current incarnation of a node at a shared intersection. Only the registered
    * incarnation may release the node's right-of-way leases early.
    */
-  'right.enter': Type.Object({ node: nameSchema, incarnation: count }),
+  'right.enter': defineCommand({
+    schema: Type.Object({ node: nameSchema, incarnation: count }),
+    signature: 'none',
+    permission: null,
+    text: ({ node }) => `${node} registers at its shared intersection`,
+  }),
   /**
    * Grants right-of-way leases, which allow signal groups of a shared intersection to show green
    * for a limited time. Times are measured on the clock of the latest leader, identified by `term`.
    * The `present` field records when each node of the intersection was last known to be a member of
    * this cluster.
    */
-  'right.grant': Type.Object({
-    intersection: idSchema,
-    term: count,
-    nowMs: Type.Number(),
-    present: Type.Array(Type.Object({ node: nameSchema, sinceMs: Type.Number() }), {
-      maxItems: GROUPS_MAX,
+  'right.grant': defineCommand({
+    schema: Type.Object({
+      intersection: idSchema,
+      term: count,
+      nowMs: Type.Number(),
+      present: Type.Array(Type.Object({ node: nameSchema, sinceMs: Type.Number() }), {
+        maxItems: GROUPS_MAX,
+      }),
+      last: lastStageSchema,
+      grants: Type.Array(grantSchema, { minItems: 1, maxItems: GROUPS_MAX }),
     }),
-    last: lastStageSchema,
-    grants: Type.Array(grantSchema, { minItems: 1, maxItems: GROUPS_MAX }),
+    signature: 'none',
+    permission: null,
+    text: ({ last, intersection }) =>
+      `right-of-way lease for stage ${last.stage} at ${intersection}`,
   }),
   /**
    * Reserves a period in which no signal group of a shared intersection may show green. During that
    * period, an operator override may make all lamps flash amber or go dark.
    */
-  'right.rest': Type.Object({
-    intersection: idSchema,
-    term: count,
-    nowMs: Type.Number(),
-    present: Type.Array(Type.Object({ node: nameSchema, sinceMs: Type.Number() }), {
-      maxItems: GROUPS_MAX,
+  'right.rest': defineCommand({
+    schema: Type.Object({
+      intersection: idSchema,
+      term: count,
+      nowMs: Type.Number(),
+      present: Type.Array(Type.Object({ node: nameSchema, sinceMs: Type.Number() }), {
+        maxItems: GROUPS_MAX,
+      }),
+      fromMs: Type.Number(),
+      untilMs: Type.Number(),
     }),
-    fromMs: Type.Number(),
-    untilMs: Type.Number(),
+    signature: 'none',
+    permission: null,
+    text: ({ intersection }) => `${intersection} may flash or go dark for an operator override`,
   }),
   /**
    * Releases a right-of-way lease early, so that it ends at `untilMs`. The node that holds the
    * lease proposes this command.
    */
-  'right.release': Type.Object({
-    intersection: idSchema,
-    node: nameSchema,
-    incarnation: count,
-    group: idSchema,
-    term: count,
-    fromMs: Type.Number(),
-    untilMs: Type.Number(),
+  'right.release': defineCommand({
+    schema: Type.Object({
+      intersection: idSchema,
+      node: nameSchema,
+      incarnation: count,
+      group: idSchema,
+      term: count,
+      fromMs: Type.Number(),
+      untilMs: Type.Number(),
+    }),
+    signature: 'none',
+    permission: null,
+    text: ({ node, group, intersection }) =>
+      `${node} releases the rest of the right-of-way lease for ${group} at ${intersection}`,
   }),
   /**
    * Starts a preemption: a signal group receives green regardless of the plan. A call with an
@@ -263,7 +363,13 @@ export const commandTable = {
    * The call's delay and duration run from when the leader appends it. Nodes count them down on their
    * monotonic clocks, and a node that has missed the entry asks for the remainder (`calls.ask`).
    */
-  'preempt.call': Type.Object({ ...preemptionFields, ...auditFields }),
+  'preempt.call': defineCommand({
+    schema: Type.Object({ ...preemptionFields, ...auditFields }),
+    signature: ({ isLocal }) => (isLocal === true ? 'none' : 'operator'),
+    permission: ({ intersection }) => ({ command: 'preempt', intersections: [intersection] }),
+    text: ({ group, intersection, forS }) =>
+      `green for ${group} at ${intersection}, ${forS} s at most`,
+  }),
   /**
    * Ends a preemption. With `acknowledges`, the command instead records in the history that an
    * operator acknowledged the alarms of that intersection, sensor or node. With `merge`, it records
@@ -272,12 +378,33 @@ export const commandTable = {
    * A node that clears an expired call sets `unlessRenewedAfter` to its commit index. The leader
    * refuses the command if a later entry renews the call.
    */
-  'preempt.clear': Type.Object({
-    id: nameSchema,
-    unlessRenewedAfter: Type.Optional(count),
-    acknowledges: Type.Optional(Type.String({ maxLength: 200 })),
-    merge: Type.Optional(mergeRecordSchema),
-    ...auditFields,
+  'preempt.clear': defineOverloadedCommand({
+    schema: Type.Object({
+      id: nameSchema,
+      unlessRenewedAfter: Type.Optional(count),
+      acknowledges: Type.Optional(Type.String({ maxLength: 200 })),
+      merge: Type.Optional(mergeRecordSchema),
+      ...auditFields,
+    }),
+    meanings: {
+      'preempt.end': {
+        signature: 'none',
+        permission: null,
+        text: ({ id }) => `preemption ${id} cleared`,
+      },
+      'alarm.acknowledge': {
+        signature: 'operator',
+        permission: () => ({ command: 'acknowledge', intersections: [] }),
+        // No client writes both fields, but the history must have the same text in every release.
+        text: ({ merge, acknowledges }) =>
+          merge ? MERGE_TEXT : `alarms of ${acknowledges} acknowledged`,
+      },
+      'merge.step': {
+        signature: 'operator',
+        permission: null,
+        text: () => MERGE_TEXT,
+      },
+    },
   }),
   /**
    * Transit signal priority: a signal group receives one early or extended green, within the limits
@@ -286,48 +413,100 @@ export const commandTable = {
    * A vehicle that states its travel time to the stop line (`etaS`) checks in: its call lasts until
    * it checks out (`checksOut`) or the call expires. It updates the call by repeating the id.
    */
-  'priority.call': Type.Object({
-    id: nameSchema,
-    intersection: idSchema,
-    group: idSchema,
-    forS: callDurationSchema,
-    etaS: Type.Optional(Type.Number({ minimum: 0, maximum: 600 })),
-    checksOut: Type.Optional(Type.Boolean()),
-    ...auditFields,
+  'priority.call': defineOverloadedCommand({
+    schema: Type.Object({
+      id: nameSchema,
+      intersection: idSchema,
+      group: idSchema,
+      forS: callDurationSchema,
+      etaS: Type.Optional(Type.Number({ minimum: 0, maximum: 600 })),
+      checksOut: Type.Optional(Type.Boolean()),
+      ...auditFields,
+    }),
+    meanings: {
+      'priority.request': {
+        signature: 'operator',
+        permission: ({ intersection }) => ({ command: 'priority', intersections: [intersection] }),
+        text: ({ group, intersection }) => `priority for ${group} at ${intersection}`,
+      },
+      'priority.checkOut': {
+        signature: 'operator',
+        permission: ({ intersection }) => ({ command: 'priority', intersections: [intersection] }),
+        text: ({ group, intersection }) => `priority for ${group} at ${intersection} ended`,
+      },
+    },
   }),
   /**
    * Sets an operator override, which lasts until it expires or is superseded. It replaces any
    * conflicting overrides.
    */
-  'order.give': Type.Object(orderGiveFields),
+  'order.give': defineCommand({
+    schema: Type.Object(orderGiveFields),
+    signature: 'endToEnd',
+    permission: (command) => ({ command: 'order', intersections: targetsOf(command) }),
+    text: (command) =>
+      `${formatTargets(command)}: override set: ${formatOverride(command)}${formatOrderDuration(command)}`,
+  }),
   /** Ends operator overrides at an intersection: all of them, all of one kind, or a single one. */
-  'order.end': Type.Object(orderEndFields),
+  'order.end': defineCommand({
+    schema: Type.Object(orderEndFields),
+    signature: ({ untilMs }) => (untilMs === undefined ? 'operator' : 'none'),
+    permission: (command) => ({ command: 'order', intersections: targetsOf(command) }),
+    text: (command) => `${formatTargets(command)}: override ended: ${formatEndedOverride(command)}`,
+  }),
   /**
    * Confirms that the lamp driver of one node at a shared intersection has left normal signal
    * operation. Each node confirms before an operator override makes the lamps flash amber or go
    * dark. With `change`, the node instead confirms that its cabinet has completed that changeover.
    */
-  'order.ready': Type.Object({
-    intersection: idSchema,
-    node: nameSchema,
-    incarnation: count,
-    change: Type.Optional(changeIdSchema),
+  'order.ready': defineOverloadedCommand({
+    schema: Type.Object({
+      intersection: idSchema,
+      node: nameSchema,
+      incarnation: count,
+      change: Type.Optional(changeIdSchema),
+    }),
+    meanings: {
+      'flash.ready': {
+        signature: 'none',
+        permission: null,
+        text: ({ node, intersection }) =>
+          `${node} has left normal signal operation at ${intersection}`,
+      },
+      'changeover.ready': {
+        signature: 'none',
+        permission: null,
+        text: ({ node, intersection }) => `${node} has changed over at ${intersection}`,
+      },
+    },
   }),
   /**
    * Sets a time-of-day schedule for the plans in the district file. If `timetable` is omitted, the
    * plans revert to the schedule in the file. `basedOn` is as in `plan.adopt`, and the digest of `null`
    * stands for no timetable.
    */
-  'timetable.set': Type.Object({
-    timetable: Type.Optional(timetableSchema),
-    basedOn: Type.Optional(digest),
-    ...auditFields,
+  'timetable.set': defineCommand({
+    schema: Type.Object({
+      timetable: Type.Optional(timetableSchema),
+      basedOn: Type.Optional(digest),
+      ...auditFields,
+    }),
+    signature: 'operator',
+    permission: () => ({ command: 'plan', intersections: [WHOLE_DISTRICT] }),
+    text: ({ timetable }) =>
+      timetable ? 'plans follow an operator timetable' : 'plans revert to their configured hours',
   }),
   /**
    * First step of a cluster configuration change: the timing parameters in `from` remain in effect,
    * and those in `to` are pending. All nodes accept peers with either configuration.
    */
-  'contract.prepare': Type.Object({ from: timingSchema, to: timingSchema, ...auditFields }),
+  'contract.prepare': defineCommand({
+    schema: Type.Object({ from: timingSchema, to: timingSchema, ...auditFields }),
+    signature: 'operator',
+    permission: () => ({ command: 'contract', intersections: [WHOLE_DISTRICT] }),
+    text: ({ from, to }) =>
+      `prepares a configuration change: ${listTimingChanges(from, to).join(', ')}`,
+  }),
   /**
    * Confirms that a node has applied and persisted the first step of a cluster configuration
    * change. `next` is the digest of the pending configuration. The confirmation is written to the
@@ -336,17 +515,33 @@ export const commandTable = {
    * configuration change therefore adds one log entry per member, the same number as was needed to
    * admit the members.
    */
-  'contract.ready': Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
+  'contract.ready': defineCommand({
+    schema: Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
+    signature: 'none',
+    permission: null,
+    text: ({ node }) => `${node} is ready for the new configuration`,
+  }),
   /**
    * Second step of a cluster configuration change: the new timing parameters take effect at this
    * log entry. `absent` lists the members that have not confirmed the first step.
    */
-  'contract.switch': Type.Object({
-    next: digest,
-    absent: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
+  'contract.switch': defineCommand({
+    schema: Type.Object({
+      next: digest,
+      absent: Type.Array(nameSchema, { maxItems: MEMBERS_MAX }),
+    }),
+    signature: 'none',
+    permission: null,
+    text: ({ absent }) =>
+      `the new configuration is in effect${absent.length > 0 ? ` (absent: ${absent.join(', ')})` : ''}`,
   }),
   /** Cancels a cluster configuration change that has been prepared but has not yet taken effect. */
-  'contract.withdraw': Type.Object({ next: digest, ...auditFields }),
+  'contract.withdraw': defineCommand({
+    schema: Type.Object({ next: digest, ...auditFields }),
+    signature: 'operator',
+    permission: () => ({ command: 'contract', intersections: [WHOLE_DISTRICT] }),
+    text: () => 'withdraws the configuration change',
+  }),
 } as const;
 
 type CommandTable = typeof commandTable;
@@ -355,61 +550,8 @@ type CommandTable = typeof commandTable;
  * each command.
  */
 export type Command = {
-  [K in keyof CommandTable]: { kind: K } & Static<CommandTable[K]>;
+  [K in keyof CommandTable]: { kind: K } & Static<CommandTable[K]['schema']>;
 }[keyof CommandTable];
-
-/**
- * Returns true if the command requires an operator signature when an operator key is configured.
- * Nodes need no signature to start a preemption for a cabinet input, to clear a call that has been
- * served, or to remove an expired override. The switch has no default, so that no new kind of
- * command is open to every node by omission.
- */
-export const isOperatorCommand = (written: Command): boolean => {
-  const command = decodeCommand(written);
-  switch (command.kind) {
-    case 'plan.adopt':
-    case 'timetable.set':
-    case 'order.give':
-    case 'priority.request':
-    case 'priority.checkOut':
-    case 'member.dismiss':
-    case 'roster.retire':
-    case 'description.change':
-    case 'contract.prepare':
-    case 'contract.withdraw':
-    case 'alarm.acknowledge':
-    case 'merge.record':
-    case 'merge.step':
-      return true;
-    case 'order.end':
-      return command.untilMs === undefined;
-    case 'preempt.call':
-      return command.isLocal !== true;
-    case 'member.admit':
-    case 'preempt.end':
-    case 'flash.ready':
-    case 'changeover.ready':
-    case 'contract.ready':
-    case 'contract.switch':
-    case 'right.enter':
-    case 'right.grant':
-    case 'right.release':
-    case 'right.rest':
-    case 'timescale.open':
-    case 'term.open':
-    case 'voters.change':
-    case 'registers.begin':
-      return false;
-  }
-};
-
-/** A call that an operator or a gateway has placed, as opposed to a cabinet's contact. */
-export type NetworkCall = Extract<Command, { kind: 'preempt.call' | 'priority.call' }>;
-
-/** True for the commands that start or renew a call whose time all nodes count down. */
-export const isNetworkCall = (command: Command): boolean =>
-  (command.kind === 'preempt.call' && !command.isLocal) ||
-  decodeCommand(command).kind === 'priority.request';
 
 /** True for the kinds of entry that only exist once all members keep registers. */
 export const needsRegisters = ({ kind }: Command): boolean =>
@@ -420,7 +562,7 @@ export const requestIdOf = (command: Command): string | undefined =>
 
 /** The JSON Schema of all commands, discriminated by `kind`. */
 export const commandSchema = Type.Union(
-  Object.entries(commandTable).map(([kind, schema]) =>
+  Object.entries(commandTable).map(([kind, { schema }]) =>
     Type.Object({ kind: Type.Literal(kind), ...schema.properties }),
   ),
   { title: 'Command' },

@@ -1,7 +1,7 @@
 /** The link of an operator command to a district. It asks the nodes for their reports every second. */
 import { realClock } from '../../actors/bus/clock.ts';
 import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
 import type { Command, State } from '../../protocol/cluster/log-commands.ts';
 import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../protocol/district/district.ts';

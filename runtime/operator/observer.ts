@@ -15,17 +15,11 @@ import { type Replica, tentativeState } from '../../machines/cluster/consensus/r
 import type { Context as Timekeeper } from '../../machines/cluster/consensus/timekeeper.ts';
 import { applyEventToState } from '../../machines/district/replicated-state/apply-command.ts';
 import { decode } from '../../protocol/cluster/codec.ts';
+import { findLimitViolation, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { findUnsupported } from '../../protocol/cluster/features.ts';
-import {
-  type Command,
-  isOperatorCommand,
-  type State,
-} from '../../protocol/cluster/log-commands.ts';
-import {
-  findAcknowledgeViolation,
-  findLimitViolation,
-} from '../../protocol/cluster/operator-limits.ts';
+import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import { findAcknowledgeViolation } from '../../protocol/cluster/operator-limits.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import { formatObstacle } from '../../protocol/obstacle.ts';

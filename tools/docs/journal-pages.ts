@@ -149,7 +149,7 @@ const logCommandTable = (includeTypes: boolean): string => {
     `\`${name}\`${isOptional ? '?' : ''}: ${formatType(schema, name)}`;
   return [
     '| Kind | Fields | Description |\n|---|---|---|',
-    ...Object.entries(commandTable).map(([kind, schema]) => {
+    ...Object.entries(commandTable).map(([kind, { schema }]) => {
       const fields = fieldsOf(schema).map(includeTypes ? formatTypedField : formatShortField);
       return `| \`${kind}\` | ${fields.join(includeTypes ? '; ' : ', ')} | ${descriptionOf(kind)} |`;
     }),

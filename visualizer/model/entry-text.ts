@@ -1,5 +1,5 @@
 /** The text of a log entry in the Cluster view. Unlike the history, it compares admissions. */
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../protocol/digest.ts';

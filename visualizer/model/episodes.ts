@@ -4,10 +4,10 @@
  * their start times; the steps are derived from the journal when a replay begins.
  */
 
-import { formatLogCommand, MERGE_TEXT } from '../../protocol/cluster/command-text.ts';
+import { formatLogCommand, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
-import { isOperatorCommand } from '../../protocol/cluster/log-commands.ts';
+import { MERGE_TEXT } from '../../protocol/cluster/log-commands.ts';
 import { LEAVING } from '../../protocol/cluster/roster.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm, logOf, viewCluster } from './clusters.ts';

@@ -6,7 +6,7 @@
  * finds. Such a report is given as a state or left out, because its time is not that of the event.
  */
 
-import { formatLogCommand } from '../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { findElectedTerm } from './clusters.ts';

@@ -14,12 +14,10 @@
  * In a node, `orders/calls.ts` determines the age of a call over the network, and clears it when it
  * has expired. A machine that runs without it times a call from its commit, and clears it itself.
  */
+
+import { isNetworkCall } from '../../../protocol/cluster/calls.ts';
 import type { FactOf } from '../../../protocol/cluster/event.ts';
-import {
-  type Command,
-  isNetworkCall,
-  type Preemption,
-} from '../../../protocol/cluster/log-commands.ts';
+import type { Command, Preemption } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 
 const DEFAULT_RANKS = { local: 10, remote: 20 } as const;

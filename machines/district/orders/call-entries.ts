@@ -2,8 +2,10 @@
  * What `calls.ts` needs to know about uncommitted entries: when a call entered the log, because it may
  * be committed much later, and whether it has been renewed. Pure helper functions for `replica.ts`.
  */
+
+import { isNetworkCall } from '../../../protocol/cluster/calls.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { type Command, type Entry, isNetworkCall } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, Entry } from '../../../protocol/cluster/log-commands.ts';
 import type { LogPosition } from '../replicated-state/log-replay.ts';
 
 /** The entries after index `offset`. */

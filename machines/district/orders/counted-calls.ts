@@ -2,9 +2,12 @@
  * The calls over the network that a node counts down, and what the log and its peers tell it about
  * their age. Pure helper functions for `calls.ts`.
  */
-import { PRIORITY_CALLS_MAX } from '../../../protocol/cluster/calls.ts';
+import {
+  isNetworkCall,
+  type NetworkCall,
+  PRIORITY_CALLS_MAX,
+} from '../../../protocol/cluster/calls.ts';
 import type { FactOf, InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { isNetworkCall, type NetworkCall } from '../../../protocol/cluster/log-commands.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { computeCallPeriod, isSameTarget, type Period } from './active-calls.ts';
 import { convertStart, type KnownStart } from './call-starts.ts';

@@ -3,7 +3,7 @@
  * survive log compaction. No decision depends on the history.
  */
 import { HISTORY_MAX, readAudit } from '../../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 
 /** Maximum length of the description of a command. */

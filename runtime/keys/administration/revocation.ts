@@ -4,7 +4,7 @@
  */
 import { listSignedCommands } from '../../../actors/wire/command-signature.ts';
 import { readAudit } from '../../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { OperatorError } from '../../files/operator-error.ts';

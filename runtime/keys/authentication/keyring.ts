@@ -4,6 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
+import { findLimitViolation } from '../../../protocol/cluster/command-traits.ts';
 import type { Holder } from '../../../protocol/cluster/key-records.ts';
 import type { KeyScheme, Signer } from '../../../protocol/cluster/key-scheme.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
@@ -17,7 +18,6 @@ import {
 } from '../../../protocol/cluster/message-authentication.ts';
 import {
   findAcknowledgeViolation,
-  findLimitViolation,
   type OperatorLimits,
 } from '../../../protocol/cluster/operator-limits.ts';
 import type { HolderLinkKeys, SharedKeys } from '../../../transport/transport.ts';

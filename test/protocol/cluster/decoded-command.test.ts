@@ -22,7 +22,7 @@ const ENCODINGS: Partial<Record<DecodedCommand['kind'], [Command['kind'], string
 const SELECTORS = ['change', 'retire', 'acknowledges', 'merge', 'checksOut'];
 
 const random = seeded(1);
-const commands = Object.entries(commandTable).flatMap(([kind, schema]) =>
+const commands = Object.entries(commandTable).flatMap(([kind, { schema }]) =>
   Array.from({ length: 40 }, () => ({ kind, ...(example(random, schema) as object) }) as Command),
 );
 

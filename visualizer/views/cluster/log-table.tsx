@@ -1,6 +1,6 @@
 /** Table of the entries whose commit the journal has recorded, newest first. */
 
-import { formatLogCommand } from '../../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import { planOf } from '../../../protocol/cluster/free-plans.ts';
 import { describeCycle } from '../../../protocol/district/plan.ts';

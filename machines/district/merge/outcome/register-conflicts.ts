@@ -1,7 +1,7 @@
 /** Finds the registers about which an operator must decide after a merge, and describes them. */
 
 import { readAudit } from '../../../../protocol/cluster/audit.ts';
-import { formatLogCommand } from '../../../../protocol/cluster/command-text.ts';
+import { formatLogCommand } from '../../../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../../../protocol/cluster/decoded-command.ts';
 import { formatOverride } from '../../../../protocol/cluster/order-text.ts';
 import type { Target } from '../../../../protocol/cluster/registers.ts';

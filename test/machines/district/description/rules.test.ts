@@ -6,14 +6,11 @@ import {
 } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { listDifferences } from '../../../../protocol/change/differences.ts';
 import {
-  type Command,
-  isOperatorCommand,
-  type State,
-} from '../../../../protocol/cluster/log-commands.ts';
-import {
   findLimitViolation,
-  LIMITED_COMMANDS,
-} from '../../../../protocol/cluster/operator-limits.ts';
+  isOperatorCommand,
+} from '../../../../protocol/cluster/command-traits.ts';
+import type { Command, State } from '../../../../protocol/cluster/log-commands.ts';
+import { LIMITED_COMMANDS } from '../../../../protocol/cluster/operator-limits.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import type { Group, Intersection } from '../../../../protocol/district/district.ts';
 import { crossroad } from '../../../e2e/crossroads.ts';

@@ -1,0 +1,44 @@
+/** Looks up what `commandTable` states about a command, by its decoded kind. */
+
+import type { CommandTraits, SignatureRule } from './command-definition.ts';
+import { type Decoded, type DecodedKind, decodeCommand } from './decoded-command.ts';
+import { type Command, commandTable } from './log-commands.ts';
+import { findPermissionViolation, type OperatorLimits } from './operator-limits.ts';
+
+const TRAITS: { readonly [K in DecodedKind]: CommandTraits<Decoded<K>> } = {
+  ...commandTable,
+  ...commandTable['district.admit'].meanings,
+  ...commandTable['district.dismiss'].meanings,
+  ...commandTable['preempt.clear'].meanings,
+  ...commandTable['priority.call'].meanings,
+  ...commandTable['order.ready'].meanings,
+};
+
+export const traitsOf = <K extends DecodedKind>({
+  kind,
+}: {
+  readonly kind: K;
+}): CommandTraits<Decoded<K>> => TRAITS[kind];
+
+export const signatureRuleOf = (written: Command): SignatureRule => {
+  const command = decodeCommand(written);
+  const { signature } = traitsOf(command);
+  return typeof signature === 'function' ? signature(command) : signature;
+};
+
+/** True if the command requires an operator's signature when an operator key is configured. */
+export const isOperatorCommand = (command: Command): boolean => signatureRuleOf(command) !== 'none';
+
+/** Returns the reason why a restricted operator key may not issue the command, or undefined if it may. */
+export const findLimitViolation = (
+  limits: OperatorLimits,
+  written: Command,
+): string | undefined => {
+  const command = decodeCommand(written);
+  return findPermissionViolation(limits, traitsOf(command).permission?.(command), written.kind);
+};
+
+export const formatLogCommand = (written: Command): string => {
+  const command = decodeCommand(written);
+  return traitsOf(command).text(command);
+};
