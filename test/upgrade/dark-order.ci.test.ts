@@ -2,7 +2,7 @@
 import { test } from 'vitest';
 import { relaxedTiming } from '../e2e/crossroads.ts';
 import { hasPreviousRelease } from '../e2e/previous-release.ts';
-import { discoveryPort, type Process } from '../e2e/processes.ts';
+import { discoveryPort } from '../e2e/processes.ts';
 import { MixedDistrict } from './mixed-district.ts';
 
 const HOSTS = [1, 2, 3];
@@ -24,11 +24,7 @@ test.skipIf(!hasPreviousRelease())(
         .poll(() => district.run('previous', `order x${DARK_HOST} ${display}`), POLLING)
         .toMatch(/^0 /);
     await order('dark');
-    const readLamps = (drivers: readonly Process[] = []) =>
-      drivers.flatMap(({ lines }) =>
-        lines.flatMap((line) => (line.kind === 'lamps' ? [Object.values(line.lamps)] : [])),
-      );
-    const readDarkHost = () => readLamps(district.drivers.get(DARK_HOST));
+    const readDarkHost = () => district.listLamps(DARK_HOST);
     const isDark = () =>
       readDarkHost()
         .at(-1)
@@ -48,12 +44,13 @@ test.skipIf(!hasPreviousRelease())(
         peer === host ? [] : (district.nodes.get(peer) ?? []),
       );
       for (const peer of peers) peer.signal('SIGSTOP');
+      const shownCount = district.listLamps(host).length;
       district.startDriver(host, 'current');
       const node = district.launchNode(host, 'current');
       if (host !== DARK_HOST)
         await expect.poll(() => node.findFact('phases.changed'), POLLING).toBeDefined();
       await expect
-        .poll(() => readLamps(district.drivers.get(host)?.slice(-1)).at(-1), POLLING)
+        .poll(() => district.listLamps(host).slice(shownCount).at(-1), POLLING)
         .toContain(host === DARK_HOST ? 'dark' : 'green');
       for (const peer of peers) peer.signal('SIGCONT');
       await expect

@@ -1,4 +1,6 @@
 /** A district of three cabinets, whose processes each run the current or the previous release. */
+import { rmSync } from 'node:fs';
+import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictStatus } from '../../runtime/operator/district-status.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 import { launchOptionsOf, type Release } from '../e2e/previous-release.ts';
@@ -46,9 +48,9 @@ export class MixedDistrict {
   }
 
   /** Runs a command, and returns its exit code followed by its output. */
-  async run(build: Release, words: string): Promise<string> {
+  async run(build: Release, words: string, file = 'town.json'): Promise<string> {
     const key = this.#keys === 'shared' ? 'town.operator.key' : 'admin.key';
-    const command = this.launch(build, `${words} town.json --key-file ${key}`);
+    const command = this.launch(build, `${words} ${file} --key-file ${key}`);
     return `${await command.ended(COMMAND_MS)} ${command.stdout}${command.stderr}`;
   }
 
@@ -57,8 +59,8 @@ export class MixedDistrict {
     this.drivers.get(host)?.push(this.#launchAt(host, build, words));
   }
 
-  launchNode(host: number, build: Release): Process {
-    const node = this.#launchAt(host, build, `node town.json n${host} --data n${host} --lamps own`);
+  launchNode(host: number, build: Release, file = 'town.json'): Process {
+    const node = this.#launchAt(host, build, `node ${file} n${host} --data n${host} --lamps own`);
     this.nodes.set(host, node);
     return node;
   }
@@ -81,6 +83,19 @@ export class MixedDistrict {
     await this.stop(host, { withDriver });
     if (withDriver) this.startDriver(host, 'current');
     await this.startNode(host, 'current');
+  }
+
+  /** Stops a node and deletes its store, as if its board were replaced. */
+  async removeBoard(host: number): Promise<void> {
+    await this.stop(host, { withDriver: false });
+    rmSync(this.sandbox.path(`n${host}`), { recursive: true });
+  }
+
+  /** Returns the lamp states that the drivers of a host have shown, oldest first. */
+  listLamps(host: number): Lamp[][] {
+    return (this.drivers.get(host) ?? []).flatMap(({ lines }) =>
+      lines.flatMap((line) => (line.kind === 'lamps' ? [Object.values(line.lamps)] : [])),
+    );
   }
 
   async status(): Promise<DistrictStatus> {
