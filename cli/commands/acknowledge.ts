@@ -3,31 +3,24 @@
  * alarm is active records the operator's name until the alarm clears.
  */
 
-import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { formatNames } from '../../protocol/alarm-rows.ts';
 import { toAuditName } from '../../protocol/cluster/audit.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { acknowledgeAlarms } from '../../runtime/operator/alarm-acknowledgement.ts';
-import { findUserName, runInDistrict } from '../options/district-connection.ts';
+import { withDistrictAction } from '../options/district-action.ts';
+import { findUserName } from '../options/district-connection.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { warn } from '../options/operator-command.ts';
-import { districtArgument, operatorOptions } from '../options/options.ts';
 
-interface Options extends KeyOptions, Partial<NatsOptions> {
-  readonly interface: string;
+interface Options {
   readonly by?: string;
-  readonly json?: true;
 }
 
-export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('acknowledge')
+const definition = new DocumentedCommand('acknowledge')
   .argument(
     '<about>',
     'subject of the alarm: an intersection, sensor or node, as shown by greenwave status',
   )
-  .addArgument(districtArgument())
   .option('--by <name>', 'name of the acknowledging operator (default: your user name)')
-  .addOptions(operatorOptions())
   .document({
     notes: [
       'The alarm stays active until its cause is resolved. The operator’s name appears in ' +
@@ -48,14 +41,16 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
       2: USAGE_OR_DISTRICT_ERROR,
       5: 'an alarm is active, but no node has confirmed the acknowledgement',
     },
-  })
-  .action(async (about: string, file: string, options: Options) => {
+  });
+
+export const acknowledgeCommand = withDistrictAction(
+  definition,
+  async ({ run }, options: Options, about) => {
     const by = toAuditName(options.by || findUserName());
-    const { result, finish } = await runInDistrict(
-      readDistrict(file),
-      { ...options, needs: 'peer' },
-      { file, prepare: (session) => acknowledgeAlarms(session, about, by) },
-    );
+    const { result, finish } = await run({
+      needs: 'peer',
+      prepare: (session) => acknowledgeAlarms(session, about, by),
+    });
     const { alarms, isRecorded, leaderless } = result;
     if (leaderless.length > 0)
       warn(
@@ -67,4 +62,5 @@ export const acknowledgeCommand: DocumentedCommand = new DocumentedCommand('ackn
     const text =
       alarms.length > 0 ? `${by} acknowledged ${about}: ${list}` : `no active alarm for ${about}`;
     finish(alarms.length > 0 ? 0 : 1, { about, by, alarms }, text);
-  });
+  },
+);

@@ -1,24 +1,17 @@
 /** `greenwave history`: lists the most recent operator commands and who gave them. */
 
-import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
-import { readDistrictState } from '../options/district-connection.ts';
+import { withDistrictAction } from '../options/district-action.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
-import { districtArgument, integerInRange, operatorOptions } from '../options/options.ts';
+import { integerInRange } from '../options/options.ts';
 import { formatHistory } from '../output/history-text.ts';
 
-interface Options extends KeyOptions, Partial<NatsOptions> {
-  readonly interface: string;
+interface Options {
   readonly last?: number;
-  readonly json?: true;
 }
 
-export const historyCommand: DocumentedCommand = new DocumentedCommand('history')
-  .addArgument(districtArgument())
+const definition = new DocumentedCommand('history')
   .option('--last <count>', 'list only the most recent commands', integerInRange(1, HISTORY_MAX))
-  .addOptions(operatorOptions())
   .document({
     notes: [
       `The district keeps its last ${HISTORY_MAX} orders, plans, timetables, preemptions, ` +
@@ -34,13 +27,14 @@ export const historyCommand: DocumentedCommand = new DocumentedCommand('history'
       },
     ],
     exits: { 0: 'the history was printed', 2: USAGE_OR_DISTRICT_ERROR },
-  })
-  .action(async (file: string, options: Options) => {
-    const district = readDistrict(file);
-    const { result: history, finish } = await readDistrictState(
-      district,
-      { ...options, file },
-      (session) => (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
+  });
+
+export const historyCommand = withDistrictAction(
+  definition,
+  async ({ district, read }, options: Options) => {
+    const { result: history, finish } = await read((session) =>
+      (session.state().history ?? []).slice(-(options.last ?? HISTORY_MAX)),
     );
     finish(0, { history }, formatHistory(history, district.timeZone));
-  });
+  },
+);

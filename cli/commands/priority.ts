@@ -3,32 +3,27 @@
  * of the plan. The other signal groups are compensated for the lost time in the next cycle.
  */
 
-import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { formatDuration } from '../../runtime/durations.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
-import { awaitRegistration, byOption, runInDistrict } from '../options/district-connection.ts';
+import { withDistrictAction } from '../options/district-action.ts';
+import { awaitRegistration, byOption } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
-import { districtArgument, operatorOptions, parseShortDuration } from '../options/options.ts';
+import { parseShortDuration } from '../options/options.ts';
 
 const DEFAULT_DURATION_S = 45;
 
-interface Options extends KeyOptions, Partial<NatsOptions> {
+interface Options {
   readonly for: number;
-  readonly interface: string;
-  readonly json?: true;
 }
 
-export const priorityCommand: DocumentedCommand = new DocumentedCommand('priority')
+const definition = new DocumentedCommand('priority')
   .argument('<intersection>', 'intersection id')
   .argument('<group>', 'signal group that serves the vehicle')
-  .addArgument(districtArgument())
   .option(
     '--for <seconds>',
     'maximum time until the vehicle arrives',
@@ -36,7 +31,6 @@ export const priorityCommand: DocumentedCommand = new DocumentedCommand('priorit
     DEFAULT_DURATION_S,
   )
   .addOption(byOption())
-  .addOptions(operatorOptions())
   .document({
     notes: [
       'A green for GROUP is extended by up to 10 s if it would end before the vehicle ' +
@@ -63,14 +57,16 @@ a5 W-sr: green started or extended after 14.8 s`,
       2: USAGE_OR_DISTRICT_ERROR,
       5: UNKNOWN_OUTCOME,
     },
-  })
-  .action(async (intersection: string, group: string, file: string, options: Options) => {
+  });
+
+export const priorityCommand = withDistrictAction(
+  definition,
+  async ({ run }, options: Options, intersection, group) => {
     const call = { id: `transit-${newStoreId()}`, intersection, group, forS: options.for };
     const subject = `${intersection} ${group}`;
     let endMs = 0;
     const hasExpired = () => performance.now() >= endMs;
-    const { result, finish } = await runInDistrict(readDistrict(file), options, {
-      file,
+    const { result, finish } = await run({
       about: [intersection],
       prepare: async (session) => {
         await awaitRegistration(session, [call]);
@@ -91,4 +87,5 @@ a5 W-sr: green started or extended after 14.8 s`,
           : `The request stays in force until ${call.forS} s after its commit.`,
     });
     finish(result.greenMs === null ? 1 : 0, result);
-  });
+  },
+);

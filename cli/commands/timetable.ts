@@ -3,34 +3,28 @@
  * overrides the schedule in the district file.
  */
 
-import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { formatDuration } from '../../runtime/durations.ts';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import {
   AUTOMATIC_PLAN,
   formatTimetableRows,
   parseTimetable,
 } from '../../runtime/operator/timetable-rows.ts';
-import { byOption, readDistrictState, runInDistrict } from '../options/district-connection.ts';
+import { withDistrictAction } from '../options/district-action.ts';
+import { byOption } from '../options/district-connection.ts';
 import {
   DocumentedCommand,
   UNKNOWN_OUTCOME,
   USAGE_OR_DISTRICT_ERROR,
 } from '../options/documented-command.ts';
-import { operatorOptions } from '../options/options.ts';
 import { describeTimetable } from '../output/timetable-text.ts';
 
-interface Options extends KeyOptions, Partial<NatsOptions> {
+interface Options {
   readonly set?: readonly string[];
   readonly fromFile?: true;
-  readonly interface: string;
-  readonly json?: true;
 }
 
-export const timetableCommand: DocumentedCommand = new DocumentedCommand('timetable')
-  .argument('[district]', 'district file (default: districts/arterial.json)')
+const definition = new DocumentedCommand('timetable')
   .option(
     '--set <row>',
     'start a plan on the given days and time, such as "mon-fri 07:00 rush" (repeatable)',
@@ -38,7 +32,6 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
   )
   .option('--from-file', 'revert to the schedule in the district file')
   .addOption(byOption())
-  .addOptions(operatorOptions())
   .document({
     notes: [
       `Plan names refer to the district file; \`${AUTOMATIC_PLAN}\` starts the default ` +
@@ -67,23 +60,21 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
       2: USAGE_OR_DISTRICT_ERROR,
       5: UNKNOWN_OUTCOME,
     },
-  })
-  .action(async (file: string | undefined, options: Options) => {
-    const { set, fromFile } = options;
+  });
+
+export const timetableCommand = withDistrictAction(
+  definition,
+  async ({ district, run, read }, { set, fromFile }: Options) => {
     if (set && fromFile) throw new OperatorError('--set and --from-file cannot be used together');
-    const district = readDistrict(file ?? shippedDistrict);
     if (!set && !fromFile) {
-      const { result, finish } = await readDistrictState(
-        district,
-        { ...options, file },
-        (session) => describeTimetable(session.state(), district),
+      const { result, finish } = await read((session) =>
+        describeTimetable(session.state(), district),
       );
       return finish(0, result.result, result.text);
     }
     const timetable = set && parseTimetable(set, district);
     const command = { kind: 'timetable.set' as const, ...(timetable && { timetable }) };
-    const { result, finish } = await runInDistrict(district, options, {
-      file,
+    const { result, finish } = await run({
       prepare: (session) => {
         const former = session.state().timetable;
         const rows = former && formatTimetableRows(former).map((row) => row.join(' '));
@@ -100,4 +91,5 @@ export const timetableCommand: DocumentedCommand = new DocumentedCommand('timeta
         `committed as entry ${index} after ${formatDuration(commitMs)}`,
     });
     finish(0, { timetable: timetable ?? null, index: result.index, commitMs: result.commitMs });
-  });
+  },
+);

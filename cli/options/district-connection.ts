@@ -42,7 +42,7 @@ export const findUserName = (): string => {
   }
 };
 
-interface CommandOptions
+export interface CommandOptions
   extends JoinOptions,
     Partial<NatsOptions>,
     OutputOptions,
@@ -50,7 +50,7 @@ interface CommandOptions
   readonly by?: string;
 }
 
-interface DistrictCommand<R> extends CommandTexts<R> {
+export interface DistrictCommand<R> extends CommandTexts<R> {
   readonly prepare: OperatorCommand<DistrictSession, R>['prepare'];
   /** The intersections that the command is about. If it is refused, their obstacles are named. */
   readonly about?: readonly string[];

@@ -1,0 +1,48 @@
+/** Declares what every operator command needs in order to reach a running district. */
+
+import type { District } from '../../protocol/district/resolved-district.ts';
+import { readDistrict } from '../../runtime/files/district-file.ts';
+import type { DistrictSession } from '../../runtime/operator/district-session.ts';
+import {
+  type CommandOptions,
+  type DistrictCommand,
+  readDistrictState,
+  runInDistrict,
+} from './district-connection.ts';
+import type { DocumentedCommand } from './documented-command.ts';
+import type { Completion } from './operator-command.ts';
+import { districtArgument, operatorOptions } from './options.ts';
+
+interface Connection {
+  readonly district: District;
+  /** Sends a command. Unless `needs` says otherwise, this waits for a leader. */
+  readonly run: <R>(
+    command: Omit<DistrictCommand<R>, 'file'> & Pick<CommandOptions, 'needs'>,
+  ) => Promise<Completion<R>>;
+  /** Reads the replicated state, which needs no leader. */
+  readonly read: <R>(read: (session: DistrictSession) => R) => Promise<Completion<R>>;
+}
+
+/**
+ * Adds the `[district]` argument, the options of the connection and an action to a command. The
+ * action receives the command's own options and operands.
+ */
+export const withDistrictAction = <Options>(
+  command: DocumentedCommand,
+  action: (connection: Connection, options: Options, ...operands: string[]) => Promise<void>,
+): DocumentedCommand =>
+  command
+    .addArgument(districtArgument())
+    .addOptions(operatorOptions())
+    .action(async () => {
+      const options = command.opts<Options & CommandOptions>();
+      const file: string = command.processedArgs.at(-1);
+      const district = readDistrict(file);
+      const connection: Connection = {
+        district,
+        run: ({ needs, ...rest }) =>
+          runInDistrict(district, { ...options, ...(needs && { needs }) }, { ...rest, file }),
+        read: (read) => readDistrictState(district, { ...options, file }, read),
+      };
+      await action(connection, options, ...command.processedArgs.slice(0, -1));
+    });
