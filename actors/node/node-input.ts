@@ -38,7 +38,7 @@ export const createNodeInput = (
     filed: district.timing,
     versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
     features: [
-      ...NODE_FEATURES.filter((feature) => !options.lacks?.includes(feature)),
+      ...NODE_FEATURES.filter((feature) => !options.lacks?.some((one) => one === feature)),
       ...(store.isVolatile ? [VOLATILE_STORE] : []),
     ],
     expect: district.expect ?? 1,

@@ -1,6 +1,6 @@
 /** Looks up what `commandTable` states about a command, by its decoded kind. */
 
-import type { CommandTraits, SignatureRule } from './command-definition.ts';
+import type { CommandTraits, MemberFeature, SignatureRule } from './command-definition.ts';
 import { type Decoded, type DecodedKind, decodeCommand } from './decoded-command.ts';
 import { type Command, commandTable } from './log-commands.ts';
 import { findPermissionViolation, type OperatorLimits } from './operator-limits.ts';
@@ -19,6 +19,12 @@ export const traitsOf = <K extends DecodedKind>({
 }: {
   readonly kind: K;
 }): CommandTraits<Decoded<K>> => TRAITS[kind];
+
+/** Lists the features that every member needs, each with the kind of command that declares it. */
+export const listMemberFeatures = (): (MemberFeature & { readonly kind: string })[] =>
+  Object.entries(TRAITS).flatMap(([kind, { feature }]) =>
+    feature && typeof feature === 'object' ? { ...feature, kind } : [],
+  );
 
 export const signatureRuleOf = (written: Command): SignatureRule => {
   const command = decodeCommand(written);

@@ -7,7 +7,8 @@
  * only if an earlier release admitted it.
  *
  * A member may lack an *optional* feature. A member that cannot decode an entry blocks its own log,
- * so a new kind of command names a new optional feature, and is refused while a member lacks it.
+ * so a new kind of command declares a new optional feature, and is refused while a member lacks it.
+ * In turn, a node that lacks the feature cannot join once the log or the state uses it.
  * Members register their features in the replicated state, which also covers members that are down.
  * Observers are not members, so they must be upgraded before such a command is used.
  *
@@ -15,8 +16,11 @@
  */
 
 import { formatList } from '../list-text.ts';
-import type { Command, Member, State } from './log-commands.ts';
-import { orderedLamps, targetsOf } from './operator-orders.ts';
+import { CABINET_FEATURES, type CabinetNeed } from './command-definition.ts';
+import { listMemberFeatures, traitsOf } from './command-traits.ts';
+import { decodeCommand } from './decoded-command.ts';
+import type { Command, Entry, Member, State } from './log-commands.ts';
+import type { CommandRecord } from './registers.ts';
 import { isVacant } from './roster.ts';
 
 export const REQUIRED_FEATURES = [
@@ -38,20 +42,13 @@ export const REQUIRED_FEATURES = [
   'callCountdowns',
 ] as const;
 
-/** Each optional feature, with the description that refusals use. */
-const OPTIONAL_FEATURES = {
-  lampOverrides: 'flash and dark orders',
-  controlOverrides: 'stage, fixed, input and output orders',
-  calls: 'preemption and priority calls',
-} as const;
-
-export type OptionalFeature = keyof typeof OPTIONAL_FEATURES;
-export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | OptionalFeature;
+export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'];
 
 /** The features of this release. */
-export const NODE_FEATURES: readonly NodeFeature[] = [
+export const NODE_FEATURES: readonly string[] = [
   ...REQUIRED_FEATURES,
-  ...(Object.keys(OPTIONAL_FEATURES) as OptionalFeature[]),
+  ...Object.keys(CABINET_FEATURES),
+  ...new Set(listMemberFeatures().map(({ name }) => name)),
 ];
 
 /** Maximum number of nodes or features that one message names. */
@@ -83,7 +80,7 @@ export const findMissingFeatures = (joining: Member): string[] => {
   ];
 };
 
-const lacks = (member: Member, feature: NodeFeature) =>
+const lacks = (member: Member, feature: string) =>
   !isVacant(member) && !member.features?.includes(feature);
 
 /**
@@ -93,48 +90,71 @@ const lacks = (member: Member, feature: NodeFeature) =>
 export const isCommonFeature = ({ members }: State, feature: NodeFeature): boolean =>
   !members.some((member) => lacks(member, feature));
 
-/** The optional feature that a command needs. */
-export interface FeatureNeed {
-  readonly feature: OptionalFeature;
-  /** The intersections whose cabinets need it. Without this field, every member needs it. */
-  readonly targets?: readonly string[];
-}
+const commandsOf = (records: readonly CommandRecord[] = []): Command[] =>
+  records.map(({ command }) => command);
 
-const findNeededFeature = (command: Command): FeatureNeed | undefined => {
-  if (command.kind === 'preempt.call' || command.kind === 'priority.call')
-    return { feature: 'calls', targets: [command.intersection] };
-  if (command.kind !== 'order.give') return undefined;
-  if (command.order === 'sensor' || command.order === 'sensitivity') return undefined;
-  const feature = orderedLamps([command]) ? 'lampOverrides' : 'controlOverrides';
-  return { feature, targets: targetsOf(command) };
-};
-
-/** Returns the reason why a need is not met, with the names of the members that lack the feature. */
-export const findUnmetNeed = ({ members }: State, { feature, targets }: FeatureNeed): string[] => {
-  const lacking = members.filter((member) => lacks(member, feature));
-  if (lacking.length === 0) return [];
-  const description = OPTIONAL_FEATURES[feature];
-  if (!targets) {
-    const nodes = lacking.map(({ node }) => node);
-    return [
-      `${description} need a newer release on ${formatList(nodes, NAMES_MAX)}: upgrade first`,
-    ];
-  }
-  // A member without a list comes from an old store, which says nothing about its cabinet.
-  const unable = lacking.flatMap(({ node, intersection, features }) =>
-    features && intersection && targets.includes(intersection.id)
-      ? `${intersection.id} (${node})`
-      : [],
+/** True if one of the commands has this decoded kind, or is a `merge.record` that carries one. */
+const includesKind = (commands: readonly Command[], kind: string): boolean =>
+  commands.some((command) =>
+    command.kind === 'merge.record'
+      ? includesKind([command.records, command.held].flatMap(commandsOf), kind)
+      : decodeCommand(command).kind === kind,
   );
+
+const findUnableMembers = ({ members }: State, command: Command): string[] =>
+  listMemberFeatures()
+    .filter(({ kind }) => includesKind([command], kind))
+    .flatMap(({ name, description }) => {
+      const nodes = members.filter((member) => lacks(member, name)).map(({ node }) => node);
+      if (nodes.length === 0) return [];
+      return `${description} need a newer release on ${formatList(nodes, NAMES_MAX)}: upgrade first`;
+    });
+
+const findUnableCabinets = ({ members }: State, written: Command): string[] => {
+  const command = decodeCommand(written);
+  const { feature } = traitsOf(command);
+  const need = typeof feature === 'function' && feature(command);
+  if (!need) return [];
+  // A member without a list comes from an old store, which says nothing about its cabinet.
+  const unable = members
+    .filter((member) => lacks(member, need.feature))
+    .flatMap(({ node, intersection, features }) =>
+      features && intersection && need.targets.includes(intersection.id)
+        ? `${intersection.id} (${node})`
+        : [],
+    );
   if (unable.length === 0) return [];
   return [
-    `${description} cannot be carried out at ${formatList(unable, NAMES_MAX)}: ` +
+    `${CABINET_FEATURES[need.feature]} cannot be carried out at ${formatList(unable, NAMES_MAX)}: ` +
       'the lamp driver is too old, or the signals belong to an external controller',
   ];
 };
 
-/** Returns the reason why members could not apply `command`, with the members' names. */
-export const findUnsupported = (state: State, command: Command): string[] => {
-  const need = findNeededFeature(command);
-  return need ? findUnmetNeed(state, need) : [];
+/** Returns the reasons why members could not apply `command`, with the members' names. */
+export const findUnsupported = (state: State, command: Command): string[] => [
+  ...findUnableMembers(state, command),
+  ...findUnableCabinets(state, command),
+];
+
+/** Returns the reasons why a joining node could not follow the state, or the log's `entries`. */
+export const findFeaturesInUse = (
+  joining: Member,
+  state: State,
+  entries: readonly Entry[],
+): string[] => {
+  const { records, held } = state.registers ?? {};
+  const listCommands = () => [
+    ...entries.map(({ command }) => command),
+    ...[records, held].flatMap(commandsOf),
+  ];
+  return listMemberFeatures()
+    .filter(({ name }) => lacks(joining, name))
+    .filter(
+      ({ kind, stateField }) =>
+        (stateField && stateField in state) || includesKind(listCommands(), kind),
+    )
+    .map(
+      ({ description }) =>
+        `this district uses ${description}, which need a newer release on ${joining.node}: upgrade first`,
+    );
 };

@@ -2,13 +2,14 @@
  * The commands of the replicated log and the state that they produce. A voter is identified by its
  * node id *and* its store id, so a node that has lost its disk is a different voter.
  */
+
 import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../district/district.ts';
 import { describeCycle, planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
 import { timingSchema } from '../district/timing.ts';
-import { type Static, Type } from '../schema.ts';
+import { type Static, type TSchema, Type } from '../schema.ts';
 import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import { defineCommand, defineOverloadedCommand } from './command-definition.ts';
+import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
 import { freeIntersectionsSchema, planOf } from './free-plans.ts';
 import {
   changeIdSchema,
@@ -20,6 +21,7 @@ import { WHOLE_DISTRICT } from './operator-limits.ts';
 import {
   ORDERS_MAX,
   orderEndFields,
+  orderedLamps,
   orderGiveFields,
   orderSchema,
   targetsOf,
@@ -143,6 +145,14 @@ export type MergedMember = Static<typeof mergedMemberSchema>;
 /** The text of every entry that a merge appends. */
 export const MERGE_TEXT = 'records a merge with another cluster';
 
+/** Infers the parameters of a definition's functions from its schema. */
+const defineCommand = <S extends TSchema>(definition: CommandDefinition<S, keyof State>) =>
+  definition;
+
+const defineOverloadedCommand = <S extends TSchema, Meaning extends string>(
+  definition: OverloadedDefinition<S, Meaning>,
+) => definition;
+
 export const commandTable = {
   /**
    * The first log entry of every term. Committing this entry also commits the entries of earlier
@@ -153,6 +163,7 @@ export const commandTable = {
     schema: Type.Object({ leader: nameSchema, origin: Type.Optional(originSchema) }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ leader }) => `${leader} starts its term as leader`,
   }),
   /**
@@ -166,6 +177,7 @@ export const commandTable = {
     }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: () => 'all members are upgraded, and record the origins of commands',
   }),
   /**
@@ -191,6 +203,7 @@ export const commandTable = {
     }),
     signature: 'operator',
     permission: null,
+    feature: null,
     text: () => MERGE_TEXT,
   }),
   /**
@@ -212,6 +225,7 @@ export const commandTable = {
       'member.admit': {
         signature: 'none',
         permission: null,
+        feature: null,
         text: ({ node, intersection }) =>
           `admits ${node}${intersection ? ` with ${intersection.id}` : ''}`,
       },
@@ -219,6 +233,7 @@ export const commandTable = {
         signature: 'endToEnd',
         permission: ({ intersection }) =>
           intersection && { command: 'change', intersections: [intersection.id] },
+        feature: null,
         text: ({ intersection }) => `changes the description of ${intersection?.id}`,
       },
     },
@@ -238,11 +253,13 @@ export const commandTable = {
       'member.dismiss': {
         signature: 'endToEnd',
         permission: null,
+        feature: null,
         text: ({ node }) => `removes ${node}`,
       },
       'roster.retire': {
         signature: 'endToEnd',
         permission: null,
+        feature: null,
         text: ({ retire }) => `retires ${retire?.intersections.concat(retire.nodes).join(', ')}`,
       },
     },
@@ -252,6 +269,7 @@ export const commandTable = {
     schema: Type.Object({ voters: Type.Array(voterSchema, { maxItems: VOTERS_MAX + 1 }) }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ voters }) => `voters are ${voters.map(({ node }) => node).join(', ')}`,
   }),
   /**
@@ -270,6 +288,7 @@ export const commandTable = {
       command: 'plan',
       intersections: plan.intersections.map(({ id }) => id),
     }),
+    feature: null,
     text: (command) => `plan ${command.plan.id}, ${describeCycle(planOf(command))}`,
   }),
   /**
@@ -284,6 +303,7 @@ export const commandTable = {
     }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ term }) => `sets the leader’s clock as the time reference for term ${term}`,
   }),
   /**
@@ -294,6 +314,7 @@ export const commandTable = {
     schema: Type.Object({ node: nameSchema, incarnation: count }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ node }) => `${node} registers at its shared intersection`,
   }),
   /**
@@ -315,6 +336,7 @@ export const commandTable = {
     }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ last, intersection }) =>
       `right-of-way lease for stage ${last.stage} at ${intersection}`,
   }),
@@ -335,6 +357,7 @@ export const commandTable = {
     }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ intersection }) => `${intersection} may flash or go dark for an operator override`,
   }),
   /**
@@ -353,6 +376,7 @@ export const commandTable = {
     }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ node, group, intersection }) =>
       `${node} releases the rest of the right-of-way lease for ${group} at ${intersection}`,
   }),
@@ -367,6 +391,7 @@ export const commandTable = {
     schema: Type.Object({ ...preemptionFields, ...auditFields }),
     signature: ({ isLocal }) => (isLocal === true ? 'none' : 'operator'),
     permission: ({ intersection }) => ({ command: 'preempt', intersections: [intersection] }),
+    feature: ({ intersection }) => ({ feature: 'calls', targets: [intersection] }),
     text: ({ group, intersection, forS }) =>
       `green for ${group} at ${intersection}, ${forS} s at most`,
   }),
@@ -390,11 +415,13 @@ export const commandTable = {
       'preempt.end': {
         signature: 'none',
         permission: null,
+        feature: null,
         text: ({ id }) => `preemption ${id} cleared`,
       },
       'alarm.acknowledge': {
         signature: 'operator',
         permission: () => ({ command: 'acknowledge', intersections: [] }),
+        feature: null,
         // No client writes both fields, but the history must have the same text in every release.
         text: ({ merge, acknowledges }) =>
           merge ? MERGE_TEXT : `alarms of ${acknowledges} acknowledged`,
@@ -402,6 +429,7 @@ export const commandTable = {
       'merge.step': {
         signature: 'operator',
         permission: null,
+        feature: null,
         text: () => MERGE_TEXT,
       },
     },
@@ -427,11 +455,13 @@ export const commandTable = {
       'priority.request': {
         signature: 'operator',
         permission: ({ intersection }) => ({ command: 'priority', intersections: [intersection] }),
+        feature: ({ intersection }) => ({ feature: 'calls', targets: [intersection] }),
         text: ({ group, intersection }) => `priority for ${group} at ${intersection}`,
       },
       'priority.checkOut': {
         signature: 'operator',
         permission: ({ intersection }) => ({ command: 'priority', intersections: [intersection] }),
+        feature: ({ intersection }) => ({ feature: 'calls', targets: [intersection] }),
         text: ({ group, intersection }) => `priority for ${group} at ${intersection} ended`,
       },
     },
@@ -444,6 +474,11 @@ export const commandTable = {
     schema: Type.Object(orderGiveFields),
     signature: 'endToEnd',
     permission: (command) => ({ command: 'order', intersections: targetsOf(command) }),
+    feature: (command) => {
+      if (command.order === 'sensor' || command.order === 'sensitivity') return undefined;
+      const feature = orderedLamps([command]) ? 'lampOverrides' : 'controlOverrides';
+      return { feature, targets: targetsOf(command) };
+    },
     text: (command) =>
       `${formatTargets(command)}: override set: ${formatOverride(command)}${formatOrderDuration(command)}`,
   }),
@@ -452,6 +487,7 @@ export const commandTable = {
     schema: Type.Object(orderEndFields),
     signature: ({ untilMs }) => (untilMs === undefined ? 'operator' : 'none'),
     permission: (command) => ({ command: 'order', intersections: targetsOf(command) }),
+    feature: null,
     text: (command) => `${formatTargets(command)}: override ended: ${formatEndedOverride(command)}`,
   }),
   /**
@@ -470,12 +506,14 @@ export const commandTable = {
       'flash.ready': {
         signature: 'none',
         permission: null,
+        feature: null,
         text: ({ node, intersection }) =>
           `${node} has left normal signal operation at ${intersection}`,
       },
       'changeover.ready': {
         signature: 'none',
         permission: null,
+        feature: null,
         text: ({ node, intersection }) => `${node} has changed over at ${intersection}`,
       },
     },
@@ -493,6 +531,7 @@ export const commandTable = {
     }),
     signature: 'operator',
     permission: () => ({ command: 'plan', intersections: [WHOLE_DISTRICT] }),
+    feature: null,
     text: ({ timetable }) =>
       timetable ? 'plans follow an operator timetable' : 'plans revert to their configured hours',
   }),
@@ -504,6 +543,7 @@ export const commandTable = {
     schema: Type.Object({ from: timingSchema, to: timingSchema, ...auditFields }),
     signature: 'operator',
     permission: () => ({ command: 'contract', intersections: [WHOLE_DISTRICT] }),
+    feature: null,
     text: ({ from, to }) =>
       `prepares a configuration change: ${listTimingChanges(from, to).join(', ')}`,
   }),
@@ -519,6 +559,7 @@ export const commandTable = {
     schema: Type.Object({ next: digest, node: nameSchema, store: nameSchema }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ node }) => `${node} is ready for the new configuration`,
   }),
   /**
@@ -532,6 +573,7 @@ export const commandTable = {
     }),
     signature: 'none',
     permission: null,
+    feature: null,
     text: ({ absent }) =>
       `the new configuration is in effect${absent.length > 0 ? ` (absent: ${absent.join(', ')})` : ''}`,
   }),
@@ -540,6 +582,7 @@ export const commandTable = {
     schema: Type.Object({ next: digest, ...auditFields }),
     signature: 'operator',
     permission: () => ({ command: 'contract', intersections: [WHOLE_DISTRICT] }),
+    feature: null,
     text: () => 'withdraws the configuration change',
   }),
 } as const;

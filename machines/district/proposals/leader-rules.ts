@@ -4,6 +4,7 @@
  */
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import {
+  findFeaturesInUse,
   findMissingFeatures,
   findUnsupported,
   isOutdatedNode,
@@ -62,7 +63,10 @@ const findObstacles = (
   command: Command,
 ): readonly string[] => {
   const decoded = decodeCommand(command);
-  if (decoded.kind === 'member.admit') return findMissingFeatures(decoded);
+  if (decoded.kind === 'member.admit') {
+    const missing = findMissingFeatures(decoded);
+    return missing.length > 0 ? missing : findFeaturesInUse(decoded, state, log.entries);
+  }
   if (command.kind === 'timetable.set' && command.timetable && planIds) {
     const unknown = findUnknownPlans(command.timetable, planIds);
     const choices = planIds.length > 0 ? `has ${[...new Set(planIds)].join(', ')}` : 'has none';

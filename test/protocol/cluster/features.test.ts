@@ -1,12 +1,12 @@
 /** Tests which nodes and commands the leader refuses because of features. */
-import { expect, test } from 'vitest';
+import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   findProposalProblems,
   findRefusalCode,
 } from '../../../machines/district/proposals/leader-rules.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
+import { traitsOf } from '../../../protocol/cluster/command-traits.ts';
 import {
-  findUnmetNeed,
   findUnsupported,
   NODE_FEATURES,
   REQUIRED_FEATURES,
@@ -53,25 +53,18 @@ test('the admission of an outdated node keeps its effect once it is in a log', (
 
 test('the refusal of a node has a code if the log will tell the node what to do', () => {
   const known = member(2, NODE_FEATURES);
-  const describe = (fields: object) =>
+  const redescribe = (fields: object) =>
     admit({ ...known, intersection: { ...crossroads, id: 'x2', node: 'n2', ...fields } });
   const retired = { ...current, retired: [{ node: 'n2', store: 's' }] };
   expect(propose(retired, admit(known)).code).toBe('rosterDiffers');
-  expect(propose(current, describe({ position: [9, 9] })).code).toBe('rosterDiffers');
-  expect(propose(current, describe({ id: 'x1' })).code).toBeUndefined();
+  expect(propose(current, redescribe({ position: [9, 9] })).code).toBe('rosterDiffers');
+  expect(propose(current, redescribe({ id: 'x1' })).code).toBeUndefined();
 });
 
 test.each<Command>([{ ...flash, alsoAt: ['x2'] }, { kind: 'timetable.set' }, preempt])(
   'an outdated member does not prevent $kind',
   (command) => expect(findUnsupported(stateWith(), command)).toEqual([]),
 );
-
-test('a feature that every member needs is unmet while one lacks it', () => {
-  expect(findUnmetNeed(stateWith(REQUIRED_FEATURES), { feature: 'calls' })).toEqual([
-    'preemption and priority calls need a newer release on n2: upgrade first',
-  ]);
-  expect(findUnmetNeed(current, { feature: 'calls' })).toEqual([]);
-});
 
 test('a cabinet’s limits apply only to commands that name its intersection', () => {
   const state = stateWith(
@@ -81,4 +74,59 @@ test('a cabinet’s limits apply only to commands that name its intersection', (
   for (const command of [{ ...flash, alsoAt: ['x2'] }, preempt]) {
     expect(findUnsupported(state, command)).toEqual([expect.stringContaining('at x2 (n2)')]);
   }
+});
+
+// No command of this release declares a feature yet, so `timetable.set` stands for one that does.
+describe('a command that declares a feature', () => {
+  const feature = { name: 'later', description: 'later timetables', stateField: 'timetable' };
+  beforeEach(() => {
+    vi.spyOn(traitsOf({ kind: 'timetable.set' }), 'feature', 'get').mockReturnValue(feature);
+  });
+  afterEach(() => vi.restoreAllMocks());
+
+  const set: Command = { kind: 'timetable.set' };
+  const records = [{ id: 'r', command: set, writes: [] }];
+  const registers = { cluster: 'c', term: 1, count: 1, records: [], held: [], conflicts: [] };
+  const upgraded = [...NODE_FEATURES, feature.name];
+  const carriers: [string, Command][] = [
+    ['by itself', set],
+    ['in a merge', { kind: 'merge.record', records }],
+    ['held back in a merge', { kind: 'merge.record', held: records }],
+  ];
+
+  test.each(carriers)('is refused %s while a member lacks it', (_, command) => {
+    const members = [member(1, upgraded), member(2, NODE_FEATURES)];
+    expect(propose({ voters: [], members, registers }, command).problems).toEqual([
+      'later timetables need a newer release on n2: upgrade first',
+    ]);
+    expect(
+      propose({ voters: [], members: [member(1, upgraded)], registers }, command).problems,
+    ).toEqual([]);
+  });
+
+  const join = (features: readonly string[], fields: Partial<State>, commands: Command[]) => {
+    const log = { offset: 0, entries: commands.map((command) => ({ term: 1, command })) };
+    return findProposalProblems(
+      { id: 'n1', log },
+      { ...current, ...fields },
+      admit(member(3, features)),
+    );
+  };
+
+  test.each<[string, Partial<State>, Command[]]>([
+    ['the log', {}, [set]],
+    ['a merge in the log', {}, [{ kind: 'merge.record', records }]],
+    ['the state', { timetable: { tables: [], week: [] } }, []],
+    ['a register', { registers: { ...registers, records } }, []],
+    ['a register that is held back', { registers: { ...registers, held: records } }, []],
+  ])('keeps out a node that lacks it while it is in %s', (_, fields, commands) => {
+    expect(join(NODE_FEATURES, fields, commands)).toEqual([
+      'this district uses later timetables, which need a newer release on n3: upgrade first',
+    ]);
+    expect(join(upgraded, fields, commands)).toEqual([]);
+  });
+
+  test('lets such a node join as long as it is unused', () => {
+    expect(join(NODE_FEATURES, { registers }, [flash])).toEqual([]);
+  });
 });
