@@ -50,7 +50,7 @@ test.each([
   {
     fault: 'a retired store may join',
     file: 'machines/district/commands/admission.ts',
-    replace: 'isRetired(state, { node, store })',
+    replace: 'isRetired(state, member)',
     by: 'false',
     found: 'although it is retired',
   },
