@@ -627,7 +627,7 @@ export const memberSchema = Type.Object({
 });
 export type Member = Static<typeof memberSchema>;
 
-/** The kinds of register (`registers.ts`). A merge puts them in force in this order. */
+/** The kinds of register (`registers.ts`). A merge puts them in force in this order, so append a new one. */
 export const REGISTER_KINDS = [
   'node',
   'order',
