@@ -96,7 +96,7 @@ export { callsMachine } from '../machines/district/orders/calls.ts';
 export { ordersMachine } from '../machines/district/orders/orders.ts';
 export { timebaseMachine } from '../machines/district/time-base/timebase.ts';
 export { incarnationsMachine } from '../machines/incarnations.ts';
-export { concerns as machines, nodeMachine } from '../machines/node.ts';
+export { nodeMachine, nodeMachines as machines } from '../machines/node.ts';
 export type { NodeInput } from '../machines/node-input.ts';
 export { coordinationMachine } from '../machines/signals/coordination/coordination.ts';
 export { timetableMachine } from '../machines/signals/coordination/timetable.ts';

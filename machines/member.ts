@@ -41,30 +41,7 @@ import {
   type NodeInput,
   storedStateInput,
 } from './node-input.ts';
-import { type ChildInputs, createSupervisor } from './supervisor.ts';
-
-/** The child machines of a member by name, in the order in which they receive each event. */
-export const memberMachines = {
-  contract: contractMachine,
-  membership: membershipMachine,
-  genesis: genesisMachine,
-  merge: mergeMachine,
-  detector: detectorMachine,
-  election: electionMachine,
-  replica: replicaMachine,
-  progress: progressMachine,
-  lease: leaseMachine,
-  enrolment: enrolmentMachine,
-  electorate: electorateMachine,
-  timekeeper: timekeeperMachine,
-  timebase: timebaseMachine,
-  orders: ordersMachine,
-  calls: callsMachine,
-  description: descriptionMachine,
-  startup: startupMachine,
-  reload: reloadMachine,
-  keys: keysMachine,
-} as const;
+import { child, createSupervisor, type MachinesOf, machinesOf } from './supervisor.ts';
 
 const isStoredMember = (input: NodeInput): boolean =>
   isApplicationMember(input) && !input.features?.includes(VOLATILE_STORE);
@@ -78,14 +55,15 @@ const votingInput = (node: NodeInput) => ({
   ...(isApplicationMember(node) && { isApplicationMember: true }),
 });
 
-export const memberInputs: ChildInputs<typeof memberMachines> = {
-  contract: (node) => ({
+/** The child machines of a member with their inputs, in the order in which they receive each event. */
+export const memberChildren = {
+  contract: child(contractMachine, (node) => ({
     ...baseInput(node),
     filed: node.filed,
     isObserver: node.isObserver,
     agreed: node.stored.contract?.contract ?? null,
-  }),
-  membership: (node) => ({
+  })),
+  membership: child(membershipMachine, (node) => ({
     id: node.id,
     incarnation: node.incarnation,
     outbids: node.outbids,
@@ -100,8 +78,8 @@ export const memberInputs: ChildInputs<typeof memberMachines> = {
     ...(node.intersection && {
       intersection: { id: node.intersection.id, digest: digestOf(node.intersection) },
     }),
-  }),
-  genesis: (node) => ({
+  })),
+  genesis: child(genesisMachine, (node) => ({
     ...votingInput(node),
     district: node.district,
     expect: node.expect,
@@ -109,27 +87,27 @@ export const memberInputs: ChildInputs<typeof memberMachines> = {
     isObserver: node.isObserver || node.waitForDistrict === true || withholdsFile(statusOf(node)),
     stored: node.stored.group,
     ballot: node.stored.ballot,
-  }),
-  merge: (node) => ({
+  })),
+  merge: child(mergeMachine, (node) => ({
     ...votingInput(node),
     ...(isStoredMember(node) && { isStoredMember: true }),
     district: node.district,
     ...(node.intersection && !node.isObserver && { intersection: node.intersection.id }),
     status: statusOf(node),
     stored: node.stored,
-  }),
-  detector: baseInput,
-  election: (node) => ({ ...baseInput(node), stored: node.stored.vote }),
-  replica: (node) => ({
+  })),
+  detector: child(detectorMachine, baseInput),
+  election: child(electionMachine, (node) => ({ ...baseInput(node), stored: node.stored.vote })),
+  replica: child(replicaMachine, (node) => ({
     ...baseInput(node),
     incarnation: node.incarnation,
     stored: node.stored.log,
     planIds: node.filedPlans.map(({ id }) => id),
     isObserver: node.isObserver,
-  }),
-  progress: baseInput,
-  lease: baseInput,
-  enrolment: (node) => ({
+  })),
+  progress: child(progressMachine, baseInput),
+  lease: child(leaseMachine, baseInput),
+  enrolment: child(enrolmentMachine, (node) => ({
     ...baseInput(node),
     intersection: node.agreed ?? node.intersection,
     status: statusOf(node),
@@ -139,15 +117,18 @@ export const memberInputs: ChildInputs<typeof memberMachines> = {
     features: node.features ?? NODE_FEATURES,
     isObserver: node.isObserver,
     pendingIndex: findLastUnappliedIndex(node.stored.log),
-  }),
-  electorate: votingInput,
-  timekeeper: (node) => ({ ...baseInput(node), incarnation: node.incarnation }),
-  timebase: (node) => ({
+  })),
+  electorate: child(electorateMachine, votingInput),
+  timekeeper: child(timekeeperMachine, (node) => ({
+    ...baseInput(node),
+    incarnation: node.incarnation,
+  })),
+  timebase: child(timebaseMachine, (node) => ({
     ...storedStateInput(node),
     timing: node.contract.timing,
     followsPlan: followsPlan(node.intersection ?? {}),
-  }),
-  orders: (node) => ({
+  })),
+  orders: child(ordersMachine, (node) => ({
     id: node.id,
     countdowns: node.stored.orders ?? {},
     intersection: node.intersection,
@@ -157,22 +138,25 @@ export const memberInputs: ChildInputs<typeof memberMachines> = {
       node.storedOrders ??
       findOrdersAhead(node.stored) ??
       recoverOrders(node.stored.log, node.intersection),
-  }),
-  calls: (node) => ({
+  })),
+  calls: child(callsMachine, (node) => ({
     id: node.id,
     intersection: node.intersection?.id ?? null,
     isObserver: node.isObserver,
     storedEnd: findStoredEnd(node.stored.log),
-  }),
-  description: ({ id, store, incarnation, intersection, description, stored }) => ({
-    id,
-    store,
-    incarnation,
-    file: intersection,
-    isRetired: stored.isRetired === true,
-    ...description,
-  }),
-  startup: (node) => ({
+  })),
+  description: child(
+    descriptionMachine,
+    ({ id, store, incarnation, intersection, description, stored }) => ({
+      id,
+      store,
+      incarnation,
+      file: intersection,
+      isRetired: stored.isRetired === true,
+      ...description,
+    }),
+  ),
+  startup: child(startupMachine, (node) => ({
     ...intersectionInput(node),
     district: node.district,
     store: node.store,
@@ -184,10 +168,12 @@ export const memberInputs: ChildInputs<typeof memberMachines> = {
     status: statusOf(node),
     hasUnverifiedOrder: node.hasUnverifiedOrder === true,
     districtWaitMs: node.districtWaitMs ?? DISTRICT_WAIT_MS,
-  }),
-  reload: () => undefined,
-  keys: ({ id, district }) => ({ id, district }),
+  })),
+  reload: child(reloadMachine, () => undefined),
+  keys: child(keysMachine, ({ id, district }) => ({ id, district })),
 };
 
+export const memberMachines: MachinesOf<typeof memberChildren> = machinesOf(memberChildren);
+
 /** The root machine of an application's member. */
-export const memberMachine = createSupervisor(memberMachines, memberInputs);
+export const memberMachine = createSupervisor(memberChildren);

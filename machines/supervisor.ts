@@ -16,10 +16,26 @@ import type { NodeInput } from './node-input.ts';
 
 export type ChildMachines = Readonly<Record<string, AnyStateMachine>>;
 
-/** Derives the input of each child machine from that of the supervisor. */
-export type ChildInputs<Machines extends ChildMachines> = {
-  readonly [Name in keyof Machines]: (node: NodeInput) => InputFrom<Machines[Name]>;
+export interface Child<Machine extends AnyStateMachine = AnyStateMachine> {
+  readonly machine: Machine;
+  readonly input: (node: NodeInput) => unknown;
+}
+type Children = Readonly<Record<string, Child>>;
+
+/** Pairs a child machine with the function that derives its input from that of the supervisor. */
+export const child = <Machine extends AnyStateMachine>(
+  machine: Machine,
+  input: (node: NodeInput) => InputFrom<Machine>,
+): Child<Machine> => ({ machine, input });
+
+export type MachinesOf<Table extends Children> = {
+  readonly [Name in keyof Table]: Table[Name]['machine'];
 };
+
+export const machinesOf = <Table extends Children>(children: Table) =>
+  Object.fromEntries(
+    Object.entries(children).map(([name, { machine }]) => [name, machine]),
+  ) as MachinesOf<Table>;
 
 /**
  * Creates a placeholder for an effect actor. It throws on start, so that a missing effect is never
@@ -48,11 +64,8 @@ export const effects = {
   sensors: createMissingEffect<NodeInput>('sensors'),
 };
 
-/** Creates a supervisor that starts `machines` in their order, each with its name as its id. */
-export const createSupervisor = <Machines extends ChildMachines>(
-  machines: Machines,
-  inputs: ChildInputs<Machines>,
-) =>
+/** Creates a supervisor that starts `children` in their order, each with its name as its id. */
+export const createSupervisor = (children: Children) =>
   setup({
     types: {} as {
       input: NodeInput;
@@ -66,7 +79,7 @@ export const createSupervisor = <Machines extends ChildMachines>(
         reason: reasonOf(event),
       })),
     },
-    actors: { ...machines, ...effects } as Record<string, AnyActorLogic>,
+    actors: { ...machinesOf(children), ...effects } as Record<string, AnyActorLogic>,
   }).createMachine({
     id: 'node',
     description: 'Supervises the machines and effect actors of one node.',
@@ -82,10 +95,10 @@ export const createSupervisor = <Machines extends ChildMachines>(
           { src: 'clock', systemId: 'clock' },
           { src: 'storage', systemId: 'storage' },
           { src: 'lamps', systemId: 'lamps', input: ({ context }) => context },
-          ...Object.keys(machines).map((name) => ({
+          ...Object.entries(children).map(([name, { input }]) => ({
             src: name,
             systemId: name,
-            input: ({ context }: { context: NodeInput }) => inputs[name]?.(context),
+            input: ({ context }: { context: NodeInput }) => input(context),
           })),
           // The sensors start after every machine that consumes their readings.
           { src: 'sensors', systemId: 'sensors', input: ({ context }) => context },

@@ -5,7 +5,7 @@
 import type { Static, TObject, TObjectOptions, TProperties, TSchema, TUnsafe } from 'typebox';
 import { Type } from './typebox.ts';
 
-export type { Static, TSchema };
+export type { Static, TProperties, TSchema };
 export { Type };
 
 /** Creates the schema of an object with arbitrary keys whose values all match one schema. */

@@ -8,7 +8,7 @@ import { describe, expect, test } from 'vitest';
 import { lampsEvents } from '../actors/io/lamps.ts';
 import { storageEvents } from '../actors/io/storage.ts';
 import { wireEvents } from '../actors/wire/wire.ts';
-import { concerns } from '../machines/node.ts';
+import { nodeMachines } from '../machines/node.ts';
 import { otherMachines } from '../machines/other-machines.ts';
 import { facts } from '../protocol/cluster/local-events.ts';
 import { messages } from '../protocol/cluster/messages.ts';
@@ -24,50 +24,6 @@ import {
 } from './layers.ts';
 import { importsOf, ROOT, readFolder, readSource, type Source } from './source-text.ts';
 
-/**
- * Local events that no machine or I/O actor handles. Each entry names the code that reads the event
- * from the journal or the event bus.
- */
-const JOURNAL_ONLY_EVENTS: Record<string, string> = {
-  'phases.terminated': 'the event log, the metrics and the web UI',
-  'progress.unreachable': 'raises an alarm',
-  'progress.cleared': 'ends an alarm',
-  'wire.refused': 'operators: the sender of a rejected message and the reason',
-  'description.compared': 'the alarm list',
-  'description.outdated': 'the node process, which restarts with another description',
-  'fallback.checked': 'the alarm list',
-  'startup.held': 'the alarm list',
-  'startup.ask': 'each node, which responds from its log',
-  'calls.dropped': 'the alarm list',
-  'orders.doubted': 'the alarm tracker',
-  'wire.revokedKeyUsed': 'the alarm list',
-  'wire.unproven': 'the alarm list',
-  'keys.fetch': 'the network actor, which responds with records',
-  'keys.records': 'the network actor, which verifies and keeps them',
-  'wire.said': 'web UI: the start of a message arrow',
-  'wire.repeated': 'web UI: a duplicate message',
-  'membership.refused':
-    'operators: a peer with a different cluster configuration or protocol version',
-  'membership.duplicate': 'the node process, which exits because another node has the same id',
-  'membership.outlived': 'the node process, which restarts with a higher incarnation',
-  'merge.yielded': 'the node process, which restarts in another cluster',
-  'merge.blocked': 'the alarm list of each node',
-  'merge.unblocked': 'the alarm list of each node',
-  'enrolment.enrolled': 'operators: the cluster has committed this intersection',
-  'sensors.failed': 'operators: a sensor needs maintenance',
-  'sensors.undercounting': 'operators: the wiring should state the length of a loop',
-  'sensors.restored': 'operators: a sensor has recovered',
-  'detector.cleared': 'web UI: a suspected peer turned out to be alive',
-  'replica.refused': 'operators: a rejected proposal and the reason',
-  'lease.answered': 'the caller of the node’s `read` method',
-  'phases.doubted': 'operators: adaptive control is temporarily suspended',
-  'holder.changed': 'journal readers: the holder of the right of way at a shared intersection',
-  'phases.tell': 'operator commands, which subscribe to the event bus of their observer node',
-  'node.alarms': 'greenwave status: the active alarms of each node',
-  'node.state': 'the operator command that requested the state',
-  'node.forecast': 'the operator command or gateway that requested the forecast',
-  'node.acknowledge': 'the alarm list of each node',
-};
 /**
  * Events that the network actors (`wire`) of two nodes exchange directly. They never reach the
  * event bus.
@@ -268,7 +224,9 @@ describe('the layers', () => {
         .map(({ path }) => path),
     );
     expect(new Set([...files, 'machines/node.ts'])).toEqual(
-      new Set(Object.keys({ ...concerns, ...otherMachines }).map((name) => findMachineFile(name))),
+      new Set(
+        Object.keys({ ...nodeMachines, ...otherMachines }).map((name) => findMachineFile(name)),
+      ),
     );
     const forbidden = imports.filter(
       ({ from, to, isType }) =>
@@ -416,7 +374,7 @@ describe('every event', () => {
         receiversByType.set(type, [...(receiversByType.get(type) ?? []), receiver]);
     }
   };
-  for (const [name, machine] of Object.entries(concerns)) addReceiver(name, machine.events);
+  for (const [name, machine] of Object.entries(nodeMachines)) addReceiver(name, machine.events);
   addReceiver('wire', [...wireEvents, ...WIRE_ONLY_EVENTS]);
   addReceiver('lamps', lampsEvents);
   addReceiver('clock', ['clock.wake', 'clock.ask', 'clock.sampleRequested']);
@@ -428,15 +386,11 @@ describe('every event', () => {
     ),
   );
 
-  test('that is declared is either handled by a machine or effect actor, or listed as journal-only', () => {
-    const unhandled = known.filter(
-      (type) => !receiversByType.has(type) && JOURNAL_ONLY_EVENTS[type] === undefined,
-    );
-    expect(unhandled).toEqual([]);
-    const wronglyListed = Object.keys(JOURNAL_ONLY_EVENTS).filter((type) =>
-      receiversByType.has(type),
-    );
-    expect(wronglyListed).toEqual([]);
+  test('is either handled by a machine or effect actor, or declared with `readBy`', () => {
+    const declaredUnhandled = Object.entries({ ...messages, ...facts })
+      .filter(([, declaration]) => 'readBy' in declaration)
+      .map(([type]) => type);
+    expect(known.filter((type) => !receiversByType.has(type))).toEqual(declaredUnhandled);
   });
 
   test('that is handled is declared, and is sent by a machine or effect actor', () => {
@@ -445,7 +399,7 @@ describe('every event', () => {
   });
 
   test('is handled only by machines other than the one that emits it', () => {
-    const own = Object.entries(concerns).flatMap(([name, { events }]) =>
+    const own = Object.entries(nodeMachines).flatMap(([name, { events }]) =>
       events.filter((type) => type.startsWith(`${name}.`) && Object.hasOwn(facts, type)),
     );
     expect(own).toEqual([]);
@@ -453,7 +407,7 @@ describe('every event', () => {
 
   test('has a type that is prefixed with a known topic', () => {
     const topics = [
-      ...Object.keys(concerns),
+      ...Object.keys(nodeMachines),
       'wire',
       'storage',
       'clock',

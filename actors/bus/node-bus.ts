@@ -1,6 +1,5 @@
 /** The access to a node's bus and machines that its listeners need. `NodeWiring` provides it. */
-import type { SnapshotFrom } from 'xstate';
-import type { concerns } from '../../machines/node.ts';
+import type { GetSnapshot } from '../../machines/node.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -8,11 +7,6 @@ import type { Clock } from './clock.ts';
 
 /** Receives every event on a node's bus, with the name of the actor that emitted it. */
 export type BusListener = (event: Emitted & { at: number }, by?: string) => void;
-
-/** Returns the snapshot of a machine, or undefined if the machine is not running. */
-export type GetSnapshot = <Name extends keyof typeof concerns>(
-  machine: Name,
-) => SnapshotFrom<(typeof concerns)[Name]> | undefined;
 
 export interface NodeBus {
   watch(listener: BusListener): void;

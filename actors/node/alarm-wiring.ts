@@ -1,6 +1,5 @@
 /** Connects the watchers of alarms to a node's bus, and gives them their view of the node. */
 
-import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import type { NodeView } from '../../machines/district/alarms/watcher.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
@@ -40,8 +39,7 @@ export const connectWatchers = (
     readRoster: () => readRosterView(stateOf),
     readQuorum: () => readQuorumStatus(stateOf),
     readPlans: () => stateOf('coordination')?.context,
-    listPeers: () =>
-      (stateOf('membership')?.context as Membership | undefined)?.view.map(([peer]) => peer) ?? [],
+    listPeers: () => stateOf('membership')?.context.view.map(([peer]) => peer) ?? [],
     readAddress: (peer) => readPeerAddress(stateOf, peer),
     compareClocks: () => wiring.majorityClock.compare(),
   };

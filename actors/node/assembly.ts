@@ -2,7 +2,7 @@
  * Assembles a node or a member from its parts. The same code runs on a real host, in simulation and
  * in the browser, because the caller provides all I/O: transport, clock, store, lamps and sensors.
  */
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+
 import type { ChildMachines } from '../../machines/supervisor.ts';
 import { ConfigError, type Problem } from '../../protocol/assert.ts';
 import { ALL } from '../../protocol/cluster/requests.ts';
@@ -127,7 +127,7 @@ const attachJournal = (
 
 const readUnderLease = async (wiring: NodeWiring, requests: RequestClient): Promise<Reading> => {
   const { problems, transient } = await requests.request({ type: 'lease.ask' });
-  const replica = wiring.stateOf('replica')?.context as Replica | undefined;
+  const replica = wiring.stateOf('replica')?.context;
   if (problems.length > 0 || !replica) return { problems, transient };
   // The local state machine has already applied every log entry up to the read index that the
   // leader's lease check returned.

@@ -13,11 +13,7 @@ import {
   recoverDescription,
   selectDescription,
 } from '../../machines/district/description/description-choice.ts';
-import {
-  type StartupSnapshot,
-  statusOf,
-  storeStatusOf,
-} from '../../machines/district/description/startup.ts';
+import { statusOf, storeStatusOf } from '../../machines/district/description/startup.ts';
 import {
   buildRollCallAnswer,
   buildStartupAnswer,
@@ -123,7 +119,7 @@ const answerStartingPeers = (wiring: NodeWiring, { seal, store }: ResolvedNodeOp
     const event = emitted as BusEvent;
     if (event.type !== 'startup.ask') return;
     const snapshot = wiring.stateOf('replica');
-    const startup = wiring.stateOf('startup') as StartupSnapshot | undefined;
+    const startup = wiring.stateOf('startup');
     if (!snapshot || !startup) return;
     const status = storeStatusOf(startup);
     if (snapshot.value === 'alone') {

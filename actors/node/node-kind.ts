@@ -1,10 +1,11 @@
 /** What distinguishes a node with signals from an application's member, when each is assembled. */
 import type { AnyWatcher } from '../../machines/district/alarms/watcher.ts';
+import type { GetSnapshot } from '../../machines/node.ts';
 import type { ChildMachines, Supervisor } from '../../machines/supervisor.ts';
+import type { StatusValues } from '../../protocol/cluster/status-fields.ts';
 import type { ScheduleStatus } from '../../protocol/district/schedule-status.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
-import type { GetSnapshot } from '../bus/node-bus.ts';
 
 export interface NodeKind {
   readonly supervisor: Supervisor;
@@ -13,6 +14,8 @@ export interface NodeKind {
   readonly watchers: readonly AnyWatcher[];
   /** Forecasts the signals. */
   forecast?(stateOf: GetSnapshot, nowMs: number): GroupForecast[] | null;
+  /** Returns the fields of `greenwave status` that the node reports about itself. */
+  readStatusValues?(stateOf: GetSnapshot): StatusValues;
   /** Returns what a leader reports about the plans. */
   readPlanning?(
     stateOf: GetSnapshot,

@@ -5,7 +5,7 @@ import type {
   AgreedDescription,
   DescriptionChoice,
 } from '../../machines/district/description/description-choice.ts';
-import type { concerns } from '../../machines/node.ts';
+import type { nodeMachines } from '../../machines/node.ts';
 import type { Forecast } from '../../machines/signals/vehicle-detection/links/platoon-forecast.ts';
 import type { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { NodeFeature } from '../../protocol/cluster/features.ts';
@@ -218,9 +218,9 @@ export interface GreenwaveNode {
    * @param machine The name of the machine, such as `election`. With `signalControl`, the
    * snapshot of `phases` is that of the replacement, whatever its type says.
    */
-  getSnapshot<Name extends keyof typeof concerns>(
+  getSnapshot<Name extends keyof typeof nodeMachines>(
     machine: Name,
-  ): SnapshotFrom<(typeof concerns)[Name]> | undefined;
+  ): SnapshotFrom<(typeof nodeMachines)[Name]> | undefined;
   /**
    * Proposes a command for the replicated log. An appended command is not yet committed: watch for
    * `replica.committed` events to observe commits.

@@ -4,12 +4,8 @@
  */
 import { type Actor, createActor } from 'xstate';
 import { lastIndexOf } from '../../machines/cluster/consensus/log.ts';
-import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
-import {
-  type StartupSnapshot,
-  storeStatusOf,
-} from '../../machines/district/description/startup.ts';
-import type { Context as Merge } from '../../machines/district/merge/merge.ts';
+import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
+import { storeStatusOf } from '../../machines/district/description/startup.ts';
 import { isApplicationMember, type NodeInput } from '../../machines/node-input.ts';
 import type { ChildMachines } from '../../machines/supervisor.ts';
 import { decode } from '../../protocol/cluster/codec.ts';
@@ -168,8 +164,7 @@ export class NodeWiring {
     this.supervisor.system.get(name)?.getSnapshot();
 
   /** True if the node has learned of its retirement from outside its own log. */
-  readonly isRetired = (): boolean =>
-    (this.stateOf('merge')?.context as Merge | undefined)?.isRetired === true;
+  readonly isRetired = (): boolean => this.stateOf('merge')?.context.isRetired === true;
 
   readonly writeJournal = (line: JournalLine): void => this.#options.journal?.(line);
 
@@ -180,7 +175,7 @@ export class NodeWiring {
     const options = this.#options;
     const { clock, wall } = options;
     const { send, sendTimeSensitive } = this;
-    const getReplica = () => this.stateOf('replica')?.context as Replica | undefined;
+    const getReplica = () => this.stateOf('replica')?.context;
     return {
       bus: busActor(this.kind.machines, send),
       clock: clockActor(clock, this.#hostTime, (event) => sendTimeSensitive(event, 'clock')),
@@ -205,7 +200,7 @@ export class NodeWiring {
           return replica ? lastIndexOf(replica.log) : 0;
         },
         hasEmptyStore: () => {
-          const startup = this.stateOf('startup') as StartupSnapshot | undefined;
+          const startup = this.stateOf('startup');
           return !!startup && storeStatusOf(startup) === 'emptyStore';
         },
         getState: () => {

@@ -1,6 +1,13 @@
 /** Creates a node with all machines, and with the reports and journal lines about its signals. */
 import { assertDeliveryOrder } from '../../machines/delivery-order.ts';
-import { concerns, type NodeMachines, nodeMachine, nodeWatchers } from '../../machines/node.ts';
+import {
+  type NodeMachines,
+  nodeMachine,
+  nodeMachines,
+  nodeWatchers,
+  statusReaders,
+} from '../../machines/node.ts';
+import { collectStatusValues } from '../../protocol/cluster/status-fields.ts';
 import { attachActivityJournal } from '../observability/activity-journal.ts';
 import { attachLeaseReasons } from '../observability/lease-reasons.ts';
 import { computeNodeForecast } from '../observability/node-forecast.ts';
@@ -12,13 +19,14 @@ import type { GreenwaveNode, NodeOptions } from './node-types.ts';
 
 export type { GreenwaveNode, NodeOptions };
 
-assertDeliveryOrder(Object.keys(concerns));
+assertDeliveryOrder(Object.keys(nodeMachines));
 
 const NODE: NodeKind = {
   supervisor: nodeMachine,
-  machines: concerns,
+  machines: nodeMachines,
   watchers: Object.values(nodeWatchers),
   forecast: computeNodeForecast,
+  readStatusValues: (stateOf) => collectStatusValues((name) => statusReaders[name](stateOf)),
   readPlanning: (stateOf) => {
     const notRetimed = readRetimingExclusions(stateOf);
     const schedule = readScheduleStatus(stateOf);
@@ -34,7 +42,7 @@ const NODE: NodeKind = {
  */
 export const createNode = (
   options: NodeOptions,
-  machines: NodeMachines = concerns,
+  machines: NodeMachines = nodeMachines,
 ): GreenwaveNode =>
   assemble(options, NODE, {
     machines,

@@ -3,13 +3,10 @@
  * forecasts. The responder is not a state machine, because no control decision depends on it.
  */
 
-import type { Context as Election } from '../../machines/cluster/consensus/election-setup.ts';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import {
   type Subscriber,
   withSubscriber,
 } from '../../machines/district/operator/status-subscribers.ts';
-import type { Context as Arrivals } from '../../machines/signals/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { REPORTED_ORDERS_MAX } from '../../protocol/cluster/status-messages.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
@@ -64,7 +61,7 @@ export const createStatusResponder = (
       ...intersectionStatus.getOverrides(),
       ...storedOrders.getReport(),
       ...(intersection !== undefined && { control: intersectionStatus.getControl() }),
-      ...(description && { startup: description.startupStatus }),
+      ...wiring.kind.readStatusValues?.(wiring.stateOf),
       wallMs: wiring.majorityClock.read().wallMs,
       timeBase: readTimeBaseStatus(wiring.stateOf, clock.now()),
       ...getQuorum(),
@@ -73,7 +70,7 @@ export const createStatusResponder = (
     wiring.sendMessage({ type: 'node.alarms', district, ...status }, { host, port });
   };
   const getDetails = () => {
-    const arrivals = wiring.stateOf('arrivals')?.context as Arrivals | undefined;
+    const arrivals = wiring.stateOf('arrivals')?.context;
     return {
       ...intersectionStatus.getDetails(arrivals?.sensors ?? []),
       ...readServedPreemption(wiring.stateOf),
@@ -83,7 +80,7 @@ export const createStatusResponder = (
   /** Learners leave this report to the voters, unless those may all be down. */
   const getQuorum = () => {
     const quorum = readQuorumStatus(wiring.stateOf);
-    const replica = wiring.stateOf('replica')?.context as Replica | undefined;
+    const replica = wiring.stateOf('replica')?.context;
     const isLeaderLive = quorum?.voters.some(
       ({ node, isLive }) => isLive && node === replica?.leader,
     );
@@ -95,9 +92,9 @@ export const createStatusResponder = (
    * leader.
    */
   const getCommittedOrders = () => {
-    const replica = wiring.stateOf('replica')?.context as Replica | undefined;
+    const replica = wiring.stateOf('replica')?.context;
     // The replica remembers a lost leader until the next term.
-    const election = wiring.stateOf('election')?.context as Election | undefined;
+    const election = wiring.stateOf('election')?.context;
     const orders = (election?.leader ?? id) === id ? replica?.state.orders : undefined;
     return orders && { committedOrders: orders.slice(0, REPORTED_ORDERS_MAX) };
   };

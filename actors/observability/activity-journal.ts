@@ -51,7 +51,7 @@ export const attachActivityJournal = (
 
   const write = () => {
     timer = undefined;
-    const phases = wiring.stateOf('phases')?.context as Phases | undefined;
+    const phases = wiring.stateOf('phases')?.context;
     const changes = {
       ...selectChanges({
         detectors: detection.listDetectors(),

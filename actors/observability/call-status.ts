@@ -1,7 +1,6 @@
 /** Reports the calls that a node counts down. */
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
+
 import { rightOf } from '../../machines/district/commands/right-of-way.ts';
-import type { Context as Calls } from '../../machines/district/orders/calls.ts';
 import { computeLeftMs } from '../../machines/district/orders/countdowns.ts';
 import {
   type CountedCall,
@@ -9,15 +8,14 @@ import {
   isPreemption,
   kindOf,
 } from '../../machines/district/orders/counted-calls.ts';
-import type { Context as Phases } from '../../machines/signals/signal-control/phases-context.ts';
+import type { GetSnapshot } from '../../machines/node.ts';
 import type { CallStatus } from '../../protocol/cluster/calls.ts';
-import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** True if the node's own signals follow a call that has begun. */
 const isServed = (stateOf: GetSnapshot, call: CountedCall): boolean => {
   const { id, intersection } = call.command;
-  const phases = stateOf('phases')?.context as Phases | undefined;
-  const state = (stateOf('replica')?.context as Replica | undefined)?.state;
+  const phases = stateOf('phases')?.context;
+  const state = stateOf('replica')?.context.state;
   const right = state && rightOf(state, intersection);
   if (right) return !isPreemption(call) || right.last.call === id;
   if (isPreemption(call))
@@ -27,7 +25,7 @@ const isServed = (stateOf: GetSnapshot, call: CountedCall): boolean => {
 
 /** Lists the calls at the node's intersection, or all calls if the node is the leader. */
 export const readCalls = (stateOf: GetSnapshot, at: number): CallStatus[] => {
-  const context = stateOf('calls')?.context as Calls | undefined;
+  const context = stateOf('calls')?.context;
   return (context?.calls ?? []).flatMap((call) => {
     const { command, countdown, status } = call;
     const { id, intersection, group } = command;

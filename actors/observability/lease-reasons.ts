@@ -147,7 +147,7 @@ export const attachLeaseReasons = (
 ): (() => Hold[]) => {
   const reasons = new LeaseReasons();
   const readView = (): View | undefined => {
-    const context = wiring.stateOf('holder')?.context as Leaseholder | undefined;
+    const context = wiring.stateOf('holder')?.context;
     if (!context?.intersection || !isShared(context.intersection)) return undefined;
     const view = { ...context, intersection: context.intersection };
     reasons.recordRequests(view, clock.now());

@@ -12,7 +12,7 @@
  */
 import type { AnyActorRef, InspectionEvent } from 'xstate';
 import type { Context as Detector } from '../../machines/cluster/membership/detector.ts';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
@@ -38,7 +38,7 @@ import { compareMachines, PRINCIPAL_MACHINES } from './principal-machines.ts';
 /** If a batch exceeds this many entries, the subscriber gets the current state instead. */
 const ENTRIES_MAX = 10_000;
 const SUPERVISOR = 'node';
-export const FEED_MACHINES = [SUPERVISOR, ...Object.keys(concerns).sort(compareMachines)];
+export const FEED_MACHINES = [SUPERVISOR, ...Object.keys(nodeMachines).sort(compareMachines)];
 
 /** One line of the feed. `machine` is the machine that the inspection message is about. */
 export type FeedRecord =

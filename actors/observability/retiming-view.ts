@@ -1,7 +1,8 @@
 /** Reads from a leader's machines which intersections it does not retime, for status and studies. */
+
+import type { GetSnapshot } from '../../machines/node.ts';
 import { listRetimingExclusions } from '../../machines/signals/coordination/plan-selection.ts';
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
-import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** Returns undefined unless the node is the leader. */
 export const readRetimingExclusions = (stateOf: GetSnapshot): RetimingExclusion[] | undefined => {

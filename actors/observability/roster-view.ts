@@ -1,23 +1,17 @@
 /** Reads the roster and the live nodes from a node's machines, for alarms and status reports. */
 
-import type { Context as Electorate } from '../../machines/cluster/consensus/electorate.ts';
-import {
-  type Replica,
-  tentativeState,
-  votersOf,
-} from '../../machines/cluster/consensus/replica-state.ts';
-import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
+import { tentativeState, votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { RosterView } from '../../machines/district/alarms/watcher.ts';
+import type { GetSnapshot } from '../../machines/node.ts';
 import { listOutdatedNodes } from '../../protocol/cluster/features.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import type { QuorumStatus, VoterStatus } from '../../protocol/quorum-status.ts';
-import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** Returns undefined while the node belongs to no cluster. */
 export const readRosterView = (stateOf: GetSnapshot): RosterView | undefined => {
-  const replica = stateOf('replica')?.context as Replica | undefined;
-  const membership = stateOf('membership')?.context as Membership | undefined;
+  const replica = stateOf('replica')?.context;
+  const membership = stateOf('membership')?.context;
   const voters = replica ? votersOf(replica).voters : [];
   if (!replica || !membership || voters.length === 0) return undefined;
   return {
@@ -30,7 +24,7 @@ export const readRosterView = (stateOf: GetSnapshot): RosterView | undefined => 
 
 /** Returns `HOST:PORT` of a peer, or undefined if it is not in the membership view. */
 export const readPeerAddress = (stateOf: GetSnapshot, id: string): string | undefined => {
-  const membership = stateOf('membership')?.context as Membership | undefined;
+  const membership = stateOf('membership')?.context;
   const peer = membership && valueAt(membership.view, id);
   return peer && `${peer.host}:${peer.port}`;
 };
@@ -39,7 +33,7 @@ export const readQuorumStatus = (stateOf: GetSnapshot): QuorumStatus | undefined
   const view = readRosterView(stateOf);
   if (!view) return undefined;
   const { state, voters, liveStoreOf } = view;
-  const electorate = stateOf('electorate')?.context as Electorate | undefined;
+  const electorate = stateOf('electorate')?.context;
   const peers = electorate?.peers ?? [];
   const describeVoter = ({ node, store }: Voter): VoterStatus => {
     const liveStore = liveStoreOf(node);

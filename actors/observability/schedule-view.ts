@@ -1,12 +1,12 @@
 /** Reads from a leader's machines which plan is due, and which intersections do not follow it. */
 
 import { planNameOf } from '../../machines/district/commands/plan-ids.ts';
+import type { GetSnapshot } from '../../machines/node.ts';
 import { isSamePlan, selectDuePlan } from '../../machines/signals/coordination/plan-selection.ts';
 import { planOf } from '../../protocol/cluster/free-plans.ts';
 import { intersectionsOf } from '../../protocol/cluster/roster.ts';
 import { findScheduledPlan, listScheduledPlans } from '../../protocol/district/schedule.ts';
 import { listUncoordinated, type ScheduleStatus } from '../../protocol/district/schedule-status.ts';
-import type { GetSnapshot } from '../bus/node-bus.ts';
 
 /** Returns undefined unless the node is the leader, and a schedule is in force. */
 export const readScheduleStatus = (stateOf: GetSnapshot): ScheduleStatus | undefined => {

@@ -1,10 +1,10 @@
 /** Reads the preemption that a node's stage controller serves, for the reports to operators. */
-import type { Context as Phases } from '../../machines/signals/signal-control/phases.ts';
-import type { GetSnapshot } from '../bus/node-bus.ts';
+
+import type { GetSnapshot } from '../../machines/node.ts';
 
 export const readServedPreemption = (
   stateOf: GetSnapshot,
 ): { preemption?: { id: string; group: string } } => {
-  const call = (stateOf('phases')?.context as Phases | undefined)?.preemption;
+  const call = stateOf('phases')?.context.preemption;
   return call && call.kind !== 'manual' ? { preemption: { id: call.id, group: call.group } } : {};
 };

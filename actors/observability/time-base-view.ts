@@ -1,16 +1,14 @@
 /** Reads from a node's machines where its time of day comes from, for status and gateways. */
 
-import type { Context as Timebase } from '../../machines/district/time-base/timebase.ts';
-import type { Context as Timetable } from '../../machines/signals/coordination/timetable.ts';
+import type { GetSnapshot } from '../../machines/node.ts';
 import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
-import type { GetSnapshot } from '../bus/node-bus.ts';
 
-const readTimebase = (stateOf: GetSnapshot) => stateOf('timebase')?.context as Timebase | undefined;
+const readTimebase = (stateOf: GetSnapshot) => stateOf('timebase')?.context;
 
 export const readTimeBaseStatus = (stateOf: GetSnapshot, nowMs: number): TimeBaseStatus => {
   const timebase = readTimebase(stateOf);
   const { source, local } = timebase?.published ?? {};
-  const choice = (stateOf('timetable')?.context as Timetable | undefined)?.choice;
+  const choice = stateOf('timetable')?.context.choice;
   return {
     ...(source && { source }),
     ...(local && { localMs: Math.round(nowMs + local.aheadMs), zoneMs: local.zoneMs }),

@@ -4,13 +4,18 @@ import pc from 'picocolors';
 import { formatNames, isPeerAlarm, isUrgent } from '../../protocol/alarm-rows.ts';
 import { summariseAlarms } from '../../protocol/cluster/alarm-summary.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
+import {
+  STATUS_FIELD_NAMES,
+  type StatusField,
+  statusFields,
+} from '../../protocol/cluster/status-fields.ts';
+import { appendTo } from '../../protocol/collections.ts';
 import { formatMode, type ModeReason } from '../../protocol/control-mode.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { formatObstacle, type Obstacle } from '../../protocol/obstacle.ts';
 import { formatVoters } from '../../protocol/quorum-status.ts';
 import { formatExclusion } from '../../protocol/retiming-exclusion.ts';
-import { describeStartupStatus, isWaiting } from '../../protocol/startup-status.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import type {
@@ -49,7 +54,7 @@ interface StatusLayout {
 
 const formatAllSections = (status: DistrictStatus, district: District): string[] => [
   ...formatTimeBases(status.nodes),
-  ...formatStartup(status.nodes),
+  ...formatStatusFields(status.nodes, { isBrief: false }),
   ...formatModes(status.nodes),
   ...formatSchedules(status.groups),
   ...formatExclusions(status.groups),
@@ -73,10 +78,7 @@ const formatUnusualSections = (status: DistrictStatus, district: District): stri
     timeBase?.source === 'leader' && timeBase.localMs !== undefined;
   return [
     ...formatTimeBases(nodes.filter((node) => !hasLeaderTime(node))),
-    // A wait is an obstacle.
-    ...formatStartup(
-      nodes.filter(({ startup = '' }) => startup !== 'verified' && !isWaiting(startup)),
-    ),
+    ...formatStatusFields(nodes, { isBrief: true }),
     ...formatModes(nodes.filter(({ modeReason = '' }) => FAULT_REASONS.includes(modeReason))),
     ...formatSchedules(
       status.groups.filter(({ schedule }) => schedule?.due && schedule.due !== schedule.running),
@@ -199,14 +201,18 @@ const formatContract = (
     : '';
 };
 
-/** Formats one row for each start-up status, with its nodes. */
-const formatStartup = (nodes: readonly NodeStatus[]): string[] => {
-  const rows = [...new Set(nodes.flatMap(({ startup }) => startup ?? []))].map((status) => {
-    const found = nodes.filter(({ startup }) => startup === status);
-    return `${status} (${describeStartupStatus(status)}): ${found.map(({ node }) => node).join(', ')}`;
+/** Formats a section for each status field, with one row for each value and its nodes. */
+const formatStatusFields = (nodes: readonly NodeStatus[], { isBrief }: { isBrief: boolean }) =>
+  STATUS_FIELD_NAMES.flatMap((name) => {
+    const field: StatusField = statusFields[name];
+    const byText = new Map<string, string[]>();
+    for (const { node, [name]: value } of nodes) {
+      if (value !== undefined && (!isBrief || field.isUnusual(value)))
+        appendTo(byText, field.format(value), node);
+    }
+    const rows = [...byText].map(([text, ids]) => `${text}: ${ids.join(', ')}`);
+    return rows.length > 0 ? [`\n${field.title}\n${rows.join('\n')}`] : [];
   });
-  return rows.length > 0 ? [`\nStart-up status\n${rows.join('\n')}`] : [];
-};
 
 /** Formats one row for each combination of control mode and reason, with its intersections. */
 const formatModes = (nodes: readonly NodeStatus[]): string[] => {

@@ -109,6 +109,7 @@ export const keyMessages = {
     to: 'the sender of a report or a fetch',
     via: 'one',
     when: 'Sent when a report has another digest, or a fetch lists unknown records.',
+    readBy: 'the network actor, which responds with records',
     payload: Type.Object({
       district,
       reply,
@@ -128,6 +129,7 @@ export const keyMessages = {
     to: 'the sender of a fetch',
     via: 'one',
     when: 'Sent in response to `keys.fetch`, as often as the records need.',
+    readBy: 'the network actor, which verifies and keeps them',
     payload: Type.Object({
       district,
       records: required(

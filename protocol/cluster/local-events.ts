@@ -10,7 +10,7 @@ import { CONTROLS, intersectionSchema } from '../district/district.ts';
 import { configuredPlanSchema, planSchema } from '../district/plan.ts';
 import { timingSchema } from '../district/timing.ts';
 import { terminationSchema } from '../green-reasons.ts';
-import { recordOf, Type } from '../schema.ts';
+import { recordOf, type TProperties, Type } from '../schema.ts';
 import {
   addressFields,
   command,
@@ -28,6 +28,10 @@ import { localClockSchema, timeSourceSchema } from './time-base.ts';
 
 const peer = nameSchema;
 const reason = text;
+
+/** Declares an event that no machine or I/O actor handles. It is read from the journal or the bus. */
+const readBy = <Fields extends TProperties>(readers: string, fields: Fields) =>
+  Type.Object(fields, { readBy: readers });
 
 const expectedLanes = Type.Array(
   Type.Object({
@@ -71,12 +75,16 @@ export const facts = {
     why: Type.Enum(['reset', 'refused', 'unreachable', 'overflow']),
   }),
   /** An incoming message was rejected. `code` is the kind of rejection, as counted in the metrics. */
-  'wire.refused': Type.Object({ reason, code: Type.Optional(text), peer: Type.Optional(text) }),
+  'wire.refused': readBy('operators', {
+    reason,
+    code: Type.Optional(text),
+    peer: Type.Optional(text),
+  }),
   /**
    * A member's announcement was authentic, but was dropped because its sender has not responded to a
    * freshness challenge yet. If that lasts, the sender does not receive this node's datagrams.
    */
-  'wire.unproven': Type.Object({
+  'wire.unproven': readBy('the alarm list', {
     peer,
     group: Type.String(),
     leader: Type.Optional(nameSchema),
@@ -86,9 +94,9 @@ export const facts = {
    * A message was sent. `counter` is the sequence number of the message within the node's current
    * incarnation.
    */
-  'wire.said': Type.Object({ message: text, to: text, counter: count, bytes: count }),
+  'wire.said': readBy('the web UI', { message: text, to: text, counter: count, bytes: count }),
   /** A duplicate message was received and dropped. */
-  'wire.repeated': Type.Object({
+  'wire.repeated': readBy('the web UI', {
     message: text,
     peer,
     peerIncarnation: count,
@@ -102,7 +110,7 @@ export const facts = {
   /** The process at this address has other key records, so the network actor fetches from it. */
   'keys.differ': Type.Object(addressFields),
   /** A message from this host was signed with the revoked key of `name`. */
-  'wire.revokedKeyUsed': Type.Object({ name: text, host: text }),
+  'wire.revokedKeyUsed': readBy('the alarm list', { name: text, host: text }),
   /** The write batch with this request id (`ticket`) is durable. */
   'storage.written': Type.Object({ owner: text, ticket: count }),
   /** The store has failed or hangs, so this node can neither vote nor acknowledge entries. */
@@ -150,7 +158,7 @@ export const facts = {
    * The time of day disagrees with the measured duration of the overrides in `orders`. An empty
    * list means that the doubt has ended.
    */
-  'orders.doubted': Type.Object({ orders: Type.Array(orderSchema) }),
+  'orders.doubted': readBy('the alarm list', { orders: Type.Array(orderSchema) }),
   /**
    * The operator overrides at this node's intersection have changed. The `orders` field lists the
    * active overrides.
@@ -166,7 +174,7 @@ export const facts = {
     fromMs: Type.Optional(milliseconds),
   }),
   /** The leader clears a preemption, because no node that it reaches knows its age. */
-  'calls.dropped': Type.Object({ id: nameSchema, intersection: text, group: text }),
+  'calls.dropped': readBy('the alarm list', { id: nameSchema, intersection: text, group: text }),
   /** The lamp driver reported the current lamp states. */
   'lamps.shown': Type.Object({ lamps: recordOf(lampSchema) }),
   /**
@@ -189,7 +197,7 @@ export const facts = {
   /** The lamp driver is to arm this fallback cycle, or to withdraw its cycle if `cycle` is absent. */
   'fallback.requested': Type.Object({ cycle: Type.Optional(fallbackCycleSchema) }),
   /** The lamp driver has accepted the fallback cycle, unless `reason` says why it has none. */
-  'fallback.checked': Type.Object({ reason: Type.Optional(reason) }),
+  'fallback.checked': readBy('the alarm list', { reason: Type.Optional(reason) }),
   /**
    * The lamp driver is connected. `boundMs` is the maximum error of the node's estimate of the
    * driver's clock. The event is emitted again whenever `boundMs` changes.
@@ -225,19 +233,19 @@ export const facts = {
    * or implausible counts (`erraticCounts`). The signal groups that serve the sensor's lanes are
    * placed on recall until the sensor recovers. `reason` is the cause that its source reported.
    */
-  'sensors.failed': Type.Object({
+  'sensors.failed': readBy('operators', {
     sensor: text,
     fault: Type.Enum(SENSOR_FAULTS),
     reason: Type.Optional(reason),
     groups: Type.Array(text),
   }),
   /** A failed sensor has recovered. */
-  'sensors.restored': Type.Object({ sensor: text }),
+  'sensors.restored': readBy('operators', { sensor: text }),
   /**
    * A stop-line loop without a stated length behaves like a long zone. The node reports this once
    * after each start, and still treats the loop as a short one. `reason` includes the remedy.
    */
-  'sensors.undercounting': Type.Object({ sensor: text, reason }),
+  'sensors.undercounting': readBy('operators', { sensor: text, reason }),
   /**
    * The traffic estimate for this intersection, derived from its sensors.
    *
@@ -325,7 +333,7 @@ export const facts = {
    * The node must restart with an incarnation above `by`. `outbids` counts such restarts in
    * succession, including this one.
    */
-  'membership.outlived': Type.Object({ by: count, outbids: Type.Optional(count) }),
+  'membership.outlived': readBy('the node process', { by: count, outbids: Type.Optional(count) }),
   /**
    * The duplicate id check found no other node with this id, so the node may participate in the
    * cluster.
@@ -352,13 +360,13 @@ export const facts = {
    * A peer was rejected because its cluster configuration, protocol version or intersection
    * description is incompatible. `code` is set if the cluster configurations differ.
    */
-  'membership.refused': Type.Object({
+  'membership.refused': readBy('operators', {
     peer,
     reason,
     code: Type.Optional(Type.Enum(['contractMismatch'])),
   }),
   /** Another node has this node's id. */
-  'membership.duplicate': Type.Object({ reason }),
+  'membership.duplicate': readBy('the node process', { reason }),
   /**
    * This node has joined a cluster. The event contains the cluster name (`group`) and, if known,
    * the cluster's initial voters (`voters`).
@@ -372,13 +380,13 @@ export const facts = {
    * cluster (`group`). The node must now restart and reload its store. A sole voter whose log has
    * forked also emits this event, with the new name of its own cluster.
    */
-  'merge.yielded': Type.Object({ group: nameSchema }),
+  'merge.yielded': readBy('the node process', { group: nameSchema }),
   /** This node stays apart from the cluster `group`, because moving would discard commands. */
-  'merge.blocked': Type.Object({ group: nameSchema, reason }),
+  'merge.blocked': readBy('the alarm list', { group: nameSchema, reason }),
   /** Another cluster, or the revocation of its key, says that this node is retired. It shows no green. */
   'merge.retired': Type.Object({}),
   /** The cluster from which this node stayed apart is no longer announced. */
-  'merge.unblocked': Type.Object({}),
+  'merge.unblocked': readBy('the alarm list', {}),
   /**
    * The cluster configuration has changed. `timing` contains the timing parameters that are now in
    * effect. Peers with an earlier (`former`) or pending (`next`) configuration are also accepted.
@@ -392,7 +400,7 @@ export const facts = {
     changes: Type.Array(text),
   }),
   /** The node and its intersection are registered in the replicated state. */
-  'enrolment.enrolled': Type.Object({}),
+  'enrolment.enrolled': readBy('operators', {}),
   /** The leader rejected this node, or the description of its intersection. */
   'enrolment.refused': Type.Object({ reason }),
   /** An intersection was changed, and the node now uses the plans in its current district file. */
@@ -403,15 +411,15 @@ export const facts = {
   /** Whether the description that the node runs may show green. Emitted again when that changes. */
   'description.checked': Type.Object({ allowsGreen: Type.Boolean() }),
   /** The file was compared with the agreed description. `reason` is set if they differ. */
-  'description.compared': Type.Object({ reason: Type.Optional(reason) }),
+  'description.compared': readBy('the alarm list', { reason: Type.Optional(reason) }),
   /** The node must restart to run another description of its intersection. */
-  'description.outdated': Type.Object({}),
+  'description.outdated': readBy('the node process', {}),
   /** The district file was replaced, and has this description of the node's intersection. */
   'node.fileChanged': Type.Object({ intersection: intersectionSchema }),
   /** A technician at the cabinet has accepted that an order may be lost. */
   'node.lossAccepted': Type.Object({}),
   /** A starting node still shows no green, because it cannot compare its file with the district. */
-  'startup.held': Type.Object({}),
+  'startup.held': readBy('the alarm list', {}),
   /** The node has started with this start-up status, or has changed to it. */
   'startup.changed': Type.Object({ status: text }),
   /**
@@ -450,7 +458,7 @@ export const facts = {
     silenceMs: Type.Optional(count),
   }),
   /** A message was received from a suspected peer, so the suspicion is cleared. */
-  'detector.cleared': Type.Object({ peer }),
+  'detector.cleared': readBy('the web UI', { peer }),
   /** The failure detector has declared a peer failed. */
   'detector.failed': Type.Object({ peer, reason }),
   /** The store of `peer`, which may be this node, has stopped or resumed writing. */
@@ -497,7 +505,7 @@ export const facts = {
    * The leader rejected a peer's command, or a follower a faulty leader's entries. If `code` is set,
    * this event has a different meaning: committed log entries have been lost.
    */
-  'replica.refused': Type.Object({
+  'replica.refused': readBy('operators', {
     peer,
     reason,
     code: Type.Optional(Type.Enum(['entriesLost'])),
@@ -530,7 +538,7 @@ export const facts = {
    * Response to the read request (`lease.ask`) with the same request id (`ticket`). All log entries
    * up to `index` are committed and applied.
    */
-  'lease.answered': Type.Object({
+  'lease.answered': readBy('the caller of the node’s `read` method', {
     owner: text,
     ticket: count,
     index: Type.Optional(count),
@@ -559,9 +567,9 @@ export const facts = {
   /** This leader cannot commit entries, and must step down. */
   'progress.stalled': Type.Object({ reason }),
   /** A peer is a live member, but TCP or UDP between it and this voter fails. */
-  'progress.unreachable': Type.Object({ peer, reason }),
+  'progress.unreachable': readBy('the alarm list', { peer, reason }),
   /** An unreachable peer has responded or left, or the leader has changed. */
-  'progress.cleared': Type.Object({ peer }),
+  'progress.cleared': readBy('the alarm list', { peer }),
   /**
    * All right-of-way leases that this node may have held in a previous cluster have expired. The
    * node may now confirm its membership to the current leader and use the leases that this leader
@@ -576,7 +584,7 @@ export const facts = {
    * node registers itself in the replicated log. In `following` mode, the node shows green as
    * allowed by the leases that the leader grants.
    */
-  'holder.changed': Type.Object({ mode: text }),
+  'holder.changed': readBy('journal readers', { mode: text }),
   /**
    * The pedestrian calls at this node's cabinet have changed, or its lamps have become available or
    * unavailable. The event has the same fields as the report to the leader (`demand.tell`).
@@ -631,7 +639,7 @@ export const facts = {
     endedBy: Type.Optional(Type.Enum(['gapOut', 'maxOut'])),
   }),
   /** The lamp driver has ended these greens as the controller decided. */
-  'phases.terminated': Type.Object({
+  'phases.terminated': readBy('the event log, metrics and the web UI', {
     intersection: text,
     terminations: Type.Array(terminationSchema),
   }),
@@ -639,7 +647,7 @@ export const facts = {
    * For several minutes, queues were much longer than adaptive control predicted. The intersection
    * falls back to its imported fixed-time program for `forS` seconds.
    */
-  'phases.doubted': Type.Object({ forS: Type.Number() }),
+  'phases.doubted': readBy('operators', { forS: Type.Number() }),
   /** A condition on which the control mode depends has changed. */
   'phases.assessed': Type.Object({
     /** The best mode that the district file allows. */

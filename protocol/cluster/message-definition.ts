@@ -20,6 +20,8 @@ export interface MessageDefinition {
   /** Multicast (`all`), TCP (`one`), or either one depending on the situation (`both`). */
   readonly via: 'all' | 'one' | 'both';
   readonly when: string;
+  /** Who reads the message from the bus, if no machine or I/O actor handles it. */
+  readonly readBy?: string;
   /** A field without a description is a type error. Use `required` and `optional`. */
   readonly payload: {
     readonly properties: Readonly<Record<string, { readonly description: string }>>;

@@ -156,6 +156,7 @@ export const signalMessages = {
     to: 'the reply address given in the request',
     via: 'one',
     when: 'Sent immediately in response to `phases.ask`. For the next `forMs` milliseconds, the status is also sent whenever a stage turns green, the control mode changes or the node applies a committed plan or call for its intersection. Only the eight most recent subscribers receive status updates.',
+    readBy: 'operator commands, which subscribe to the event bus of their observer node',
     payload: Type.Object({
       intersection: required(Type.String({ maxLength: 200 }), 'Id of the intersection.'),
       moment: required(

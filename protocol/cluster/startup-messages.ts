@@ -22,6 +22,7 @@ export const startupMessages = {
     to: 'every node',
     via: 'all',
     when: 'Sent at most every 2 s while the node receives announcements from a cluster, but not its log. A locked-out board sends it every 2 s for its roll call.',
+    readBy: 'each node, which responds from its log',
     payload: Type.Object({
       district,
       intersection: required(entityId, 'Id of the sender’s intersection in its district file.'),

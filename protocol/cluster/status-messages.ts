@@ -22,6 +22,7 @@ import {
   required,
 } from './message-definition.ts';
 import { ORDERS_MAX, orderSchema } from './operator-orders.ts';
+import { statusProperties } from './status-fields.ts';
 import { timeBaseStatusSchema } from './time-base.ts';
 
 /** Maximum number of overrides in a leader's status report. */
@@ -45,6 +46,7 @@ export const statusMessages = {
     to: 'an observer that requested alarms in its announcement, or an operator who acknowledged an alarm',
     via: 'one',
     when: 'Sent immediately on request. Before 0.3.0, a node without alarms or operator overrides responds only to a status request (`phases.ask`). Also sent after each change of an alarm, if the request set `alarmChanges`. A node that waits at start-up also sends it in response to every announcement of an observer.',
+    readBy: 'greenwave status',
     payload: Type.Object({
       district,
       alarms: required(
@@ -91,11 +93,7 @@ export const statusMessages = {
         Type.Object({ id: Type.String({ maxLength: 210 }), group: entityId }),
         'The `id` and `group` of the preemption that the node serves, also of a cabinet input. Sent with `lamps`.',
       ),
-      // Not an enumeration, because later releases may add values.
-      startup: optional(
-        nameSchema,
-        'The start-up status of the node, such as `verified` or `damagedStore`.',
-      ),
+      ...statusProperties,
       wallMs: optional(
         milliseconds,
         'The time on which most hosts agree, in milliseconds since the Unix epoch.',
@@ -124,6 +122,7 @@ export const statusMessages = {
     to: 'an operator’s CLI command that finds no leader',
     via: 'one',
     when: 'Sent in response to `phases.ask`, once for each chunk.',
+    readBy: 'the operator command that requested the state',
     payload: Type.Object({
       offset: required(count, 'Position of the chunk, in characters.'),
       total: required(
@@ -142,6 +141,7 @@ export const statusMessages = {
     to: 'an observer that requested forecasts in its announcement, or the `reply` address of `phases.ask`',
     via: 'one',
     when: 'Sent immediately on request. For `forMs` milliseconds after a status request (`phases.ask`), the node also sends a new forecast whenever the lamps change or a new lamp sequence is scheduled.',
+    readBy: 'the operator command or gateway that requested the forecast',
     payload: Type.Object({
       district,
       intersection: required(entityId, 'Id of the intersection.'),
@@ -162,6 +162,7 @@ export const statusMessages = {
     to: 'every node',
     via: 'all',
     when: 'Sent every 500 ms until a node responds.',
+    readBy: 'the alarm list',
     payload: Type.Object({
       district,
       about: required(

@@ -11,6 +11,7 @@ import { hasFallbackCycle } from '../../protocol/cabinet/fallback-notice.ts';
 import { type CallStatus, listCalls } from '../../protocol/cluster/calls.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Order } from '../../protocol/cluster/operator-orders.ts';
+import { collectStatusValues, type StatusValues } from '../../protocol/cluster/status-fields.ts';
 import type { TimeBaseStatus } from '../../protocol/cluster/time-base.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -27,7 +28,7 @@ import type { ExpectedChange, GroupForecast } from '../../protocol/signal-foreca
 import { findObstacles, type Site } from './obstacles.ts';
 import type { ReceivedStatuses } from './received-statuses.ts';
 
-export interface NodeStatus {
+export interface NodeStatus extends StatusValues {
   readonly node: string;
   readonly district: string | null;
   readonly group: string;
@@ -48,8 +49,6 @@ export interface NodeStatus {
   readonly mode?: string;
   /** Why the intersection is not under adaptive control. */
   readonly modeReason?: string;
-  /** The start-up status. Absent if the node does not report it. */
-  readonly startup?: string;
   /** The local time and its source. Absent if the node does not report it. */
   readonly timeBase?: TimeBaseStatus;
   /** Set if an operator has retired the node, which is still running. */
@@ -189,8 +188,9 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
       // comes from their discovery announcements.
       const message = beat ?? announce;
       const leader = message?.leader ?? null;
-      const { control, startup, timeBase, at = now } = alarms.get(node) ?? {};
-      const isRetired = alarms.get(node)?.alarms.some(({ alarm }) => alarm === 'nodeRetired');
+      const report = alarms.get(node);
+      const { control, timeBase, at = now } = report ?? {};
+      const isRetired = report?.alarms.some(({ alarm }) => alarm === 'nodeRetired');
       const role = leader === node ? 'leader' : leader !== null ? 'backup' : 'leaderless';
       return {
         node,
@@ -207,7 +207,7 @@ const computeNodeStatuses = ({ nodes, alarms }: ReceivedStatuses, beatMs: number
         contract: announce?.contract ?? null,
         nextContract: announce?.next ?? null,
         ...(isRetired && { isRetired }),
-        ...(startup !== undefined && { startup }),
+        ...collectStatusValues((name) => report?.[name]),
         ...(timeBase && { timeBase: advanceLocalTime(timeBase, now - at) }),
         ...(control && { mode: control.mode }),
         ...(control?.reason !== undefined && { modeReason: control.reason }),

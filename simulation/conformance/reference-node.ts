@@ -8,7 +8,7 @@ import { type AnyActorRef, createActor } from 'xstate';
 import { createBusQueue, createRoutingTable, type TimestampedEvent } from '../../actors/bus/bus.ts';
 import { emptyStoredState } from '../../actors/io/storage.ts';
 import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import type { BusEvent, Emitted, Message } from '../../protocol/cluster/event.ts';
 import type { Send } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
@@ -34,7 +34,7 @@ export interface NodeStatus {
   readonly commit: number;
 }
 
-const { detector, election, replica, lease } = concerns;
+const { detector, election, replica, lease } = nodeMachines;
 const machines = { detector, election, replica, lease };
 /**
  * Virtual time between two messages. The interval is long enough that no rate limit suppresses a

@@ -8,7 +8,7 @@
  */
 
 import type { Stopwatch } from '../../actors/bus/bus.ts';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import { assert } from '../../protocol/assert.ts';
 import type { LampObservation } from '../../protocol/cabinet/lamp-safety-checker.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -171,7 +171,7 @@ export class Simulation {
       virtual: this.#clock,
       network: this.network,
       district: this.district,
-      machines: rest.reference ? concerns : compiledNodeMachines(),
+      machines: rest.reference ? nodeMachines : compiledNodeMachines(),
       invariants: this.invariants,
       journal,
       hasContents: rest.hasContents ?? false,

@@ -2,7 +2,7 @@
  * A typical workload for soak tests that measure memory: plan changes, preemption calls, and
  * occasional crashes and graceful stops.
  */
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import { createSimulation, type Simulation } from '../district/simulation.ts';
 import { proposePlans } from './workload.ts';
@@ -65,7 +65,7 @@ const trimRecords = (simulation: Simulation): void => {
 /** Returns the length of each machine's context as JSON, keyed by machine name. */
 export const measureContextSizes = (simulation: Simulation, id: string): Record<string, number> =>
   Object.fromEntries(
-    (Object.keys(concerns) as (keyof typeof concerns)[]).map((machine) => {
+    (Object.keys(nodeMachines) as (keyof typeof nodeMachines)[]).map((machine) => {
       const { context } = simulation.node(id).getSnapshot(machine) ?? { context: null };
       return [machine, JSON.stringify(context ?? null).length];
     }),

@@ -8,6 +8,7 @@ import {
   joinCluster,
   machines,
 } from '../../library/greenwave.ts';
+import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { firstNodePort } from '../ports.ts';
 import { discoveryPort } from './processes.ts';
 
@@ -40,8 +41,8 @@ test('a member runs no machine of the signals, but an observer of a district run
     (Object.keys(machines) as (keyof typeof machines)[]).filter(
       (name) => !currentNode.getSnapshot(name),
     );
-  expect(listMissing(member).join(' ')).toBe(
-    'coordination timetable demand schedule holder arrivals fallback mode phases witness',
+  expect(listMissing(member)).toEqual(
+    Object.keys(machines).filter((name) => findMachineFile(name).startsWith('machines/signals/')),
   );
   expect(listMissing(observer)).toEqual([]);
 });

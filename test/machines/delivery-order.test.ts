@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type AnyStateMachine, createActor } from 'xstate';
 import { createBusQueue, createRoutingTable } from '../../actors/bus/bus.ts';
 import { assertDeliveryOrder, DELIVERY_RULES } from '../../machines/delivery-order.ts';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
 import {
@@ -13,7 +13,7 @@ import {
   timing,
 } from '../../xstate-tools/test-generator/event-domains/shared-values.ts';
 
-const machines: Readonly<Record<string, AnyStateMachine>> = concerns;
+const machines: Readonly<Record<string, AnyStateMachine>> = nodeMachines;
 const names = Object.keys(machines);
 const moveToEnd = (name: string) => [...names.filter((other) => other !== name), name];
 

@@ -6,7 +6,7 @@
 import { describe, expect, expectTypeOf, test } from 'vitest';
 import { type AnyActorRef, createActor, fromCallback } from 'xstate';
 import { emptyStoredState } from '../../actors/io/storage.ts';
-import { concerns, nodeMachine } from '../../machines/node.ts';
+import { nodeMachine, nodeMachines } from '../../machines/node.ts';
 import type { NodeInput } from '../../machines/node-input.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
 import { VirtualClock } from '../../simulation/district/virtual-clock.ts';
@@ -112,11 +112,11 @@ describe.each(Object.keys(effects))('the effect %s', (name) => {
 test('`provide` takes only the node’s actors, each with its own type', () => {
   type Actors = NonNullable<Parameters<typeof nodeMachine.provide>[0]['actors']>;
   expectTypeOf<Actors>().not.toHaveProperty('unknown');
-  expectTypeOf(concerns.election).toExtend<Actors['election']>();
-  expectTypeOf(concerns.phases).not.toExtend<Actors['election']>();
+  expectTypeOf(nodeMachines.election).toExtend<Actors['election']>();
+  expectTypeOf(nodeMachines.phases).not.toExtend<Actors['election']>();
 });
 
-describe.each(Object.entries(concerns))('the machine %s', (name, machine) => {
+describe.each(Object.entries(nodeMachines))('the machine %s', (name, machine) => {
   test('puts the node into fail-safe and stops all other actors if it fails', () => {
     // The machines for shared intersections are inactive unless the intersection is shared.
     const needsSharedIntersection = ['holder', 'demand', 'witness'].includes(name);
@@ -126,7 +126,7 @@ describe.each(Object.entries(concerns))('the machine %s', (name, machine) => {
       (actor.system.get(name) as AnyActorRef | undefined)?.send(poison(type));
     }
     expect(state()).toBe('failSafe');
-    for (const other of [...Object.keys(concerns), ...Object.keys(effects)]) {
+    for (const other of [...Object.keys(nodeMachines), ...Object.keys(effects)]) {
       expect(actor.system.get(other)).toBeUndefined();
     }
   });

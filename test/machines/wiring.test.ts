@@ -18,7 +18,7 @@ import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
 import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import { otherMachines } from '../../machines/other-machines.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { ROOT } from '../source-text.ts';
@@ -26,7 +26,7 @@ import { ANY_EVENT, listUses, type Use } from './wiring.ts';
 
 const { node: _, ...others } = otherMachines;
 const MACHINES: readonly { file: string; machine: AnyStateMachine }[] = [
-  ...Object.entries({ ...concerns, ...others }).map(([name, machine]) => ({
+  ...Object.entries({ ...nodeMachines, ...others }).map(([name, machine]) => ({
     file: findMachineFile(name),
     machine,
   })),

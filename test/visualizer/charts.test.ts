@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { and, assign, emit, not, setup, stateIn } from 'xstate';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
 import { History } from '../../visualizer/model/history.ts';
@@ -94,11 +94,11 @@ describe('a statechart', () => {
   });
 
   test('exists for every machine of a node and for the node itself, and is plain JSON', () => {
-    expect(charts.map(({ name }) => name)).toEqual([...Object.keys(concerns), 'node']);
+    expect(charts.map(({ name }) => name)).toEqual([...Object.keys(nodeMachines), 'node']);
     expect(JSON.parse(JSON.stringify(charts))).toEqual(charts);
   });
 
-  test.each(Object.entries(concerns))(
+  test.each(Object.entries(nodeMachines))(
     'of %s lists the events that the machine handles',
     (name, machine) => {
       const received = machine.events.filter((type) => !type.startsWith('xstate.'));

@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { type AnyStateMachine, createActor } from 'xstate';
 import { serialiseDefinition } from '../../actors/observability/inspector-format.ts';
 import { electionMachine } from '../../machines/cluster/consensus/election.ts';
-import { concerns, nodeMachine } from '../../machines/node.ts';
+import { nodeMachine, nodeMachines } from '../../machines/node.ts';
 import { machinesByName } from '../../visualizer/inspector/machines.ts';
 import { listActiveStates } from '../../visualizer/views/statecharts/activity.ts';
 import { charts, readNodeCharts } from '../../visualizer/views/statecharts/all-charts.ts';
@@ -112,7 +112,7 @@ describe('a running node', () => {
   const serialise = (logic: object) => serialiseDefinition({ logic } as never, '');
 
   test('of this release gets the page’s own charts', () => {
-    const machines = Object.entries({ ...concerns, node: nodeMachine });
+    const machines = Object.entries({ ...nodeMachines, node: nodeMachine });
     const sent = machines.map(([name, machine]) => [name, serialise(machine)]);
     const received = readNodeCharts(Object.fromEntries(sent));
     expect(received.map((chart) => charts.indexOf(chart))).toEqual([...charts.keys()]);

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { corridorMachine } from '../../gateways/city/corridor/corridor.ts';
 import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { peerMachine } from '../../machines/cluster/membership/peer.ts';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import { GREEN_RULES } from '../../machines/signals/signal-control/adaptive/green-rules.ts';
 import type { MessageDefinition } from '../../protocol/cluster/message-definition.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
@@ -160,7 +160,7 @@ const readMachineSummary = (machineName: string): string => {
 };
 
 const charts = (): string =>
-  groupByTopic(Object.entries({ ...concerns, peer: peerMachine }))
+  groupByTopic(Object.entries({ ...nodeMachines, peer: peerMachine }))
     .map(([topic, machines]) =>
       [
         `## ${topic}`,

@@ -5,12 +5,13 @@
  */
 
 import { readFileSync } from 'node:fs';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
 import { commandTable } from '../../protocol/cluster/log-commands.ts';
 import { appendTo } from '../../protocol/collections.ts';
 import { journalTable, UNJOURNALED_FACTS } from '../../protocol/journal/journal.ts';
 import { resolvePackagePath } from '../../runtime/files/installation.ts';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import { type Field, fieldsOf, formatType } from './schema-text.ts';
 
@@ -18,24 +19,10 @@ import { type Field, fieldsOf, formatType } from './schema-text.ts';
 const ROOT = resolvePackagePath('./');
 
 /**
- * Topics in the order in which the reference pages list them. A machine's topic is its directory in
- * `machines/`.
+ * A machine's topic is its directory in `machines/`. The reference pages begin with these topics,
+ * by which a node joins a cluster. The others follow in the order of their first entry.
  */
-const TOPICS = [
-  'Node',
-  'Membership',
-  'Keys',
-  'Merge',
-  'Description',
-  'Consensus',
-  'Shared intersection',
-  'Signal control',
-  'Fallback',
-  'Vehicle detection',
-  'Orders',
-  'Time base',
-  'Coordination',
-];
+const FIRST_TOPICS = ['Node', 'Membership', 'Keys', 'Merge', 'Description', 'Consensus'];
 /**
  * Maps event type prefixes to documentation topics, for the prefixes that are not machine names.
  */
@@ -50,25 +37,19 @@ const EFFECT_TOPICS: Readonly<Record<string, string>> = {
  */
 const topicOf = (name: string): string => {
   const [owner = ''] = name.split('.');
-  if (!Object.hasOwn(concerns, owner) && owner !== 'peer') return EFFECT_TOPICS[owner] ?? 'Node';
+  if (!Object.hasOwn(nodeMachines, owner) && owner !== 'peer')
+    return EFFECT_TOPICS[owner] ?? 'Node';
   const folder = findMachineFile(owner).split('/').at(-2) ?? '';
   return `${folder[0]?.toUpperCase()}${folder.slice(1).replaceAll('-', ' ')}`;
 };
 
-/** Groups machines or event types by documentation topic, in the order of `TOPICS`. */
+/** Groups machines or event types by documentation topic. */
 export const groupByTopic = <T extends readonly [string, unknown]>(
   entries: readonly T[],
 ): readonly (readonly [topic: string, entries: readonly T[]])[] => {
-  const unlisted = entries.find(([name]) => !TOPICS.includes(topicOf(name)));
-  if (unlisted)
-    throw new Error(
-      `cannot document ${unlisted[0]}: its topic "${topicOf(unlisted[0])}" is missing from TOPICS`,
-    );
-  return (
-    TOPICS.map((topic) => [topic, entries.filter(([name]) => topicOf(name) === topic)] as const)
-      // Omits empty topics, so that they get no heading.
-      .filter(([, found]) => found.length > 0)
-  );
+  const byTopic = new Map<string, T[]>(FIRST_TOPICS.map((topic) => [topic, []]));
+  for (const entry of entries) appendTo(byTopic, topicOf(entry[0]), entry);
+  return [...byTopic].filter(([, found]) => found.length > 0);
 };
 
 /**
@@ -81,7 +62,8 @@ const createDescriptionLookup = (file: string, name: string): ((key: string) => 
   return (key) => {
     const offset = text.search(new RegExp(`^  '?${key.replace('.', '\\.')}'?: `, 'm'));
     const comment = /\/\*\*((?:(?!\*\/)[\s\S])*)\*\/\n$/.exec(text.slice(0, offset))?.[1];
-    if (offset < 0 || !comment) throw new Error(`${key} in ${file} has no doc comment`);
+    if (offset < 0 || !comment)
+      throw new OperatorError(`${key} in ${file} has no doc comment; add one for the manual`);
     const [first = ''] = comment.replace(/^ *\* ?/gm, '').split(/\n\s*\n/);
     return first.replace(/\s+/g, ' ').trim();
   };

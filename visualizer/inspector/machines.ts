@@ -5,13 +5,13 @@ import { outboxMachine } from '../../gateways/city/outbox.ts';
 import { steeringMachine } from '../../gateways/ntcip/steering/steering.ts';
 import { alarmMachine } from '../../gateways/rsmp/session/alarm.ts';
 import { sessionMachine } from '../../gateways/rsmp/session/session.ts';
-import { concerns } from '../../machines/node.ts';
+import { nodeMachines } from '../../machines/node.ts';
 import { otherMachines } from '../../machines/other-machines.ts';
 import { memberRoleMachine } from '../../runtime/cluster-member/member-role.ts';
 
 export const machinesByName: ReadonlyMap<string, AnyStateMachine> = new Map(
   [
-    ...Object.values(concerns),
+    ...Object.values(nodeMachines),
     ...Object.values(otherMachines),
     memberRoleMachine,
     corridorMachine,

@@ -4,7 +4,7 @@
  * the same process, run the originals on XState's own interpreter.
  */
 import type { AnyStateMachine } from 'xstate';
-import { concerns, type NodeMachines } from '../../machines/node.ts';
+import { type NodeMachines, nodeMachines } from '../../machines/node.ts';
 import { compiled } from './compiled-machine.ts';
 
 /** Returns a compiled copy of a machine and leaves the original unchanged. */
@@ -20,7 +20,7 @@ let cache: NodeMachines | undefined;
  */
 export const compiledNodeMachines = (): NodeMachines => {
   cache ??= Object.fromEntries(
-    Object.entries(concerns).map(([name, machine]) => [name, compileCopy(machine)]),
+    Object.entries(nodeMachines).map(([name, machine]) => [name, compileCopy(machine)]),
   ) as NodeMachines;
   return cache;
 };

@@ -6,7 +6,7 @@ import {
   createRoutingTable,
   receiversOf,
 } from '../../../actors/bus/bus.ts';
-import { concerns } from '../../../machines/node.ts';
+import { nodeMachines } from '../../../machines/node.ts';
 import { TestDistrict } from '../test-district.ts';
 
 describe('the event queue', () => {
@@ -67,7 +67,7 @@ test('the stopwatch starts before an event is delivered and stops after the last
 
 describe('the routing table', () => {
   const effects = { wire: ['wire.send', 'genesis.formed'], clock: ['clock.wake'] };
-  const audience = createRoutingTable(concerns, effects);
+  const audience = createRoutingTable(nodeMachines, effects);
 
   test('lists all machines that handle an event, in order, followed by the I/O actors', () => {
     expect(audience.get('genesis.formed')).toEqual([
@@ -90,7 +90,7 @@ describe('the routing table', () => {
 });
 
 describe('a response that identifies its requester', () => {
-  const audience = createRoutingTable(concerns, {});
+  const audience = createRoutingTable(nodeMachines, {});
 
   test.each([
     ['detector:n2', ['detector']],

@@ -14,7 +14,7 @@ import {
   setup,
 } from 'xstate';
 import { InspectorFeed } from '../../../actors/observability/inspector-feed.ts';
-import { concerns, nodeMachine } from '../../../machines/node.ts';
+import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
 import {
   InspectedDistrict,
   type InspectorMessage,
@@ -23,7 +23,7 @@ import {
 } from './inspected-district.ts';
 
 const EFFECTS = ['bus', 'clock', 'storage', 'lamps', 'sensors', 'wire'];
-const ACTORS = ['node', ...EFFECTS, ...Object.keys(concerns)];
+const ACTORS = ['node', ...EFFECTS, ...Object.keys(nodeMachines)];
 
 /** Bootstraps a five-node cluster, then kills the leader and stops another node. */
 const runScenario = async () => {
@@ -41,7 +41,9 @@ const runScenario = async () => {
 };
 const nodes = await runScenario();
 const machineOf = (sessionId: string) =>
-  ({ node: nodeMachine, ...concerns })[sessionId.split('/').at(-1) as keyof typeof concerns];
+  ({ node: nodeMachine, ...nodeMachines })[
+    sessionId.split('/').at(-1) as keyof typeof nodeMachines
+  ];
 
 describe('a viewer', () => {
   test('receives every actor of five nodes, each with a unique id', () => {
@@ -78,14 +80,14 @@ describe('a viewer', () => {
         if (line.kind === 'state')
           appendIfChanged(written, line.machine, JSON.stringify(line.value));
       }
-      expect(written.size).toBe(Object.keys(concerns).length + 1);
+      expect(written.size).toBe(Object.keys(nodeMachines).length + 1);
       expect(Object.fromEntries(seen)).toEqual(Object.fromEntries(written));
     }
   });
 
   test('receives snapshots that the rebuilt machines can resolve', () => {
     const { viewer, node } = nodes[2] as (typeof nodes)[number];
-    for (const name of Object.keys(concerns) as (keyof typeof concerns)[]) {
+    for (const name of Object.keys(nodeMachines) as (keyof typeof nodeMachines)[]) {
       const id = `town/n3/${name}`;
       const { definition = '' } =
         viewer.messagesOf('@xstate.actor').find(({ sessionId }) => sessionId === id) ?? {};

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { type AnyMachineSnapshot, createMachine } from 'xstate';
-import { concerns, nodeMachine } from '../../../machines/node.ts';
+import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
 import { crossroads, relaxedCrossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { beatsOf, expectBeats } from '../heartbeats.ts';
@@ -18,7 +18,7 @@ import { commitManyPlans } from '../many-plans.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 import { type ReceivedMessageOf, Receiver } from './inspector-receiver.ts';
 
-const ACTORS_PER_NODE = 6 + Object.keys(concerns).length;
+const ACTORS_PER_NODE = 6 + Object.keys(nodeMachines).length;
 let sandbox: Sandbox;
 beforeEach(() => {
   sandbox = new Sandbox();
@@ -67,7 +67,7 @@ test('the inspector shows all machines of five nodes, the leader, its failure an
     const [, node, name = ''] = sessionId.split('/');
     expect(rootId).toBe(`crossroads/${node}/node`);
     const rebuilt = createMachine(JSON.parse(definition));
-    const machine = { node: nodeMachine, ...concerns }[name as keyof typeof concerns];
+    const machine = { node: nodeMachine, ...nodeMachines }[name as keyof typeof nodeMachines];
     if (machine) expect(rebuilt.events).toEqual(machine.events);
   }
 

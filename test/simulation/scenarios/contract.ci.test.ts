@@ -4,7 +4,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import { computeSettlingTimeMs } from '../../../machines/district/commands/right-of-way.ts';
-import { concerns } from '../../../machines/node.ts';
+import { nodeMachines } from '../../../machines/node.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
@@ -77,8 +77,8 @@ const isHalfWay = (city: Simulation) => () =>
   city.running().some((id) => stateAt(city, id).contract?.next !== undefined);
 
 const isInForce = (city: Simulation, id: string) =>
-  Object.keys(concerns).every((concern) => {
-    const context = city.node(id).getSnapshot(concern as keyof typeof concerns)?.context;
+  Object.keys(nodeMachines).every((concern) => {
+    const context = city.node(id).getSnapshot(concern as keyof typeof nodeMachines)?.context;
     const { timing = to } = context as { timing?: Timing };
     return JSON.stringify(timing) === JSON.stringify(to);
   });

@@ -1,7 +1,7 @@
 /** Tests the planner's timing statistics, using a fake clock. */
 import { expect, test } from 'vitest';
 import { createRoutingTable } from '../../../actors/bus/bus.ts';
-import { concerns } from '../../../machines/node.ts';
+import { nodeMachines } from '../../../machines/node.ts';
 import { PlannerTimer } from '../../../studies/drive/planner-timing.ts';
 
 /**
@@ -45,5 +45,5 @@ test('all statistics are zero for a run without sensor readings', () => {
 });
 
 test('only the stage controller handles the event that counts as planning', () => {
-  expect(createRoutingTable(concerns, {}).get('arrivals.expected')).toEqual(['phases']);
+  expect(createRoutingTable(nodeMachines, {}).get('arrivals.expected')).toEqual(['phases']);
 });

@@ -1,6 +1,6 @@
 /** Plants a bug in the quorum, and tests how the web UI explains the two leaders that result. */
 import { expect, test } from 'vitest';
-import { concerns } from '../../../machines/node.ts';
+import { nodeMachines } from '../../../machines/node.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { createViolationLine } from '../../../simulation/checks/violation-line.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
@@ -12,11 +12,11 @@ import { createViolationEpisode } from '../../../visualizer/model/replay/violati
 
 /** Runs five nodes for which two votes are a majority. The first leader is killed during a cut. */
 const simulateWithBug = async () => {
-  const { election } = concerns;
+  const { election } = nodeMachines;
   const faulty = election.provide({
     guards: { hasMajority: ({ context }) => context.granted.length >= 2, hasQuorum: () => true },
   });
-  Object.assign(concerns, { election: faulty });
+  Object.assign(nodeMachines, { election: faulty });
   try {
     const lines: JournalLine[] = [];
     const journal = (line: JournalLine) => lines.push(line);
@@ -30,7 +30,7 @@ const simulateWithBug = async () => {
     await city.run(12_000);
     return { city, lines, opening: { name: 'town', streets: extractStreets(city.district) } };
   } finally {
-    Object.assign(concerns, { election });
+    Object.assign(nodeMachines, { election });
   }
 };
 

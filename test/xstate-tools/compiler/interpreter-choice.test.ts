@@ -4,7 +4,7 @@
  */
 import { expect, type TestContext, test } from 'vitest';
 import type { AnyMachineSnapshot, AnyStateMachine } from 'xstate';
-import { concerns } from '../../../machines/node.ts';
+import { nodeMachines } from '../../../machines/node.ts';
 import {
   createSimulation,
   type SimulationOptions,
@@ -16,7 +16,7 @@ import {
 } from '../../../xstate-tools/compiler/compiled-copies.ts';
 import { isCompiled } from '../../../xstate-tools/compiler/compiled-machine.ts';
 
-const names = Object.keys(concerns) as (keyof typeof concerns)[];
+const names = Object.keys(nodeMachines) as (keyof typeof nodeMachines)[];
 
 const usesStepper = ({ task }: TestContext): boolean =>
   !task.file.projectName?.endsWith(':reference');
@@ -32,17 +32,17 @@ const runningMachines = async (options: Partial<SimulationOptions>): Promise<Any
 test('a simulated node runs copies of the machines', async (context) => {
   const machines = await runningMachines({});
   expect(machines.map(isCompiled)).toEqual(names.map(() => usesStepper(context)));
-  for (const [index, name] of names.entries()) expect(machines[index]).not.toBe(concerns[name]);
+  for (const [index, name] of names.entries()) expect(machines[index]).not.toBe(nodeMachines[name]);
 });
 
 test('a simulated node runs the exported machines if `reference` is set', async () => {
   const machines = await runningMachines({ reference: true });
   expect(machines.filter(isCompiled)).toEqual([]);
-  for (const [index, name] of names.entries()) expect(machines[index]).toBe(concerns[name]);
+  for (const [index, name] of names.entries()) expect(machines[index]).toBe(nodeMachines[name]);
 });
 
 test('the model checker’s copies are compiled, except in the reference project', (context) => {
-  expect(isCompiled(compileCopy(concerns.election))).toBe(usesStepper(context));
+  expect(isCompiled(compileCopy(nodeMachines.election))).toBe(usesStepper(context));
 });
 
 test.for([true, false])('`simulate` forwards `reference: %s`', async (reference, context) => {

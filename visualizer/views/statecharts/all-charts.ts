@@ -5,17 +5,17 @@
 import { machineOfActor } from '../../../actors/observability/principal-machines.ts';
 import { steeringMachine } from '../../../gateways/ntcip/steering/steering.ts';
 import { peerMachine } from '../../../machines/cluster/membership/peer.ts';
-import { concerns, nodeMachine } from '../../../machines/node.ts';
+import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
 import type { Chart } from './chart.ts';
 import { isRecord } from './definition-values.ts';
 import { type MachineDefinition, readChart } from './read-chart.ts';
 import { addProjectTerms } from './transition-label.ts';
 import { createEmptyChart } from './unknown-states.ts';
 
-const nodeMachines = { ...concerns, node: nodeMachine };
+const withSupervisor = { ...nodeMachines, node: nodeMachine };
 /** `greenwave ntcip` writes the states of `steering` to its journal. */
 const machines = Object.entries<MachineDefinition>({
-  ...nodeMachines,
+  ...withSupervisor,
   peer: peerMachine,
   steering: steeringMachine,
 });
@@ -33,7 +33,7 @@ export const chartOf = (name: string): Chart => {
   return chart.name === name ? chart : { ...chart, name };
 };
 
-export const charts: readonly Chart[] = Object.keys(nodeMachines).map(chartOf);
+export const charts: readonly Chart[] = Object.keys(withSupervisor).map(chartOf);
 
 /**
  * Returns the charts for the definitions that a running node has sent, as JSON by machine. JSON
