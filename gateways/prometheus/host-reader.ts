@@ -27,8 +27,8 @@ export interface Reading<Status> {
   readonly intersection: string;
   readonly isUp: boolean;
   /**
-   * The status that the process reported. Undefined if the process is down, or if its software
-   * version does not support status requests.
+   * The status that the process reported. Undefined if the process is down, or if it is a lamp
+   * driver that does not support status requests.
    */
   readonly status?: Status;
 }

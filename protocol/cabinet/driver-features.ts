@@ -5,9 +5,6 @@
  */
 import type { Group, Intersection } from '../district/district.ts';
 
-/** The features for the displays and sequences of flash and faults. */
-const FLASH_FEATURES = ['flashSequence', 'faultDisplay', 'latchDisplay', 'yieldingFlash'] as const;
-
 /** The features that a driver can announce (`docs/connect/lamps.md`, `cabinet/README.md`). */
 export const DRIVER_FEATURES = [
   'intergreens',
@@ -20,7 +17,10 @@ export const DRIVER_FEATURES = [
   'flashingYellowArrow',
   'fiveSection',
   'permissiveAmber',
-  ...FLASH_FEATURES,
+  'flashSequence',
+  'faultDisplay',
+  'latchDisplay',
+  'yieldingFlash',
 ] as const;
 /** An optional display or timing rule of a lamp driver. */
 export type DriverFeature = (typeof DRIVER_FEATURES)[number];
@@ -67,9 +67,6 @@ const IS_USED: Record<DriverFeature, (intersection: Intersection) => boolean> = 
 /** Returns the features that the lamp driver of an intersection must support. */
 export const findNeededFeatures = (intersection: Intersection): DriverFeature[] =>
   DRIVER_FEATURES.filter((feature) => IS_USED[feature](intersection));
-
-export const usesFlashFeatures = (intersection: Intersection): boolean =>
-  FLASH_FEATURES.some((feature) => IS_USED[feature](intersection));
 
 /** Returns a message for the operator if the driver lacks a needed feature. */
 export const describeMissingFeatures = (

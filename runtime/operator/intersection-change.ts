@@ -179,12 +179,12 @@ const listUnpreparedNodes = ({ reports }: DistrictSession, { next, proposal }: C
       return isShared(next) ? [`${node} does not respond, and every cabinet must change over`] : [];
     }
     const { description } = report;
-    if (!description) return [`${node} is too old to change an intersection; upgrade it`];
+    if (!description) return [`${node} reports no description, so it cannot change over`];
     if (description.file !== proposal.to) return [`${node} has another file; copy this one to it`];
     if (description.running === proposal.to) return [];
     if (proposal.changesWiring) return [`restart the lamp driver of ${node} with the new file`];
     return description.driver === 'static'
-      ? [`the lamp driver of ${node} is too old to load a description; upgrade or restart it`]
+      ? [`the lamp driver of ${node} cannot load a description; restart it with the new file`]
       : [];
   });
 

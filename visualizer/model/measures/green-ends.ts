@@ -20,8 +20,8 @@ export interface GreenEnd {
 }
 
 /**
- * Maximum delay between the end of a green and the report of its termination reason. A node of an
- * earlier release reports the reason when the next green starts.
+ * Maximum delay between the end of a green and the report of its termination reason. The journals of
+ * earlier releases have the reason where the next green starts.
  */
 const REPORT_DELAY_MS_MAX = 30_000;
 

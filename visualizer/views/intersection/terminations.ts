@@ -1,7 +1,7 @@
 /**
  * Determines why each green ended. Nodes and controllers report the reason with the end of the green,
- * and nodes of earlier releases with the start of the next stage. A green for which the journal has
- * no reason gets none.
+ * but journals of earlier releases have it with the start of the next stage. A green for which the
+ * journal has no reason gets none.
  */
 
 import { isOutOfService } from '../../../protocol/cabinet/lamp.ts';
