@@ -16,6 +16,7 @@ export const STORE_FIXTURES = [
     `3d23667/${name}`,
     `3d23667/${name}-snapshot`,
   ]),
+  '3d23667/maintained',
 ];
 
 /** Unpacks the stores of a fixture for one test, and returns the directory of each node. */
