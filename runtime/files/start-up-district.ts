@@ -1,7 +1,7 @@
 /**
  * Reads the district file of a starting node or lamp driver. A stored file may repeat a key, of
- * which early releases used the last value. A process that has already run that reading keeps it, because refusing the file
- * would stop a working intersection at its next restart.
+ * which early releases used the last value. A process that has already run that reading
+ * keeps it, because refusing the file would stop a working intersection at its next restart.
  */
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';

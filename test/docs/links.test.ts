@@ -18,8 +18,9 @@ const PACKED =
 
 const INDEX = 'docs/README.md';
 const TEXT_FILE = /\.(tsx?|m?js|py|md|jsonc?|ya?ml|service|html|sh)$|file$/;
-/** Matches `docs/…`, unless it continues a URL or another path, such as `tools/docs/`. */
-const MANUAL_PATH = /(?<![\w-]|(?<!greenwave|\.\.)\/)docs\/[\w/-]*(?:\.\w+)?(?:#[\w-]+)?/g;
+/** Matches `docs/…`, unless it is an import, or continues a URL or a path such as `tools/docs/`. */
+const MANUAL_PATH =
+  /(?<![\w-]|(?<!greenwave|\.\.)\/)docs\/(?![\w-]+\.ts')[\w/-]*(?:\.\w+)?(?:#[\w-]+)?/g;
 
 const rootFiles = readdirSync(ROOT).filter((name) => TEXT_FILE.test(name));
 const pages = [...rootFiles.filter((name) => name.endsWith('.md')), ...manualPages];

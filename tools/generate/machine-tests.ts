@@ -5,6 +5,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
+import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { findMachineFile } from '../../xstate-tools/test-generator/command/machine-file.ts';
 import {
   builtInMachineSource,
@@ -16,9 +17,11 @@ import {
   allMachines,
   type TestableMachine,
 } from '../../xstate-tools/test-generator/event-domains/all-machines.ts';
+import { eventDomains } from '../../xstate-tools/test-generator/event-domains/event-domains.ts';
 import { listDependencies } from '../build/source-imports.ts';
 
 const TEST_FOLDER = 'test/generated';
+const DOMAINS_FILE = 'xstate-tools/test-generator/event-domains/event-domains.ts';
 const CACHE_FOLDER = 'dist/tools/generate/cache';
 
 /** These files and their imports can affect the tests of every machine. */
@@ -26,7 +29,7 @@ const SHARED_INPUTS = [
   'package-lock.json',
   'xstate-tools/compiler/compiled-machine.ts',
   'xstate-tools/test-generator/command/machine-modules.ts',
-  'xstate-tools/test-generator/event-domains/event-domains.ts',
+  DOMAINS_FILE,
 ];
 
 const digestInputs = (name: string): string => {
@@ -39,6 +42,8 @@ const digestInputs = (name: string): string => {
 
 export const loadOrGenerateTests = (subject: TestableMachine): TestFile => {
   const { name } = subject;
+  if (!Object.hasOwn(eventDomains, name))
+    throw new OperatorError(`the machine ${name} has no event domain; add one to ${DOMAINS_FILE}`);
   const digest = digestInputs(name);
   const cacheFile = `${CACHE_FOLDER}/${name}.json`;
   if (existsSync(cacheFile)) {

@@ -19,7 +19,7 @@ import type { Exploration } from './explore.ts';
 import { serialiseValue } from './large-values.ts';
 import type { MachineEvent, MachineRun, Move, RunState } from './machine-run.ts';
 import { computeOutcome, statesOf } from './outcome.ts';
-import type { ExploredStep } from './search-context.ts';
+import { type ExploredStep, STEPS_PER_REPORT } from './search-context.ts';
 import { computeShape } from './state-selection.ts';
 import {
   abbreviateMoves,
@@ -112,11 +112,12 @@ const listBehaviours = (run: MachineRun, step: ExploredStep): string[] => {
  * Selects the explored transitions that exercise new behaviour, starting with those closest to the
  * initial state. The domain's own cases are added to them, and never replace one.
  */
-const selectSteps = (exploration: Exploration): ExploredStep[] => {
+const selectSteps = (exploration: Exploration, onProgress: () => void): ExploredStep[] => {
   const { run, initialStates, steps, cases } = exploration;
   const covered = new Set(initialStates.flatMap(({ runState }) => visitedElements(runState)));
   const byDepth = (a: ExploredStep, b: ExploredStep) => a.given.length - b.given.length;
-  const selected = steps.toSorted(byDepth).filter((step) => {
+  const selected = steps.toSorted(byDepth).filter((step, k) => {
+    if (k % STEPS_PER_REPORT === STEPS_PER_REPORT - 1) onProgress();
     const behaviours = listBehaviours(run, step).filter((behaviour) => !covered.has(behaviour));
     for (const behaviour of behaviours) covered.add(behaviour);
     return behaviours.length > 0 || (step.isRequired && step.after.visited.length > 0);
@@ -142,7 +143,12 @@ interface TableDraft {
   readonly rows: Map<string, RunState>;
 }
 
-export const buildSuite = (exploration: Exploration, domain: EventDomain): Suite => {
+/** Calls `onProgress` repeatedly, because selecting from a large exploration takes long. */
+export const buildSuite = (
+  exploration: Exploration,
+  domain: EventDomain,
+  onProgress: () => void,
+): Suite => {
   const { run, initialStates, steps } = exploration;
   const names = new EventNames();
   const eventTypes = new Set(
@@ -161,7 +167,7 @@ export const buildSuite = (exploration: Exploration, domain: EventDomain): Suite
     starts[name] = input;
     drafts.set(name, { before: runState, started: { input }, rows: new Map() });
   }
-  for (const { start, given, before, when, after } of selectSteps(exploration)) {
+  for (const { start, given, before, when, after } of selectSteps(exploration, onProgress)) {
     const text = abbreviateMoves(startNames.get(start) ?? start, given.map(nameOf));
     const draft = drafts.get(text) ?? { before, rows: new Map() };
     drafts.set(text, draft);

@@ -56,7 +56,7 @@ export const generatePaths = (
   const exploration = explore({ name, machine, domain, domainName, onProgress });
   const { run, reached, expandedCount, stepCount, depth, isExhausted, limits } = exploration;
   return {
-    suite: buildSuite(exploration, domain),
+    suite: buildSuite(exploration, domain, () => onProgress?.(stepCount)),
     coverage: {
       machine: name,
       ...classifyElements(run.machine, domain, reached),

@@ -110,10 +110,14 @@ export const generateExamples = (
   vary: Vary = listVariations,
 ): Example[] => {
   const { properties = {}, required = [] } = schema;
+  // Every variation needs these values again, at every level of a nested schema. Without the cache,
+  // the time would grow exponentially with its depth.
+  const derived = new Map<string, readonly unknown[]>();
   const valuesFor = (field: string, fieldSchema: Schema, partial: Fields): readonly unknown[] => {
     const chosen = choose(field, partial);
     if (chosen) return chosen;
-    const values = generateValues(fieldSchema, choose);
+    const values = derived.get(field) ?? generateValues(fieldSchema, choose);
+    derived.set(field, values);
     return required.includes(field) ? values : [...values, undefined];
   };
   /**

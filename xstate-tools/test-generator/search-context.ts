@@ -37,7 +37,7 @@ const FRACTION_MAX = 5;
  * memory if the context is large or keeps growing, and unlike a time limit it is repeatable.
  */
 const STATE_CHARS_PER_STEP = 500;
-const STEPS_PER_REPORT = 200;
+export const STEPS_PER_REPORT = 200;
 
 /** A state from which a search begins: an initial state, or the end of an opening. */
 export interface SearchRoot {
