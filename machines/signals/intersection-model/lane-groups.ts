@@ -13,7 +13,7 @@ export interface Flow {
   readonly perHour: number;
   /**
    * Fraction of total time during which the signal group is green and vehicles are discharging (see
-   * `vehicle-detection/green-utilisation.ts`).
+   * `vehicle-detection/lanes/green-utilisation.ts`).
    */
   readonly used: number;
 }
