@@ -1,16 +1,17 @@
 /**
- * Finds the corridors of a district from its links. A corridor is a straight street through two or
- * more intersections. For each direction, it lists the signal groups that control through traffic.
+ * Lays out the planner's corridors for diagrams and studies: the distance of each stop line and, for
+ * each direction, the travel times and the signal groups that control through traffic.
  */
+import {
+  type CorridorOptions,
+  findCorridors,
+} from '../../machines/signals/coordination/corridors.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
 import { direction, type Vector } from '../traffic/approaches.ts';
 import { layOutIntersections } from '../traffic/intersection-layout.ts';
 
-/**
- * A street counts as straight if its direction changes by no more than a threshold angle. This is
- * the cosine of that angle.
- */
+/** Cosine of the largest angle between a street and a signal head that faces its through traffic. */
 const STRAIGHT_COSINE_MIN = Math.cos((50 * Math.PI) / 180);
 
 /** A stop line on the path of through traffic. */
@@ -50,20 +51,20 @@ export interface Corridor {
  * Returns the corridors of a district, sorted by number of intersections and then by length, both
  * descending.
  */
-export const findCorridors = ({
-  intersections,
-  links,
-}: {
-  readonly intersections: readonly Intersection[];
-  readonly links: readonly Link[];
-}): Corridor[] => {
+export const layOutCorridors = (
+  {
+    intersections,
+    links,
+  }: {
+    readonly intersections: readonly Intersection[];
+    readonly links: readonly Link[];
+  },
+  options?: CorridorOptions,
+): Corridor[] => {
   const byId = new Map(intersections.map((one) => [one.id, one]));
-  const graph: StreetGraph = { byId, links: indexLinks(byId, links) };
-  const found = new Map<string, string[]>();
-  for (const { from, to } of graph.links.values()) {
-    const path = orientPath(extendPath(graph, extendPath(graph, [from, to]).toReversed()), byId);
-    found.set(path.join(' '), path);
-  }
+  const corridors = findCorridors(intersections, links, options);
+  const used = corridors.flatMap(({ out, back }) => [...out, ...back]);
+  const graph = { byId, links: new Map(used.map((link) => [linkKey(link.from, link.to), link])) };
   const byLinks = createGroupFinder(intersections, links);
   // If a group serves two approaches and only one has a link, only its names reveal the other.
   const byNames = createGroupFinder(intersections, []);
@@ -73,9 +74,8 @@ export const findCorridors = ({
     const candidates = byId.get(id)?.groups.filter(mayServeTwoApproaches) ?? [];
     return byNames(id, towards).filter((group) => candidates.some((one) => one.id === group));
   };
-  return [...found.entries()]
-    .map(([id, path]) => buildCorridor(id, path, graph, findStraightGroups))
-    .filter(({ ways }) => ways.length > 0)
+  return corridors
+    .map(({ stops }) => buildCorridor(orientPath(stops, byId), graph, findStraightGroups))
     .sort(
       (a, b) =>
         b.stops.length - a.stops.length ||
@@ -91,13 +91,6 @@ interface StreetGraph {
 
 const linkKey = (from: string, to: string) => `${from} ${to}`;
 
-const indexLinks = (byId: ReadonlyMap<string, Intersection>, links: readonly Link[]) =>
-  new Map(
-    links
-      .filter(({ from, to }) => from !== to && byId.has(from) && byId.has(to))
-      .map((link) => [linkKey(link.from, link.to), link]),
-  );
-
 const positionOf = ({ byId }: StreetGraph, id: string): Vector => {
   const [x, y] = byId.get(id)?.position ?? [0, 0];
   return { x, y };
@@ -105,25 +98,8 @@ const positionOf = ({ byId }: StreetGraph, id: string): Vector => {
 
 const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
-/** Extends a path for as long as the street continues straight ahead. */
-const extendPath = (graph: StreetGraph, path: readonly string[]): string[] => {
-  const [previous = '', last = ''] = path.slice(-2);
-  const heading = direction(positionOf(graph, previous), positionOf(graph, last));
-  let best: { id: string; cosine: number } | undefined;
-  for (const { from, to } of graph.links.values()) {
-    const id = from === last ? to : to === last ? from : undefined;
-    if (id === undefined || path.includes(id)) continue;
-    const cosine = dot(heading, direction(positionOf(graph, last), positionOf(graph, id)));
-    if (cosine > (best?.cosine ?? STRAIGHT_COSINE_MIN)) best = { id, cosine };
-  }
-  return best ? extendPath(graph, [...path, best.id]) : [...path];
-};
-
-/**
- * Orients a path from west to east or from south to north, so that each corridor is found only
- * once.
- */
-const orientPath = (path: string[], byId: ReadonlyMap<string, Intersection>): string[] => {
+/** Orients a path from west to east or from south to north. */
+const orientPath = (path: readonly string[], byId: ReadonlyMap<string, Intersection>) => {
   const { x, y } = computeHeading(path, byId);
   const isForward = Math.abs(x) >= Math.abs(y) ? x > 0 : y > 0;
   const hasNoHeading = x === 0 && y === 0;
@@ -154,7 +130,6 @@ const createGroupFinder = (
 };
 
 const buildCorridor = (
-  id: string,
   path: readonly string[],
   graph: StreetGraph,
   findStraightGroups: StraightGroupFinder,
@@ -172,7 +147,7 @@ const buildCorridor = (
   const ways = [stops, stops.toReversed()].flatMap(
     (orderedStops) => buildDirection(orderedStops, graph, findStraightGroups) ?? [],
   );
-  return { id, stops, ways };
+  return { id: path.join(' '), stops, ways };
 };
 
 const buildDirection = (

@@ -12,7 +12,7 @@ import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import {
   type Corridor,
   type CorridorDirection,
-  findCorridors,
+  layOutCorridors,
 } from '../../simulation/time-space/corridor.ts';
 import { computeBands } from '../../simulation/time-space/green-band.ts';
 import type { Polylines } from '../../simulation/time-space/vehicle-line.ts';
@@ -61,21 +61,24 @@ const APPROACHES_MAX = 8;
 const JUNCTION_WIDTH_M = 20;
 
 /**
- * Returns the corridor that passes through all the given intersections, and throws an
- * `OperatorError` if there is none. Without `ids`, returns the longest corridor, or undefined if
- * the district has none.
+ * Returns the planner's corridor, or else the whole street, that passes through all the given
+ * intersections, and throws an `OperatorError` if there is none. Without `ids`, returns the
+ * planner's longest corridor, or undefined if the district has none.
  */
 export const selectCorridor = (
-  district: District,
+  district: Pick<District, 'intersections' | 'links'>,
   ids: readonly string[] | undefined,
 ): Corridor | undefined => {
-  const all = findCorridors(district);
-  if (ids === undefined) return all[0];
+  const planned = layOutCorridors(district);
+  if (ids === undefined) return planned[0];
+  const streets = layOutCorridors(district, { wholeStreets: true });
   const intersectionIdsOf = ({ stops }: Corridor) =>
     stops.map(({ intersection }) => intersection.id);
-  const found = all.find((one) => ids.every((id) => intersectionIdsOf(one).includes(id)));
+  const found = [...planned, ...streets].find((one) =>
+    ids.every((id) => intersectionIdsOf(one).includes(id)),
+  );
   if (found) return found;
-  const list = formatLines(all.map((one) => formatList(intersectionIdsOf(one))));
+  const list = formatLines(streets.map((one) => formatList(intersectionIdsOf(one))));
   throw new OperatorError(
     `--corridor: no corridor passes through ${ids.join(', ')}; ` +
       `${list ? `available corridors:${list}` : 'the district has no corridors'}`,

@@ -2,7 +2,7 @@
  * Tests the guided actions and the descriptions of their outcomes, in simulated districts.
  */
 import { expect, test } from 'vitest';
-import { findCorridors } from '../../simulation/time-space/corridor.ts';
+import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import {
   type GuidedAction,
@@ -78,7 +78,7 @@ test.each([
   ['shared', 1, 60],
 ] as const)('a fire engine in %s gets green at %i intersections', async (name, count, startS) => {
   const { district, perform } = await start(name, startS);
-  const [corridor] = findCorridors(district().streets);
+  const [corridor] = layOutCorridors(district().streets);
   const text = await perform(planFireEngine(district(), corridor), 35);
   expect(text.match(/held its green|turned green after \d/g)).toHaveLength(count);
 });

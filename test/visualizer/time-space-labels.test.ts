@@ -1,7 +1,7 @@
 /** Tests the names and the displayed range of the time-space diagram. */
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
-import { type Corridor, findCorridors } from '../../simulation/time-space/corridor.ts';
+import { type Corridor, layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { applyLine } from '../../visualizer/model/apply-line.ts';
 import { createEmptyView } from '../../visualizer/model/district-view.ts';
 import { findMainStreet, nameStops } from '../../visualizer/model/time-space/street-names.ts';
@@ -10,7 +10,7 @@ import { createFreePlan } from '../simulation/time-base/town.ts';
 
 test('the shared street names a corridor, and the cross streets name its intersections', () => {
   const district = createDistrict(4, { shape: 'line' });
-  const [corridor] = findCorridors(district) as [Corridor];
+  const [corridor] = layOutCorridors(district) as [Corridor];
   const streets = { ...district, names: { x1: 'Mill / 1st', x2: '2nd & Mill', x3: 'Mill' } };
   expect([...nameStops(corridor, streets).values()]).toEqual(['x1 1st', 'x2 2nd', 'x3 Mill', 'x4']);
   expect(findMainStreet(corridor, streets)).toBe('Mill');

@@ -12,7 +12,7 @@ import { createDistrict } from '../../simulation/district/generated-district.ts'
 import {
   type Corridor,
   type CorridorDirection,
-  findCorridors,
+  layOutCorridors,
 } from '../../simulation/time-space/corridor.ts';
 import {
   computeBands,
@@ -55,7 +55,7 @@ test.each([
     if (key === 'movements' && group !== 'EW') return undefined;
     return value === 'EW' ? group : value;
   });
-  const [eastbound, westbound] = findCorridors(JSON.parse(text))[0]?.ways ?? [];
+  const [eastbound, westbound] = layOutCorridors(JSON.parse(text))[0]?.ways ?? [];
   for (const way of [eastbound, westbound])
     expect(way?.stops.map(({ groups }) => groups)).toEqual(Array(3).fill([group]));
   const splits = [
@@ -259,7 +259,7 @@ describe('corridors', () => {
 
   test('in a grid are its streets, each listed once, from west to east and from south to north', () => {
     const { intersections, links } = createDistrict(9);
-    const found = findCorridors({ intersections, links });
+    const found = layOutCorridors({ intersections, links });
     expect(found.map(idsOf).sort()).toEqual([
       'x1 x2 x3',
       'x1 x4 x7',
@@ -285,14 +285,14 @@ describe('corridors', () => {
     const link = (from: string, to: string): Link => ({ from, to, lengthM: 100, speedMps: 10 });
     const intersections = [at('a', 0, 0), at('b', 100, 0), at('c', 190, 40), at('d', 190, 140)];
     const links = [link('b', 'a'), link('c', 'b'), link('c', 'd')];
-    const found = findCorridors({ intersections, links });
+    const found = layOutCorridors({ intersections, links });
     expect(found.map(idsOf)).toEqual(['a b c', 'c d']);
     expect(found[0]?.ways.map(({ name }) => name)).toEqual(['westbound']);
   });
 
   test('are not found in a district without links', () => {
     const { intersections } = createDistrict(4);
-    expect(findCorridors({ intersections, links: [] })).toEqual([]);
+    expect(layOutCorridors({ intersections, links: [] })).toEqual([]);
   });
 });
 
@@ -340,7 +340,7 @@ describe('the bundled arterial district', () => {
     history = new History(run.snapshot);
     await run.run(430_000);
     history.append(run.takeLines());
-    corridor = findCorridors(history.at(FILE_PLAN_ACTIVE_MS).streets)[0] as Corridor;
+    corridor = layOutCorridors(history.at(FILE_PLAN_ACTIVE_MS).streets)[0] as Corridor;
     scene = buildScene(FILE_PLAN_ACTIVE_MS, new LampRecording());
   });
   const buildScene = (

@@ -3,7 +3,7 @@
  */
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { findCorridors } from '../../simulation/time-space/corridor.ts';
+import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { History } from '../../visualizer/model/history.ts';
 import { TrajectoryReader } from '../../visualizer/model/time-space/trajectories.ts';
 import type { TrafficView } from '../../visualizer/model/traffic-view.ts';
@@ -99,7 +99,7 @@ describe('in a simulation', () => {
 
   test('each direction of a corridor has trajectories of vehicles that move along it and stop at red', () => {
     const district = history.at(150_000);
-    const [corridor] = findCorridors(district.streets);
+    const [corridor] = layOutCorridors(district.streets);
     if (!corridor || !district.traffic) throw new Error('no corridor');
     const span = { fromMs: 60_000, toMs: 150_000 };
     const ways = new TrajectoryReader().read(history, corridor, district.traffic, span);
@@ -124,7 +124,7 @@ describe('in a simulation', () => {
 
   test('reading incrementally produces the same trajectories as reading all at once', () => {
     const district = history.at(150_000);
-    const [corridor] = findCorridors(district.streets);
+    const [corridor] = layOutCorridors(district.streets);
     if (!corridor || !district.traffic) throw new Error('no corridor');
     const steady = new TrajectoryReader();
     const { traffic } = district;

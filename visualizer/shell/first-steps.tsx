@@ -4,7 +4,7 @@
  */
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
-import { findCorridors } from '../../simulation/time-space/corridor.ts';
+import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { leaderOf } from '../model/district-view.ts';
 import { type GuidedAction, planFireEngine, planPartition } from '../model/guide/guided-actions.ts';
 import { OutcomeTracker } from '../model/guide/outcome-tracker.ts';
@@ -39,7 +39,7 @@ const perform = async (model: ViewModel, history: History, action: GuidedAction)
 export const FirstSteps = ({ model }: { model: ViewModel }) => {
   const frame = model.throttledFrame.value;
   const streets = frame?.district.streets;
-  const corridor = useMemo(() => streets && findCorridors(streets)[0], [streets]);
+  const corridor = useMemo(() => streets && layOutCorridors(streets)[0], [streets]);
   if (!frame || !model.can('kill')) return null;
   const { history } = frame;
   // The buttons name the present leader and faults, which would contradict the replayed step.

@@ -1,6 +1,6 @@
 /**
  * Finds the corridors of a district: streets on which traffic continues straight from one
- * intersection to the next. Pure helper functions for `plan-builder.ts`.
+ * intersection to the next. `plan-builder.ts` coordinates them, and time-space diagrams show them.
  */
 import { appendTo } from '../../../protocol/collections.ts';
 import type { Intersection, Link } from '../../../protocol/district/district.ts';
@@ -22,6 +22,14 @@ const BEND_COSINE_MIN = 0.5;
  */
 const STOPS_MAX = 12;
 
+export interface CorridorOptions {
+  /**
+   * Follows a street beyond `STOPS_MAX`, and through signals where no single group connects its two
+   * links, such as a controller of two junctions. The planner cannot time one band across those.
+   */
+  readonly wholeStreets?: boolean;
+}
+
 /**
  * Returns all corridors without duplicates, sorted by descending number of lanes. Each corridor has
  * at least two intersections.
@@ -29,12 +37,14 @@ const STOPS_MAX = 12;
 export const findCorridors = (
   intersections: readonly Intersection[],
   links: readonly Link[],
+  { wholeStreets = false }: CorridorOptions = {},
 ): Corridor[] => {
   const positions = new Map(intersections.map(({ id, position }) => [id, position]));
   const validLinks = deduplicateLinks(
     links.filter(({ from, to }) => positions.has(from) && positions.has(to)),
   );
-  const next = matchSuccessors(validLinks, positions);
+  const next = matchSuccessors(validLinks, positions, wholeStreets ? () => true : feeds);
+  const stopsMax = wholeStreets ? Number.POSITIVE_INFINITY : STOPS_MAX;
   const successors = new Set(next.values());
   const usedLinks = new Set<Link>();
   const linksByEnds = new Map(validLinks.map((link) => [`${link.from} ${link.to}`, link]));
@@ -43,7 +53,7 @@ export const findCorridors = (
   // Start with the links that have no predecessor. Any links that are still unused afterwards form
   // closed loops.
   for (const start of [...validLinks.filter((link) => !successors.has(link)), ...validLinks]) {
-    for (const out of splitChain(followChain(start, next, usedLinks), reverseOf)) {
+    for (const out of splitChain(followChain(start, next, usedLinks), reverseOf, stopsMax)) {
       const back = out.flatMap((link) => reverseOf(link) ?? []);
       const isTwoWay = back.length === out.length;
       for (const link of isTwoWay ? back : []) usedLinks.add(link);
@@ -76,12 +86,16 @@ type Positions = ReadonlyMap<string, readonly [number, number]>;
  * Maps each link to the link that continues it straight ahead. The straightest pairs are matched
  * first, and each link has at most one predecessor.
  */
-const matchSuccessors = (links: readonly Link[], positions: Positions): Map<Link, Link> => {
+const matchSuccessors = (
+  links: readonly Link[],
+  positions: Positions,
+  canContinue: typeof feeds,
+): Map<Link, Link> => {
   const outgoing = new Map<string, Link[]>();
   for (const link of links) appendTo(outgoing, link.from, link);
   const pairs = links.flatMap((before) =>
     (outgoing.get(before.to) ?? [])
-      .filter((after) => after.to !== before.from && feeds(before, after))
+      .filter((after) => after.to !== before.from && canContinue(before, after))
       .map((after) => ({ before, after, straight: computeBendCosine(before, after, positions) }))
       .filter(({ straight }) => straight >= BEND_COSINE_MIN),
   );
@@ -129,18 +143,19 @@ const followChain = (start: Link, next: ReadonlyMap<Link, Link>, usedLinks: Set<
 
 /**
  * Splits a chain of links where it changes between one-way and two-way, and where it exceeds
- * `STOPS_MAX` intersections.
+ * `stopsMax` intersections.
  */
 const splitChain = (
   chain: readonly Link[],
   reverseOf: (link: Link) => Link | undefined,
+  stopsMax: number,
 ): Link[][] => {
   const pieces: Link[][] = [];
   for (const [k, link] of chain.entries()) {
     const before = chain[k - 1];
     const piece = pieces.at(-1);
     const isSameKind = before && !reverseOf(before) === !reverseOf(link);
-    if (piece && isSameKind && piece.length < STOPS_MAX - 1) piece.push(link);
+    if (piece && isSameKind && piece.length < stopsMax - 1) piece.push(link);
     else pieces.push([link]);
   }
   return pieces;

@@ -9,7 +9,7 @@ import type { DistrictFile } from '../../../protocol/district/district.ts';
 import {
   type Corridor,
   type CorridorDirection,
-  findCorridors,
+  layOutCorridors,
   type Stop,
 } from '../../../simulation/time-space/corridor.ts';
 import type { LaneGroup } from './lane-groups.ts';
@@ -48,6 +48,8 @@ type Layout = Pick<DistrictFile, 'intersections' | 'links'>;
 
 /** With more signals, the bars of a diagram overlap, and a green band rarely passes them all. */
 const SECTION_SIGNALS_MAX = 8;
+/** A retiming has its own search, so the limits of a district's planner do not apply. */
+const WHOLE_STREETS = { wholeStreets: true };
 
 /** `layout` is the import of `signals`. */
 export const findArterials = (layout: Layout, signals: readonly Signal[]): Arterial[] => {
@@ -63,14 +65,16 @@ export const findArterials = (layout: Layout, signals: readonly Signal[]): Arter
 
 /** Divides each long street into sections that share their end signals. */
 const findSections = ({ intersections, links = [] }: Layout): Corridor[] =>
-  findCorridors({ intersections, links }).flatMap((corridor) => {
+  layOutCorridors({ intersections, links }, WHOLE_STREETS).flatMap((corridor) => {
     const street = corridor.stops.map(({ intersection }) => intersection);
     const count = Math.ceil((street.length - 1) / (SECTION_SIGNALS_MAX - 1));
     if (count === 1) return corridor;
     const startOf = (k: number) => Math.round((k * (street.length - 1)) / count);
     return Array.from({ length: count }, (_, k) =>
       street.slice(startOf(k), startOf(k + 1) + 1),
-    ).flatMap((section) => findCorridors({ intersections: section, links }).slice(0, 1));
+    ).flatMap((section) =>
+      layOutCorridors({ intersections: section, links }, WHOLE_STREETS).slice(0, 1),
+    );
   });
 
 const readStop = ({ groups, distanceM, travelMs }: Stop, signal?: Signal): ThroughStop => {

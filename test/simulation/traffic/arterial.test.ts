@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { conflictsOf, stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import { greenGroupsOf } from '../../../protocol/district/queries.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
-import { findCorridors } from '../../../simulation/time-space/corridor.ts';
+import { layOutCorridors } from '../../../simulation/time-space/corridor.ts';
 import { computePlannedBand } from '../../../simulation/time-space/green-band.ts';
 
 const district = readDistrict(
@@ -89,7 +89,7 @@ describe('the arterial', () => {
   test('has a plan with a green band of at least 17 s through all intersections in both directions', () => {
     const [plan] = district.plans;
     expect(plan?.cycleS).toBe(70);
-    const ways = findCorridors(district)[0]?.ways ?? [];
+    const ways = layOutCorridors(district)[0]?.ways ?? [];
     const bands = ways.map((way) => plan && computePlannedBand(way, plan));
     expect(bands.map((band) => band?.stops)).toEqual([6, 6]);
     for (const band of bands) expect(band?.widthMs).toBeGreaterThanOrEqual(17_000);

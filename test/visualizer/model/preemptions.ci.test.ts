@@ -1,6 +1,6 @@
 /** Tests which preemptions the map shows while a fire engine passes three intersections. */
 import { expect, test } from 'vitest';
-import { findCorridors } from '../../../simulation/time-space/corridor.ts';
+import { layOutCorridors } from '../../../simulation/time-space/corridor.ts';
 import { planFireEngine } from '../../../visualizer/model/guide/guided-actions.ts';
 import { History } from '../../../visualizer/model/history.ts';
 import { listPreemptions } from '../../../visualizer/model/preemptions.ts';
@@ -17,7 +17,7 @@ const runTo = async (untilMs: number) => {
 };
 await runTo(20_000);
 const { streets } = run.snapshot;
-run.act(planFireEngine(history.at(20_000), findCorridors(streets)[0])!);
+run.act(planFireEngine(history.at(20_000), layOutCorridors(streets)[0])!);
 await runTo(22_000);
 run.act({ kind: 'kill', node: 'n3' });
 await runTo(85_000);
@@ -51,7 +51,7 @@ test('a renewed call stays active, although its new entry has a delay', async ()
   for (const t of [20_000, 48_000, 52_000]) {
     await renewed.run(t);
     log.append(renewed.takeLines());
-    renewed.act(planFireEngine(log.at(t), findCorridors(streets)[0])!);
+    renewed.act(planFireEngine(log.at(t), layOutCorridors(streets)[0])!);
   }
   const atA3 = listPreemptions(log.at(52_000), 52_000).filter((one) => one.intersection === 'a3');
   expect(atA3.map(({ status }) => status)).toEqual(['active']);

@@ -5,7 +5,7 @@
 import { useMemo, useRef, useState } from 'preact/hooks';
 import { hasCycle } from '../../../protocol/district/plan.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import { type Corridor, findCorridors } from '../../../simulation/time-space/corridor.ts';
+import { type Corridor, layOutCorridors } from '../../../simulation/time-space/corridor.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
 import { useSize } from '../../elements/use-size.ts';
 import type { Streets } from '../../model/district-view.ts';
@@ -32,7 +32,7 @@ const CYCLES = [2, 3] as const;
 export const TimeSpacePane = ({ model }: PaneProps) => {
   const playback = model.throttledFrame.value;
   const streets = playback?.district.streets;
-  const corridors = useMemo(() => (streets ? findCorridors(streets) : []), [streets]);
+  const corridors = useMemo(() => (streets ? layOutCorridors(streets) : []), [streets]);
   const [corridorId, setCorridorId] = useState('');
   const [cycles, setCycles] = useState<number>(CYCLES[0]);
   if (!playback)
