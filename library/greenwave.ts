@@ -127,8 +127,9 @@ export type {
 } from '../protocol/cabinet/lamp-safety-checker.ts';
 export { createSafetyChecker } from '../protocol/cabinet/lamp-safety-checker.ts';
 export type { SensorFrame } from '../protocol/cabinet/sensor-readings.ts';
-export type { BusEvent, Emitted, Fact, Message } from '../protocol/cluster/event.ts';
+export type { BusEvent, Emitted, Fact } from '../protocol/cluster/event.ts';
 export type { Command, State } from '../protocol/cluster/log-commands.ts';
+export type { Message } from '../protocol/cluster/messages.ts';
 export { checkDistrict } from '../protocol/district/check-district.ts';
 export { checkPlan } from '../protocol/district/check-intersection.ts';
 export type {

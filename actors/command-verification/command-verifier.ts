@@ -31,9 +31,13 @@ import { isSuperseded } from '../../machines/district/replicated-state/log-repla
 import type { Followed } from '../../machines/followed-commands.ts';
 import type { Stored } from '../../machines/stored-state.ts';
 import type { BusEvent, Emitted, FactOf } from '../../protocol/cluster/event.ts';
-import { type Command, commandSchema, type State } from '../../protocol/cluster/log-commands.ts';
+import {
+  type Command,
+  type CommandRecord,
+  commandSchema,
+  type State,
+} from '../../protocol/cluster/log-commands.ts';
 import type { Order } from '../../protocol/cluster/operator-orders.ts';
-import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 import type { Write } from '../../protocol/cluster/requests.ts';
 import type { Snapshot } from '../../protocol/cluster/stored-log.ts';
 import { canonicalJson } from '../../protocol/digest.ts';

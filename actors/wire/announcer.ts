@@ -3,7 +3,8 @@
  * every peer that asks, challenges or is not in the view yet, so repetitions are paced: on a narrow
  * link, they would otherwise delay the very responses that end them.
  */
-import type { Message, Only } from '../../protocol/cluster/event.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import { Pacer, type PacerOptions } from './pacer.ts';
 
 type Announcement = Only<Message, 'membership.announce'>;

@@ -11,9 +11,8 @@
 
 import { signatureRuleOf } from '../../protocol/cluster/command-traits.ts';
 import { certifiedKeyOf, SHARED_KEY } from '../../protocol/cluster/key-records.ts';
-import type { Command, State } from '../../protocol/cluster/log-commands.ts';
+import type { Command, CommandRecord, State } from '../../protocol/cluster/log-commands.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
-import type { CommandRecord } from '../../protocol/cluster/registers.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 
 /** Maximum length of a signature or a certificate. */

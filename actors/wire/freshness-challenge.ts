@@ -9,8 +9,9 @@
  * wall clocks may be wrong. Persisting the counters of all senders costs one disk write per
  * message.
  */
-import type { Message, Only } from '../../protocol/cluster/event.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
 import { CHALLENGED_MAX, NONCES_MAX } from '../../protocol/cluster/key-messages.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Clock } from '../bus/clock.ts';
 import { Pacer } from './pacer.ts';
 

@@ -5,9 +5,9 @@
 
 import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
-import type { Message } from '../../protocol/cluster/event.ts';
 import type { Holder } from '../../protocol/cluster/key-records.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 
 /**
  * An observer is not a cluster member, but it may fetch the replicated state, request the cluster

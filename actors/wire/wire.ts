@@ -12,12 +12,13 @@ import { fromCallback } from 'xstate';
 import type { NodeInput } from '../../machines/node-input.ts';
 import { type decode, encode } from '../../protocol/cluster/codec.ts';
 import { isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
-import type { BusEvent, InboundMessage, Message } from '../../protocol/cluster/event.ts';
+import type { BusEvent, InboundMessage } from '../../protocol/cluster/event.ts';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type {
   Authorship,
   MessageAuthenticator,
 } from '../../protocol/cluster/message-authentication.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import { ALL, type Send } from '../../protocol/cluster/requests.ts';
 import { formatRetiredRejection } from '../../protocol/cluster/roster.ts';
 import {

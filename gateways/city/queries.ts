@@ -7,11 +7,10 @@
  * commands work locally and over NATS.
  */
 
-import type { Message } from '../../protocol/cluster/event.ts';
 import { hashSchema, RECORDS_MAX } from '../../protocol/cluster/key-records.ts';
 import { facts } from '../../protocol/cluster/local-events.ts';
 import { nameSchema, type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
-import { messages } from '../../protocol/cluster/messages.ts';
+import { type Message, messages } from '../../protocol/cluster/messages.ts';
 import { orderSchema } from '../../protocol/cluster/operator-orders.ts';
 import { extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';

@@ -8,9 +8,9 @@
 
 import { type TSchema, Type } from '../schema.ts';
 import { type SchemaCheck, schemaCheck } from '../schema-check.ts';
-import type { InboundMessage, Message, MessageType } from './event.ts';
+import type { InboundMessage } from './event.ts';
 import { nameSchema } from './log-commands.ts';
-import { messages } from './messages.ts';
+import { type Message, type MessageType, messages } from './messages.ts';
 
 export const PROTOCOL_VERSION = 1;
 

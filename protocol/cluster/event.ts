@@ -9,18 +9,11 @@
 import type { Static } from '../schema.ts';
 import type { facts } from './local-events.ts';
 import type { State } from './log-commands.ts';
-import type { messages } from './messages.ts';
+import type { Message, MessageType } from './messages.ts';
 import type { Request } from './requests.ts';
 
-export type MessageType = keyof typeof messages;
 export type FactType = keyof typeof facts;
-type Payloads = { [K in MessageType]: Static<(typeof messages)[K]['payload']> };
 
-/**
- * A message between nodes, as a machine sends it: the `type` and the payload fields in one flat
- * object, without the header.
- */
-export type Message = { [K in MessageType]: { type: K } & Payloads[K] }[MessageType];
 /**
  * A received message, as delivered to a state machine. It includes the sender's id, cluster and
  * incarnation, and the arrival time. The sequence number (`counter`) is used only for the journal.

@@ -19,8 +19,7 @@ import { formatList } from '../list-text.ts';
 import { CABINET_FEATURES, type CabinetNeed } from './command-definition.ts';
 import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
-import type { Command, Entry, Member, State } from './log-commands.ts';
-import type { CommandRecord } from './registers.ts';
+import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
 import { isVacant } from './roster.ts';
 
 export const REQUIRED_FEATURES = [

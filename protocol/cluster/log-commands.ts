@@ -33,10 +33,12 @@ import {
   formatTargets,
 } from './order-text.ts';
 import {
-  commandRecordSchema,
   originSchema,
-  registersSchema,
+  positionSchema,
   suspendedRegistersSchema,
+  targetSchema,
+  type Write,
+  writeSchema,
 } from './registers.ts';
 import {
   grantSchema,
@@ -141,6 +143,32 @@ export const mergedMemberSchema = Type.Object({
   features: Type.Optional(featuresSchema),
 });
 export type MergedMember = Static<typeof mergedMemberSchema>;
+
+/**
+ * A command with the registers that it has written. `merge.record` contains such records, so this
+ * type and `Command` are mutually recursive.
+ */
+export interface CommandRecord {
+  readonly id: string;
+  readonly command: Command;
+  readonly writes: Write[];
+}
+
+export const commandRecordSchema = Type.Unsafe<CommandRecord>(
+  Type.Object(
+    {
+      id: Type.String({ maxLength: 128 }),
+      // The command that contains a record validates this one, because a schema cannot contain itself.
+      command: Type.Object({ kind: Type.String() }),
+      writes: Type.Array(writeSchema),
+    },
+    {
+      title: 'Command record',
+      description:
+        'A command as it was submitted, and the registers in which nothing has replaced it.',
+    },
+  ),
+);
 
 /** The text of every entry that a merge appends. */
 export const MERGE_TEXT = 'records a merge with another cluster';
@@ -638,6 +666,24 @@ export const REGISTER_KINDS = [
   'preemption',
 ] as const;
 export type RegisterKind = (typeof REGISTER_KINDS)[number];
+
+export const registersSchema = Type.Object(
+  {
+    ...positionSchema.properties,
+    records: Type.Array(commandRecordSchema),
+    held: Type.Array(commandRecordSchema, {
+      description: 'Commands of other clusters whose signature could not be verified.',
+    }),
+    conflicts: Type.Array(Type.Object({ target: targetSchema, text: Type.String() }), {
+      description: 'The registers about which the alarm `mergeConflict` asks the operator.',
+    }),
+  },
+  {
+    title: 'Registers',
+    description: 'The origins of what operators have set. Absent while a member is not upgraded.',
+  },
+);
+export type Registers = Static<typeof registersSchema>;
 
 export const stateSchema = Type.Object(
   {

@@ -4,6 +4,7 @@ import { recordOf, Type } from '../schema.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
 import { count } from './event-fields.ts';
 import {
+  commandRecordSchema,
   MEMBERS_MAX,
   mergedMemberSchema,
   nameSchema,
@@ -19,7 +20,6 @@ import {
   reply,
   required,
 } from './message-definition.ts';
-import { commandRecordSchema } from './registers.ts';
 
 const unverified = optional(
   Type.Array(Type.String()),

@@ -1,5 +1,6 @@
 /** Collects the messages that travel between nodes. Each is declared in the file of its topic. */
 
+import type { Static } from '../schema.ts';
 import { announcement } from './announcement.ts';
 import { consensusMessages } from './consensus-messages.ts';
 import { detectorMessages } from './detector-messages.ts';
@@ -21,3 +22,12 @@ export const messages = {
   ...consensusMessages,
   ...signalMessages,
 };
+
+export type MessageType = keyof typeof messages;
+type Payloads = { [K in MessageType]: Static<(typeof messages)[K]['payload']> };
+
+/**
+ * A message between nodes, as a machine sends it: the `type` and the payload fields in one flat
+ * object, without the header.
+ */
+export type Message = { [K in MessageType]: { type: K } & Payloads[K] }[MessageType];

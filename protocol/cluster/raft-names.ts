@@ -2,7 +2,7 @@
  * Raft's names for our messages. The names on the wire are fixed, so views show these beside them.
  * They follow the Raft paper (figures 2 and 13) and the dissertation (sections 3.10 and 9.6).
  */
-import type { MessageType } from './event.ts';
+import type { MessageType } from './messages.ts';
 
 const RAFT_NAMES: { readonly [type: string]: string | undefined } = {
   'election.poll': 'PreVote',

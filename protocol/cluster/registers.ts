@@ -6,7 +6,6 @@
 
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';
-import type { Command } from './log-commands.ts';
 
 const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const id = Type.String({ maxLength: 128 });
@@ -20,11 +19,11 @@ export const originSchema = Type.Object(
 );
 export type Origin = Static<typeof originSchema>;
 
-const positionSchema = Type.Object({ ...originSchema.properties, count });
+export const positionSchema = Type.Object({ ...originSchema.properties, count });
 /** The place of a command among those of its cluster, ordered by term and then by count. */
 export type Position = Static<typeof positionSchema>;
 
-const targetSchema = Type.Array(Type.String({ maxLength: 210 }), {
+export const targetSchema = Type.Array(Type.String({ maxLength: 210 }), {
   minItems: 1,
   maxItems: 4,
   description:
@@ -32,7 +31,7 @@ const targetSchema = Type.Array(Type.String({ maxLength: 210 }), {
 });
 export type Target = Static<typeof targetSchema>;
 
-const writeSchema = Type.Object({
+export const writeSchema = Type.Object({
   target: targetSchema,
   version: Type.Array(positionSchema, {
     description: 'Version vector: the latest command of each cluster that this one has seen.',
@@ -61,43 +60,3 @@ export const suspendedRegistersSchema = Type.Array(
   { description: 'What each register had seen when a member of an earlier release joined.' },
 );
 export type SuspendedRegisters = Static<typeof suspendedRegistersSchema>;
-
-export interface CommandRecord {
-  readonly id: string;
-  readonly command: Command;
-  readonly writes: Write[];
-}
-
-export const commandRecordSchema = Type.Unsafe<CommandRecord>(
-  Type.Object(
-    {
-      id,
-      // The command that contains a record validates this one, because a schema cannot contain itself.
-      command: Type.Object({ kind: Type.String() }),
-      writes: Type.Array(writeSchema),
-    },
-    {
-      title: 'Command record',
-      description:
-        'A command as it was submitted, and the registers in which nothing has replaced it.',
-    },
-  ),
-);
-
-export const registersSchema = Type.Object(
-  {
-    ...positionSchema.properties,
-    records: Type.Array(commandRecordSchema),
-    held: Type.Array(commandRecordSchema, {
-      description: 'Commands of other clusters whose signature could not be verified.',
-    }),
-    conflicts: Type.Array(Type.Object({ target: targetSchema, text: Type.String() }), {
-      description: 'The registers about which the alarm `mergeConflict` asks the operator.',
-    }),
-  },
-  {
-    title: 'Registers',
-    description: 'The origins of what operators have set. Absent while a member is not upgraded.',
-  },
-);
-export type Registers = Static<typeof registersSchema>;

@@ -2,8 +2,8 @@
 import type { lampSchema } from '../cabinet/lamp.ts';
 import type { Bridge } from '../cabinet/lamp-driver-lines.ts';
 import type { Static } from '../schema.ts';
-import type { Message } from './event.ts';
 import type { Command } from './log-commands.ts';
+import type { Message } from './messages.ts';
 import type { VoteRefusalCode } from './reason-codes.ts';
 
 /**

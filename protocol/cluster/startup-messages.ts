@@ -2,7 +2,7 @@
 
 import { Type } from '../schema.ts';
 import { digest, entityId } from './event-fields.ts';
-import { nameSchema } from './log-commands.ts';
+import { commandRecordSchema, nameSchema } from './log-commands.ts';
 import {
   district,
   lastIndex,
@@ -12,7 +12,6 @@ import {
   required,
 } from './message-definition.ts';
 import { ORDERS_MAX, orderSchema } from './operator-orders.ts';
-import { commandRecordSchema } from './registers.ts';
 
 export const startupMessages = {
   /** A node that lacks the log asks its peers for the agreed description of its intersection. */

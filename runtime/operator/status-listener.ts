@@ -8,13 +8,14 @@ import { FreshnessChallenge } from '../../actors/wire/freshness-challenge.ts';
 import { Introducer } from '../../actors/wire/introducer.ts';
 import { ReplayCheck } from '../../actors/wire/replay-check.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessage, Message, Only } from '../../protocol/cluster/event.ts';
+import type { InboundMessage, Only } from '../../protocol/cluster/event.ts';
 import {
   AUTHENTICATION_FAULT_TEXTS,
   type AuthenticationFault,
   hasProof,
   UNEXPECTED_MAC_TEXT,
 } from '../../protocol/cluster/message-authentication.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Handlers, Origin, Port } from '../../transport/transport.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { newIncarnation } from '../store/level-store.ts';

@@ -6,7 +6,8 @@
 import { setTimeout as wait } from 'node:timers/promises';
 import { realClock } from '../../actors/bus/clock.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
-import type { Message, Only } from '../../protocol/cluster/event.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';

@@ -5,8 +5,8 @@
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
-import type { Message } from '../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import { type Contract, contractDigest } from '../../protocol/district/timing.ts';
 import { FakePeer } from './fake-peer.ts';
 import { LeaderLog } from './leader-log.ts';

@@ -2,7 +2,7 @@
  * Tests how a node joins a cluster: it announces itself, fetches a snapshot, requests admission and
  * becomes a voter.
  */
-import type { Message, MessageType } from '../../protocol/cluster/event.ts';
+import type { Message, MessageType } from '../../protocol/cluster/messages.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';

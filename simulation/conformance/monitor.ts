@@ -2,7 +2,8 @@
  * Checks the invariants that every message from the node under test must satisfy, regardless of
  * which test is running.
  */
-import type { Message, Only } from '../../protocol/cluster/event.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import {
   isOfType,
   type NodeUnderTest,

@@ -3,11 +3,8 @@
  * received each one. Reports malformed messages.
  */
 import { decode } from '../../protocol/cluster/codec.ts';
-import type {
-  InboundMessage,
-  InboundMessageOf,
-  MessageType,
-} from '../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { MessageType } from '../../protocol/cluster/messages.ts';
 import {
   type Address,
   DATAGRAM_BYTES_MAX,

@@ -9,7 +9,8 @@ import { createBusQueue, createRoutingTable, type TimestampedEvent } from '../..
 import { emptyStoredState } from '../../actors/io/storage.ts';
 import type { LogEnd } from '../../machines/cluster/consensus/quorum.ts';
 import { nodeMachines } from '../../machines/node.ts';
-import type { BusEvent, Emitted, Message } from '../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Send } from '../../protocol/cluster/requests.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
 

@@ -6,7 +6,8 @@
  * entries does not have to request them again.
  */
 
-import type { Message, MessageType, Only } from '../../protocol/cluster/event.ts';
+import type { Only } from '../../protocol/cluster/event.ts';
+import type { Message, MessageType } from '../../protocol/cluster/messages.ts';
 import type { Send } from '../../protocol/cluster/requests.ts';
 import { omit } from '../../protocol/collections.ts';
 import { canonicalJson } from '../../protocol/digest.ts';

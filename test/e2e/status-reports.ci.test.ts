@@ -1,7 +1,8 @@
 /** `greenwave status` does not mistake a lost alarm report for the absence of alarms. */
 import { expect, onTestFinished, test } from 'vitest';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { InboundMessageOf, Message } from '../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import { crossroads } from './crossroads.ts';

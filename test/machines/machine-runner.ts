@@ -12,7 +12,8 @@ import {
   type SnapshotFrom,
   transition,
 } from 'xstate';
-import type { Emitted, Message, Only } from '../../protocol/cluster/event.ts';
+import type { Emitted, Only } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import type { Contract } from '../../protocol/district/timing.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 

@@ -13,7 +13,7 @@ import {
   parseLineFromNode,
 } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
-import type { Message } from '../../protocol/cluster/event.ts';
+import type { Message } from '../../protocol/cluster/messages.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { journalSchema } from '../../protocol/journal/journal.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';

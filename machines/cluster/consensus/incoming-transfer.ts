@@ -5,7 +5,8 @@
  * transfer simply starts again.
  */
 
-import type { InboundMessageOf, Message } from '../../../protocol/cluster/event.ts';
+import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import {
   isTransferred,
   listTransferSteps,

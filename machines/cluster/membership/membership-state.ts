@@ -1,7 +1,8 @@
 /** The membership machine's context, and the messages that describe this node. */
 
-import type { Emitted, InboundMessageOf, Message, Only } from '../../../protocol/cluster/event.ts';
+import type { Emitted, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
 import { ALL_TO_ALL_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import type { ContractState } from '../../../protocol/cluster/timing-change.ts';
 import type { Contract, Timing } from '../../../protocol/district/timing.ts';

@@ -14,8 +14,7 @@
 
 import { listDifferences } from '../../../protocol/change/differences.ts';
 import { hasSameNodes, hasSameWiring } from '../../../protocol/change/wiring.ts';
-import type { State, Voter } from '../../../protocol/cluster/log-commands.ts';
-import type { CommandRecord } from '../../../protocol/cluster/registers.ts';
+import type { CommandRecord, State, Voter } from '../../../protocol/cluster/log-commands.ts';
 import { descriptionOf, isRetired, isSameVoter } from '../../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';

@@ -2,9 +2,8 @@
 
 import { compareGenerations, ranksAbove } from '../../../protocol/cluster/cluster-name.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
+import type { Command, CommandRecord, State } from '../../../protocol/cluster/log-commands.ts';
 import type { Merges } from '../../../protocol/cluster/merge-record.ts';
-import type { CommandRecord } from '../../../protocol/cluster/registers.ts';
 import { intersectionsOf, isRetired } from '../../../protocol/cluster/roster.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import { digestDescription } from '../commands/file-values.ts';

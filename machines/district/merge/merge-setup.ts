@@ -5,10 +5,10 @@ import type {
   Emitted,
   FactOf,
   InboundMessageOf,
-  Message,
   Stamped,
 } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL, type Write } from '../../../protocol/cluster/requests.ts';
 import { VOLATILE_STORE } from '../../../protocol/cluster/roster.ts';
 import type { Timing } from '../../../protocol/district/timing.ts';

@@ -9,13 +9,8 @@
  * network traffic of a large cluster.
  */
 
-import type {
-  Emitted,
-  FactOf,
-  InboundMessageOf,
-  Message,
-  Only,
-} from '../../../protocol/cluster/event.ts';
+import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 
 /**

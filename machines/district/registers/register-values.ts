@@ -14,15 +14,11 @@
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import {
   type Command,
+  type CommandRecord,
   REGISTER_KINDS,
   type RegisterKind,
 } from '../../../protocol/cluster/log-commands.ts';
-import type {
-  CommandRecord,
-  Position,
-  Target,
-  Write,
-} from '../../../protocol/cluster/registers.ts';
+import type { Position, Target, Write } from '../../../protocol/cluster/registers.ts';
 import { appendTo } from '../../../protocol/collections.ts';
 
 export interface Value extends Write {

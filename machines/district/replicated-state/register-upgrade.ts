@@ -9,6 +9,7 @@ import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
 import {
   type Command,
   type RegisterKind,
+  type Registers,
   requestIdOf,
   type State,
 } from '../../../protocol/cluster/log-commands.ts';
@@ -16,7 +17,6 @@ import type { Order } from '../../../protocol/cluster/operator-orders.ts';
 import type {
   Origin,
   Position,
-  Registers,
   SuspendedRegisters,
   Target,
 } from '../../../protocol/cluster/registers.ts';

@@ -7,11 +7,11 @@ import type { DecodedCommand } from '../../../protocol/cluster/decoded-command.t
 import {
   type Command,
   PREEMPTIONS_MAX,
+  type Registers,
   requestIdOf,
   type State,
 } from '../../../protocol/cluster/log-commands.ts';
 import { MERGE_SUBJECT } from '../../../protocol/cluster/merge-record.ts';
-import type { Registers } from '../../../protocol/cluster/registers.ts';
 import { omit } from '../../../protocol/collections.ts';
 import type { StateChange } from '../commands/command-handler.ts';
 import { handlerOf } from '../commands/handler-table.ts';

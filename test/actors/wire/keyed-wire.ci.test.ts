@@ -1,8 +1,8 @@
 /** Tests that a node with keys accepts only messages from its own district, and rejects replays. */
 import { describe, expect, test } from 'vitest';
 import { encode, type Sender } from '../../../protocol/cluster/codec.ts';
-import type { Message } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import { Keyring } from '../../../runtime/keys/authentication/keyring.ts';
 import { keyring, keySet, withOperator } from '../../transport/keys.ts';

@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { encode } from '../../../protocol/cluster/codec.ts';
-import type { Message } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import type { OperatorLimits } from '../../../protocol/cluster/operator-limits.ts';
 import { buildAcknowledgementRecord } from '../../../protocol/cluster/preempt-clear.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';

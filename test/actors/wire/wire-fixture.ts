@@ -7,13 +7,9 @@ import { emptyStoredState } from '../../../actors/io/storage.ts';
 import { wireActor } from '../../../actors/wire/wire.ts';
 import type { NodeInput } from '../../../machines/node-input.ts';
 import { decode, type Sender } from '../../../protocol/cluster/codec.ts';
-import type {
-  BusEvent,
-  Emitted,
-  InboundMessage,
-  Message,
-} from '../../../protocol/cluster/event.ts';
+import type { BusEvent, Emitted, InboundMessage } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import { discoveryDefault, lan } from '../../../protocol/district/timing.ts';
 import { VirtualClock } from '../../../simulation/district/virtual-clock.ts';
 import { MemoryNetwork } from '../../../transport/simulated/memory.ts';

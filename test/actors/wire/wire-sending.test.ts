@@ -3,7 +3,7 @@
  * it drops.
  */
 import { describe, expect, test } from 'vitest';
-import type { Message } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 
 import { announce, beat, createWireInCluster } from './wire-fixture.ts';

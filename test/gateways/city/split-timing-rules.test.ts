@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest';
 import { splitCity } from '../../../gateways/city/split/split-city.ts';
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { Message } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import { junction } from '../../protocol/district/junction.ts';

@@ -1,8 +1,7 @@
 /** Sample messages for the codec's tests. */
 import { expect } from 'vitest';
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type { Message, MessageType } from '../../../protocol/cluster/event.ts';
-import { messages } from '../../../protocol/cluster/messages.ts';
+import { type Message, type MessageType, messages } from '../../../protocol/cluster/messages.ts';
 import { seeded } from '../../transport/seeded-random.ts';
 import { example, type Random } from '../fuzz-values.ts';
 

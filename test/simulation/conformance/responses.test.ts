@@ -1,7 +1,8 @@
 /** Tests that the response comparison accepts exactly the variations that the protocol permits. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import type { InboundMessage, Message } from '../../../protocol/cluster/event.ts';
+import type { InboundMessage } from '../../../protocol/cluster/event.ts';
+import type { Message } from '../../../protocol/cluster/messages.ts';
 import type { Send } from '../../../protocol/cluster/requests.ts';
 import { lan } from '../../../protocol/district/timing.ts';
 import type { FakePeer } from '../../../simulation/conformance/fake-peer.ts';

@@ -6,13 +6,9 @@
  * still accepted, so no test passes merely because a node was silenced.
  */
 import { decode, encode } from '../../../protocol/cluster/codec.ts';
-import type {
-  InboundMessage,
-  InboundMessageOf,
-  Message,
-  MessageType,
-} from '../../../protocol/cluster/event.ts';
+import type { InboundMessage, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import type { MessageAuthenticator } from '../../../protocol/cluster/message-authentication.ts';
+import type { Message, MessageType } from '../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../protocol/cluster/requests.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import type { Address, Port } from '../../../transport/transport.ts';

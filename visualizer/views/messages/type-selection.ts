@@ -1,5 +1,5 @@
 /** The message types that the sequence diagram displays, including those that have yet to occur. */
-import type { MessageType } from '../../../protocol/cluster/event.ts';
+import type { MessageType } from '../../../protocol/cluster/messages.ts';
 
 export interface TypeSelection {
   readonly isShownByDefault: boolean;

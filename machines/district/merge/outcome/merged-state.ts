@@ -14,9 +14,10 @@ import {
   MEMBERS_MAX,
   type MergedMember,
   REGISTER_KINDS,
+  type Registers,
   type State,
 } from '../../../../protocol/cluster/log-commands.ts';
-import type { Registers, Target } from '../../../../protocol/cluster/registers.ts';
+import type { Target } from '../../../../protocol/cluster/registers.ts';
 import { byNode, descriptionOf, isRetired, isVacant } from '../../../../protocol/cluster/roster.ts';
 import { canonicalJson } from '../../../../protocol/digest.ts';
 import { nodesOf } from '../../../../protocol/district/queries.ts';

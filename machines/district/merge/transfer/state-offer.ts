@@ -3,9 +3,8 @@
  * This file builds such an offer for its leaders, and translates the offers of its nodes into parts.
  */
 import type { InboundMessageOf } from '../../../../protocol/cluster/event.ts';
-import type { State } from '../../../../protocol/cluster/log-commands.ts';
+import type { CommandRecord, State } from '../../../../protocol/cluster/log-commands.ts';
 import { FOLLOWED_MAX } from '../../../../protocol/cluster/merge-record.ts';
-import type { CommandRecord } from '../../../../protocol/cluster/registers.ts';
 import { omit } from '../../../../protocol/collections.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { operatorPlanOf } from '../../commands/plan-ids.ts';

@@ -5,13 +5,16 @@
  */
 
 import type { HistoryEntry } from '../../../../protocol/cluster/audit.ts';
-import type { MergedMember, State } from '../../../../protocol/cluster/log-commands.ts';
+import type {
+  CommandRecord,
+  MergedMember,
+  State,
+} from '../../../../protocol/cluster/log-commands.ts';
 import type {
   Merges,
   Receipt,
   StateTransferVersion,
 } from '../../../../protocol/cluster/merge-record.ts';
-import type { CommandRecord } from '../../../../protocol/cluster/registers.ts';
 import type { Snapshot } from '../../../../protocol/cluster/stored-log.ts';
 import { digestOf } from '../../../../protocol/digest.ts';
 import { listFileValues } from '../../commands/file-values.ts';

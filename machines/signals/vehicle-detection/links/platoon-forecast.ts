@@ -22,7 +22,7 @@
  */
 
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
-import type { Message } from '../../../../protocol/cluster/event.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import type { Intersection, Link } from '../../../../protocol/district/district.ts';
 import {
   ADVANCE_TRAVEL_S_MIN,

@@ -6,7 +6,7 @@ import {
   type ElectionInput,
   electionMachine,
 } from '../../../../machines/cluster/consensus/election.ts';
-import type { Message } from '../../../../protocol/cluster/event.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { prove, type Row, runSteps, type Step, sends } from '../../table.ts';

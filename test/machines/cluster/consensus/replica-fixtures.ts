@@ -8,9 +8,9 @@ import {
   replicaMachine,
 } from '../../../../machines/cluster/consensus/replica.ts';
 import type { StoredLog } from '../../../../machines/cluster/consensus/replica-state.ts';
-import type { Message } from '../../../../protocol/cluster/event.ts';
 import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
 import type { Command, Entry, Voter } from '../../../../protocol/cluster/log-commands.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 import { MachineRunner, receivedFrom } from '../../machine-runner.ts';
 import { type Row, runSteps, type Step, sends } from '../../table.ts';

@@ -7,7 +7,8 @@ import {
   type Digests,
   isCompatible,
 } from '../../../../machines/cluster/membership/compatible-contracts.ts';
-import type { Message, Only } from '../../../../protocol/cluster/event.ts';
+import type { Only } from '../../../../protocol/cluster/event.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import type { ContractState } from '../../../../protocol/cluster/timing-change.ts';
 import {
   type Contract,

@@ -5,7 +5,8 @@
 import { describe, expect, test } from 'vitest';
 import { detectorMachine } from '../../../../machines/cluster/membership/detector.ts';
 import { timeToPhiMs } from '../../../../machines/cluster/membership/phi-accrual.ts';
-import type { Emitted, Message, Only } from '../../../../protocol/cluster/event.ts';
+import type { Emitted, Only } from '../../../../protocol/cluster/event.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';

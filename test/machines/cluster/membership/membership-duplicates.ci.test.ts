@@ -1,7 +1,8 @@
 /** Tests that exactly one of two nodes with the same id continues to run. */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../../machines/cluster/membership/membership.ts';
-import type { Message, Only } from '../../../../protocol/cluster/event.ts';
+import type { Only } from '../../../../protocol/cluster/event.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { lan } from '../../../../protocol/district/timing.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';

@@ -4,8 +4,9 @@ import {
   type MembershipInput,
   membershipMachine,
 } from '../../../../machines/cluster/membership/membership.ts';
-import type { Message, Only } from '../../../../protocol/cluster/event.ts';
+import type { Only } from '../../../../protocol/cluster/event.ts';
 import { NODE_FEATURES } from '../../../../protocol/cluster/features.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { contractDigest } from '../../../../protocol/district/timing.ts';
 import { contract, MachineRunner } from '../../machine-runner.ts';
 

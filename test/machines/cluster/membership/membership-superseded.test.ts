@@ -5,12 +5,13 @@
  */
 import { describe, expect, test } from 'vitest';
 import { membershipMachine } from '../../../../machines/cluster/membership/membership.ts';
-import type { Message, Only } from '../../../../protocol/cluster/event.ts';
+import type { Only } from '../../../../protocol/cluster/event.ts';
 import {
   INCARNATION_BUMPS_MAX,
   INCARNATION_STABLE_MS,
   INCARNATION_STEP_MAX,
 } from '../../../../protocol/cluster/incarnation.ts';
+import type { Message } from '../../../../protocol/cluster/messages.ts';
 import { ALL } from '../../../../protocol/cluster/requests.ts';
 import { MachineRunner, only, receivedFrom, sent, typesOf } from '../../machine-runner.ts';
 import { address, announce, inputOf, memberOf } from './membership-fixtures.ts';
