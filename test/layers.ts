@@ -74,12 +74,14 @@ export const CLUSTER_MACHINES = [
   'machines/cluster/keys/keys.ts',
 ];
 
-/** These files declare all events, log commands and permissions, including those about traffic. */
+/** These files declare all events, log commands, features and permissions, also about traffic. */
 export const EVENT_SCHEMAS = [
   'protocol/cluster/event.ts',
+  'protocol/cluster/features.ts',
   'protocol/cluster/key-records.ts',
   'protocol/cluster/log-commands.ts',
   'protocol/cluster/membership-messages.ts',
+  'protocol/cluster/messages.ts',
   'protocol/cluster/requests.ts',
 ];
 
@@ -88,7 +90,7 @@ export const EVENT_SCHEMAS = [
  * holds the cluster's timeouts.
  */
 export const CLUSTER_IMPORTS =
-  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|incarnation|key-records|log-commands|membership-messages|reason-codes|requests|timing-change))\.ts$)/;
+  /^(machines\/(collections|cluster\/(consensus|keys|membership))\/|protocol\/(assert|digest|schema|typebox|district\/timing|cluster\/(cluster-name|event|features|incarnation|key-records|log-commands|membership-messages|messages|reason-codes|requests|timing-change))\.ts$)/;
 
 /** The only modules through which `machines/cluster/` reaches the district. Its README names them. */
 export const DISTRICT_PORTS = [
