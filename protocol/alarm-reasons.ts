@@ -1,6 +1,6 @@
 /**
- * Compares the reasons of alarms that have no code for their cause: those of releases up to 0.8.0,
- * and those that an application raises through `node.alarms`.
+ * Compares the reasons of alarms that have no code for their cause: those in old journals, and
+ * those that an application raises through `node.alarms`.
  */
 
 /** A number with its optional unit of time. Digits in an id or an address are not matched. */

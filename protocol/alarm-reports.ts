@@ -34,7 +34,7 @@ export const listAlarmChanges = (
   const hadEnded = indexAlarms(before?.ended);
   const listed = indexAlarms([...alarms, ...ended]);
   const changes: ReportedChange[] = [];
-  // A node that restarted or runs an earlier release does not report when an alarm ended.
+  // A node that restarted does not report when an alarm ended.
   for (const [key, alarm] of wasActive) {
     if (!listed.has(key)) changes.push({ standing: 'ended', alarm });
   }

@@ -448,9 +448,8 @@ export const alarmTable = {
     rsmp: 'A0004',
     alert: 'GreenwavePlanUnusable',
     text: 'cannot use a scheduled plan at {about}',
-    meaning: 'A plan of the schedule cannot run at that intersection, or because of its node.',
-    action:
-      '[Correct the plan](../operate/plans.md#if-a-plan-cannot-be-used), or upgrade the named node.',
+    meaning: 'A plan of the schedule cannot run at that intersection.',
+    action: '[Correct the plan](../operate/plans.md#if-a-plan-cannot-be-used).',
   },
   processPaused: {
     severity: 'passing',

@@ -24,7 +24,7 @@ export const REASON_CHARS_MAX = 300;
  * Fields that describe an alarm. `alarm` is the alarm kind, which may be any string because later
  * software versions may add kinds. `about` is the affected intersection, sensor or peer. `reason`
  * is for people, and `cause` is its code for programs. `causeDigest` distinguishes faults with the
- * same code, for example by the voters that are missing. Releases up to 0.8.0 give only `reason`.
+ * same code, for example by the voters that are missing. An application may give only `reason`.
  */
 export const alarmFields = {
   alarm: Type.String({ maxLength: 64 }),

@@ -357,7 +357,7 @@ const collectEvidence = (
   state: State | undefined,
   source: readonly CommandRecord[] = state?.registers?.records ?? [],
 ): Evidence => {
-  // A state has no registers while a member of an earlier release is on the roster.
+  // The state of an old store has no registers until its outdated members have registered again.
   const commands = [...(state ? listCommands(state) : []), ...recent.toReversed()];
   const records = source.filter(({ command }) => isUsable(command));
   return { commands, records, isAuthorised, isEnforced };

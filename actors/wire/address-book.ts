@@ -30,9 +30,6 @@ export class AddressBook {
   }
 
   setObserver(peer: string, address: Address): void {
-    // An observer of an earlier release first announces itself as a joining node.
-    const known = this.#nodes.get(peer);
-    if (known?.host === address.host && known.port === address.port) this.#nodes.delete(peer);
     this.#observers.delete(peer);
     this.#observers.set(peer, address);
     const [oldest] = this.#observers.keys();

@@ -14,8 +14,8 @@ interface Receipt {
 }
 
 /**
- * A command without audit data stays unchanged, because clients of earlier releases recognise their
- * committed command by its exact content.
+ * A command without audit data stays unchanged, because only operators' commands belong in the
+ * history, and a node recognises its own committed command by its content.
  */
 export const stampCommand = (command: Command, { author, atMs }: Receipt): Command => {
   if (!('by' in command)) return command;

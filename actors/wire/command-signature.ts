@@ -1,7 +1,7 @@
 /**
  * Signs operator commands, and verifies those that another cluster hands over. The signature of a
  * message is gone once the leader has received it. This one travels in the command's audit data, so
- * it stays with the command through log, snapshot, merge and recovery. Earlier releases ignore it.
+ * it stays with the command through log, snapshot, merge and recovery.
  *
  * It covers the district and the whole command with its request id, but not the audit data or the
  * version vector. A node that lies can therefore present an old signed command as a new one, except

@@ -310,7 +310,7 @@ class Wire {
     const { id, incarnation } = this.#node;
     const timestamp = this.#options.timestamp();
     const counter = ++this.#counter;
-    // Nodes of earlier releases would join the cluster that an observer announces.
+    // Another implementation may join the first cluster that is announced, even by an observer.
     const isAnonymous = this.#node.isObserver && message.type === 'membership.announce';
     const group = isAnonymous ? '' : this.#admission.group;
     const sender = { id, group, incarnation, counter, timestamp };
@@ -392,9 +392,9 @@ class Wire {
   /** Lists the commands of another cluster that fail verification, whatever the sender has listed. */
   #verifyCommands(received: InboundMessage): void {
     const { type } = received;
-    if (type !== 'merge.part' && type !== 'merge.offer' && type !== 'merge.refuse') return;
+    if (type !== 'merge.part' && type !== 'merge.refuse') return;
     const { seal, getState } = this.#options;
-    const records = (type !== 'merge.offer' && received.records) || [];
+    const { records = [] } = received;
     if (seal?.hasOperators) received.unverified = listUnverified(records, getState?.(), seal);
     else delete received.unverified;
   }
@@ -427,7 +427,7 @@ class Wire {
         atMs: majorityClock.read().wallMs,
       });
     }
-    if ((received.type === 'merge.part' || received.type === 'merge.offer') && majorityClock)
+    if (received.type === 'merge.part' && majorityClock)
       received.receivedAtMs = majorityClock.read().wallMs;
     this.#verifyCommands(received);
     this.#exchangeRecords(received, author);

@@ -218,8 +218,8 @@ export const sensorFrameFields = {
     description: 'Duration of the sampling interval, in seconds.',
   }),
   readings: Type.Array(readingSchema, { maxItems: READINGS_MAX }),
-  // Pedestrian readings have their own field for compatibility: an older node rejects the whole
-  // frame if a reading has an unknown kind, but ignores unknown fields.
+  // New kinds of data get a field of their own: a node ignores an unknown field of a frame, but
+  // rejects the whole frame if a reading has an unknown kind or field.
   people: Type.Optional(
     Type.Array(pedestrianReadingSchema, {
       maxItems: READINGS_MAX,
@@ -227,7 +227,6 @@ export const sensorFrameFields = {
         'One reading for each crossing with a push button or pedestrian detector, even if no pedestrian is waiting.',
     }),
   ),
-  // Likewise, an older node rejects a frame if a loop reading has an unknown field.
   lengths: Type.Optional(
     Type.Array(loopLengthSchema, {
       maxItems: READINGS_MAX,

@@ -198,8 +198,8 @@ const explainLosses = ({ lost, fallbacks }: Outage, reader: Reader): Explanation
 };
 
 /**
- * Lists the reasons of `leaderless` that the lost nodes do not explain, because a majority runs. An
- * earlier release gives no cause, so its reason is kept.
+ * Lists the reasons of `leaderless` that the lost nodes do not explain, because a majority runs. The
+ * reason of an alarm without a cause is kept.
  */
 const listElectionFaults = ({ minorityAlarms }: Outage): string[] => {
   const explained = ['leaderLost', 'noMembers', 'majorityMissing'];

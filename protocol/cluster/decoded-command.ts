@@ -1,6 +1,6 @@
 /**
- * Gives each meaning of a log command its own kind. An observer of an earlier release cannot decode
- * a new kind, so five kinds have gained further meanings through optional fields:
+ * Gives each meaning of a log command its own kind. Five kinds have further meanings through
+ * optional fields, because stored logs, signatures and release 0.10.0 use these forms:
  *
  * | Kind in the log    | Field          | Decoded kind         |
  * |--------------------|----------------|----------------------|

@@ -1,10 +1,7 @@
 /**
  * The features that a node announces, and the features that log commands need.
  *
- * Every member has the *required* features, which are those of release 0.10.0: the leader refuses
- * the admission of a node that lacks one, so no other rule asks for them. Nodes still announce their
- * names, because 0.10.0 reads them. A node that lacks one is *outdated*. It can be on the roster
- * only if an earlier release admitted it.
+ * Every member has the *required* features (`required-features.ts`).
  *
  * A member may lack an *optional* feature. A member that cannot decode an entry blocks its own log,
  * so a new kind of command declares a new optional feature, and is refused while a member lacks it.
@@ -20,26 +17,8 @@ import { CABINET_FEATURES, type CabinetNeed } from './command-definition.ts';
 import { listMemberFeatures, traitsOf } from './command-traits.ts';
 import { decodeCommand } from './decoded-command.ts';
 import type { Command, CommandRecord, Entry, Member, State } from './log-commands.ts';
+import { isOutdatedNode, listMissingFeatures, REQUIRED_FEATURES } from './required-features.ts';
 import { isVacant } from './roster.ts';
-
-export const REQUIRED_FEATURES = [
-  'orders',
-  'timetables',
-  'groupTiming',
-  'intersectionChanges',
-  'flashDisplays',
-  'turnHeads',
-  'stageAfterFlash',
-  'adaptiveSettings',
-  'mainStreetPriority',
-  'skipWithoutCall',
-  'roster',
-  'registers',
-  'freePlans',
-  'stretchedTimetables',
-  'timeBase',
-  'callCountdowns',
-] as const;
 
 export type NodeFeature = (typeof REQUIRED_FEATURES)[number] | CabinetNeed['feature'];
 
@@ -52,16 +31,6 @@ export const NODE_FEATURES: readonly string[] = [
 
 /** Maximum number of nodes or features that one message names. */
 const NAMES_MAX = 20;
-
-/** An announcement, an admission or a member. */
-interface FeatureList {
-  readonly features?: readonly string[] | undefined;
-}
-
-export const listMissingFeatures = ({ features = [] }: FeatureList): string[] =>
-  REQUIRED_FEATURES.filter((feature) => !features.includes(feature));
-
-export const isOutdatedNode = (node: FeatureList): boolean => listMissingFeatures(node).length > 0;
 
 /** Returns the ids of the outdated members, running or not. */
 export const listOutdatedNodes = ({ members }: State): string[] =>

@@ -1,7 +1,6 @@
 /**
- * Carries the `free` marks of a plan beside it in the log and the replicated state. Clients and
- * gateways of earlier releases reject a plan with an unknown key, and would stop following the log.
- * They ignore an unknown field of a command or a state, and so see an ordinary plan.
+ * Carries the `free` marks of a plan beside it in the log and the replicated state. Stored logs
+ * hold this form, signatures cover it, and release 0.10.0 reads no other.
  */
 import type { Plan } from '../district/plan.ts';
 import { type Static, Type } from '../schema.ts';
@@ -13,7 +12,7 @@ export const freeIntersectionsSchema = Type.Object(
   },
   {
     description:
-      'The intersections that run free under the plan with the id `plan`. Ignore the field if the plan beside it has another id, because an earlier release keeps it when it replaces the plan.',
+      'The intersections that run free under the plan with the id `plan`. Ignore the field if the plan beside it has another id, as it can in an old snapshot.',
   },
 );
 type FreeIntersections = Static<typeof freeIntersectionsSchema>;

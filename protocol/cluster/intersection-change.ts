@@ -3,7 +3,7 @@
  * `machines/district/commands/intersection-change.ts` contains the rules and the safety argument.
  *
  * A change is an optional field of `district.admit`, and its confirmation one of `order.ready`.
- * A new kind of command would block the observers of earlier releases, such as gateways.
+ * Stored logs hold this form, signatures cover it, and release 0.10.0 decodes no other.
  */
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { type Static, Type } from '../schema.ts';

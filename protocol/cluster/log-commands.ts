@@ -268,8 +268,8 @@ export const commandTable = {
   }),
   /**
    * With `retire`, an operator removes nodes or intersections from the roster. Otherwise the
-   * command removes `node` with its intersection, as leaders of earlier releases do when a node
-   * stops.
+   * command removes `node` with its intersection, as the leader of an application's cluster does
+   * on a full roster.
    */
   'district.dismiss': defineOverloadedCommand({
     schema: Type.Object({
@@ -426,7 +426,7 @@ export const commandTable = {
   /**
    * Ends a preemption. With `acknowledges`, the command instead records in the history that an
    * operator acknowledged the alarms of that intersection, sensor or node. With `merge`, it records
-   * a step of a merge in a cluster that has members of earlier releases.
+   * a step of a merge in a cluster without registers.
    *
    * A node that clears an expired call sets `unlessRenewedAfter` to its commit index. The leader
    * refuses the command if a later entry renews the call.
@@ -450,7 +450,7 @@ export const commandTable = {
         signature: 'operator',
         permission: () => ({ command: 'acknowledge', intersections: [] }),
         feature: null,
-        // No client writes both fields, but the history must have the same text in every release.
+        // No client writes both fields, but a stored log must give the same history as before.
         text: ({ merge, acknowledges }) =>
           merge ? MERGE_TEXT : `alarms of ${acknowledges} acknowledged`,
       },
@@ -623,10 +623,6 @@ type CommandTable = typeof commandTable;
 export type Command = {
   [K in keyof CommandTable]: { kind: K } & Static<CommandTable[K]['schema']>;
 }[keyof CommandTable];
-
-/** True for the kinds of entry that only exist once all members keep registers. */
-export const needsRegisters = ({ kind }: Command): boolean =>
-  kind === 'registers.begin' || kind === 'merge.record';
 
 export const requestIdOf = (command: Command): string | undefined =>
   'requestId' in command ? command.requestId : undefined;

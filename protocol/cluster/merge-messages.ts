@@ -1,6 +1,6 @@
 /** The messages by which one cluster merges into another. */
 
-import { recordOf, Type } from '../schema.ts';
+import { Type } from '../schema.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
 import { count } from './event-fields.ts';
 import {
@@ -8,7 +8,6 @@ import {
   MEMBERS_MAX,
   mergedMemberSchema,
   nameSchema,
-  stateSchema,
   VOTERS_MAX,
 } from './log-commands.ts';
 import { followsSchema, stateTransferVersionSchema } from './merge-record.ts';
@@ -82,10 +81,7 @@ export const mergeMessages = {
       district,
       store: required(nameSchema, 'Id of the leader’s store.'),
       reply,
-      part: optional(
-        count,
-        'Number of the requested part, from 0. A leader of release 0.3.0 omits it.',
-      ),
+      part: optional(count, 'Number of the requested part, from 0, which is the default.'),
     }),
   },
   'merge.part': {
@@ -122,37 +118,12 @@ export const mergeMessages = {
       receivedAtMs,
     }),
   },
-  /** The whole state transfer in one message, as release 0.3.0 sends and expects it. */
-  'merge.offer': {
-    scope: 'open',
-    from: 'a node that may merge into another cluster',
-    to: 'the reply address given in the invitation',
-    via: 'one',
-    when: 'Sent in response to a `merge.invite` without `part`, and by release 0.3.0. After `retryMs`, the node repeats `merge.ask`.',
-    payload: Type.Object({
-      district,
-      wanted: required(nameSchema, 'Name of the cluster that the sender wants to join.'),
-      store: required(nameSchema, 'The store id from the invitation.'),
-      reply,
-      version: required(
-        stateTransferVersionSchema,
-        'Digest of the state transfer, and the position of the sender’s last log entry.',
-      ),
-      state: required(
-        stateSchema,
-        'The state after the sender’s last log entry, without voters, leases and automatic plans.',
-      ),
-      countdowns: required(recordOf(count), 'The remaining milliseconds of each timed override.'),
-      unverified,
-      receivedAtMs,
-    }),
-  },
   'merge.refuse': {
     scope: 'open',
     from: 'the leader of the cluster that the requester wants to join',
-    to: 'the reply address given in the request or offer',
+    to: 'the reply address given in the request or the part',
     via: 'one',
-    when: 'Sent in response to a state transfer that cannot be taken over, and in response to `merge.ask` if the requester was retired.',
+    when: 'Sent in response to a state transfer that cannot be taken over, and in response to `merge.ask` if the requester was retired or the cluster has an outdated member.',
     payload: Type.Object({
       district,
       reason: required(Type.String({ maxLength: 300 }), 'The obstacle, for the operator.'),
@@ -172,7 +143,7 @@ export const mergeMessages = {
     from: 'the leader of the cluster that the requester wants to join',
     to: 'the reply address given in the request',
     via: 'one',
-    when: 'Sent in response to `merge.ask` once the state transfer is committed, or at once if either side does not support state transfers.',
+    when: 'Sent in response to `merge.ask` once the state transfer is committed, or at once if the requester has nothing to hand over.',
     payload: Type.Object({
       district,
       confirmed: optional(

@@ -42,7 +42,7 @@ const receiptSchema = Type.Object(
   { group, ...stateTransferVersionSchema.properties, items: Type.Array(stateDigestSchema) },
   {
     description:
-      'The latest state transfer, with or without files, that was taken over from another cluster. Only release 0.3.0 uses `items`.',
+      'The latest state transfer, with or without files, that was taken over from another cluster. Nothing reads `items`.',
   },
 );
 export type Receipt = Static<typeof receiptSchema>;
@@ -83,7 +83,7 @@ export const mergesSchema = Type.Object(
     disputes: Type.Array(disputeSchema),
     conflicts: Type.Array(Type.String(), {
       description:
-        'Commands that release 0.3.0 took out of force, until an operator acknowledges them.',
+        'Commands that a merge without registers took out of force, until an operator acknowledges them.',
     }),
   },
   { title: 'Merges' },

@@ -57,6 +57,6 @@ export type Write = Static<typeof writeSchema>;
 
 export const suspendedRegistersSchema = Type.Array(
   Type.Object({ target: targetSchema, version: writeSchema.properties.version }),
-  { description: 'What each register had seen when a member of an earlier release joined.' },
+  { description: 'What each register had seen when the registers were suspended.' },
 );
 export type SuspendedRegisters = Static<typeof suspendedRegistersSchema>;

@@ -8,7 +8,7 @@ import type { Command, Member, Retirement, State, Voter } from './log-commands.t
 
 /**
  * The store id of a placeholder member, which holds the description of an intersection that has no
- * other member. No node has this store, so earlier releases read it as a member that is down.
+ * other member. No node has this store.
  */
 export const VACANT = '(vacant)';
 
@@ -61,8 +61,8 @@ export const listRetiring = ({ members }: State, { nodes, intersections }: Retir
   );
 
 /**
- * Builds the log command for a retirement. Observers of earlier releases read only `node`, and drop
- * its intersection, so that field names a member only if its intersection is retired.
+ * Builds the log command for a retirement. The command requires `node`, which names a member only if
+ * its intersection is retired.
  */
 export const buildRetireCommand = (state: State, retire: Retirement): Command => ({
   kind: 'district.dismiss',

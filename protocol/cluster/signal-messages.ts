@@ -27,7 +27,7 @@ export const signalMessages = {
   'calls.ask': {
     scope: 'group',
     from: 'a voter, the node of a call’s intersection, a node that does not know a call’s age, or a leader that has inherited a call',
-    to: 'the leader, or from the leader to other members; only to nodes with the feature `callCountdowns`',
+    to: 'the leader, or from the leader to other members',
     via: 'one',
     when: 'Sent when the call is applied, and repeated every 250 ms until its age is settled.',
     payload: Type.Object({
@@ -36,7 +36,7 @@ export const signalMessages = {
   },
   'calls.tell': {
     scope: 'group',
-    from: 'a node with the feature `callCountdowns`',
+    from: 'any member',
     to: 'the node that asked',
     via: 'one',
     when: 'Sent immediately. The receiver ignores a response that takes more than 2 s.',

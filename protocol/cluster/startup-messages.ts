@@ -43,7 +43,7 @@ export const startupMessages = {
       ),
       orders: optional(
         Type.Array(orderSchema, { maxItems: ORDERS_MAX }),
-        'The overrides of that intersection, each with its remaining duration. Absent before 0.4.0.',
+        'The overrides of that intersection, each with its remaining duration. Absent if `digest` is.',
       ),
       records: optional(
         Type.Array(commandRecordSchema, { maxItems: 2 * ORDERS_MAX }),

@@ -42,10 +42,10 @@ export const statusMessages = {
    */
   'node.alarms': {
     scope: 'open',
-    from: 'a node that serves an intersection',
+    from: 'a member',
     to: 'an observer that requested alarms in its announcement, or an operator who acknowledged an alarm',
     via: 'one',
-    when: 'Sent immediately on request. Before 0.3.0, a node without alarms or operator overrides responds only to a status request (`phases.ask`). Also sent after each change of an alarm, if the request set `alarmChanges`. A node that waits at start-up also sends it in response to every announcement of an observer.',
+    when: 'Sent immediately on request. Also sent after each change of an alarm, if the request set `alarmChanges`. A node that waits at start-up also sends it in response to every announcement of an observer.',
     readBy: 'greenwave status',
     payload: Type.Object({
       district,
@@ -100,7 +100,7 @@ export const statusMessages = {
       ),
       timeBase: optional(
         timeBaseStatusSchema,
-        'The node’s local time and its `source`, the plan that it has selected without a leader, and the members that lack the feature `timeBase`.',
+        'The node’s local time and its `source`, and the plan that it has selected without a leader.',
       ),
       lamps: optional(
         recordOf(lampSchema),

@@ -4,7 +4,7 @@
  * movement is. The imports state these pairs, and the controller derives those that a file lacks.
  *
  * Only the controller uses a derived pair. Validation, the lamp driver and the safety checker do
- * not, so they accept everything from a node of an earlier release that they accepted before.
+ * not, so they enforce only what the file states.
  */
 import type { DrivingSide, Group, Intersection, NumberedIntersection } from './district.ts';
 import { inferSide, listRoutes } from './movement-geometry.ts';

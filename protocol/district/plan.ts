@@ -228,15 +228,9 @@ export const summariseCycle = (plan: Plan): PlanCycle => {
 };
 
 /** Returns a text such as `cycle 90 s`, `cycle 90 s, 2 free` or `free`. */
-export const formatCycle = (
-  { cycleS, freeCount }: PlanCycle,
-  intersectionCount: number,
-): string => {
+export const formatCycle = ({ cycleS, freeCount }: PlanCycle): string => {
   if (!freeCount) return `cycle ${cycleS} s`;
-  // A gateway of an earlier release reports a cycle even if all intersections run free.
-  const isFree = cycleS === NO_CYCLE.cycleS || freeCount >= intersectionCount;
-  return isFree ? 'free' : `cycle ${cycleS} s, ${freeCount} free`;
+  return cycleS === NO_CYCLE.cycleS ? 'free' : `cycle ${cycleS} s, ${freeCount} free`;
 };
 
-export const describeCycle = (plan: Plan): string =>
-  formatCycle(summariseCycle(plan), plan.intersections.length);
+export const describeCycle = (plan: Plan): string => formatCycle(summariseCycle(plan));

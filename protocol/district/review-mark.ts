@@ -1,7 +1,6 @@
 /**
  * The mark `unreviewed`, which keeps an intersection away from real lamps until an engineer has
- * removed it. It is a field of the district file and not a comment, so earlier releases reject the
- * file instead of ignoring the mark.
+ * removed it. It is a field of the district file, because programs ignore comments.
  *
  * Removing the mark must not change the digest of the intersection. The description therefore
  * carries it under a symbol, which survives object spread but is neither serialised nor sent.

@@ -1,6 +1,6 @@
 /**
  * Finds signal timing that is valid but doubtful. Warnings never prevent a file from running,
- * because the right values depend on national rules, and files of earlier releases must still run.
+ * because the right values depend on national rules, and existing files must still run.
  */
 
 import { formatSeconds } from '../time-span.ts';

@@ -19,7 +19,7 @@ export const injectedFaultSchema = Type.Object(
     lossRatio: number,
     latencyMsMax: number,
   },
-  { description: 'The injected fault that the message describes. Absent up to release 0.9.0.' },
+  { description: 'The injected fault that the message describes. Absent in old journals.' },
 );
 
 export type InjectedFault = Static<typeof injectedFaultSchema>;

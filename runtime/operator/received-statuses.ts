@@ -1,5 +1,7 @@
 /** Stores the latest status messages received from each node, for `greenwave status`. */
+
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { isOutdatedNode } from '../../protocol/cluster/required-features.ts';
 import { Arrivals } from './arrivals.ts';
 
 /**
@@ -30,10 +32,12 @@ export class ReceivedStatuses {
   /** How far each node's clock is ahead of this computer's. */
   readonly clockOffsetsMs = new Map<string, number>();
 
-  /** Lists the nodes of a district that owe an alarm report. A node without `features` may send none. */
+  /** Lists the nodes of a district that owe an alarm report. An outdated node may send none. */
   listUnreported(district: string): string[] {
     return [...this.nodes].flatMap(([node, { announce }]) =>
-      announce?.district === district && announce.features && !this.alarms.has(node) ? node : [],
+      announce?.district === district && !isOutdatedNode(announce) && !this.alarms.has(node)
+        ? node
+        : [],
     );
   }
 

@@ -1,7 +1,8 @@
 /** Warnings for `greenwave status` about conditions that the nodes cannot report themselves. */
 
 import { formatNames } from '../../protocol/alarm-rows.ts';
-import { isOutdatedNode, OUTDATED_REMEDY } from '../../protocol/cluster/features.ts';
+import { OUTDATED_REMEDY } from '../../protocol/cluster/features.ts';
+import { isOutdatedNode } from '../../protocol/cluster/required-features.ts';
 import { CLOCK_TOLERANCE_MS } from '../../protocol/cluster/time-base.ts';
 import { formatObstacle } from '../../protocol/obstacle.ts';
 import { formatClockOffset } from '../../protocol/time-span.ts';

@@ -3,10 +3,12 @@
  * announcements and heartbeats like real members, and holds the leader's log and the current term.
  * The cluster keeps running while test scripts wait.
  */
+
 import type { Clock } from '../../actors/bus/clock.ts';
 import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import type { MessageAuthenticator } from '../../protocol/cluster/message-authentication.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
+import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
 import { type Contract, contractDigest } from '../../protocol/district/timing.ts';
 import { FakePeer } from './fake-peer.ts';
 import { LeaderLog } from './leader-log.ts';
@@ -145,6 +147,7 @@ export class FakeCluster {
       phase: 'member',
       asks,
       versions: [PROTOCOL_VERSION, PROTOCOL_VERSION],
+      features: [...REQUIRED_FEATURES],
       contract: contractDigest(contract),
       ...(this.leader && { leader: this.leader.id }),
       term: this.term,

@@ -2,7 +2,9 @@
  * Tests how a node joins a cluster: it announces itself, fetches a snapshot, requests admission and
  * becomes a voter.
  */
+
 import type { Message, MessageType } from '../../protocol/cluster/messages.ts';
+import { listMissingFeatures } from '../../protocol/cluster/required-features.ts';
 import { contractDigest } from '../../protocol/district/timing.ts';
 import { checkHeartbeat, checkResponse, exchange, GRACE_PERIOD_MS } from './exchange.ts';
 import { isOfType, type ReceivedMessage } from './recorder.ts';
@@ -166,6 +168,12 @@ export function* testAdmission(session: Session): Script<number> {
   const detail = () =>
     `admission requests from the node: ${count()}; last command: ${JSON.stringify(command)}`;
   results.check('admits', count() > 1 && isOwnAdmission && lastRequest?.peer === a, detail);
+  const lists = [
+    ...announcements(session).map(({ message }) => message),
+    ...(isOwnAdmission ? [command] : []),
+  ];
+  const missing = [...new Set(lists.flatMap(listMissingFeatures))];
+  results.check('features', missing.length === 0, () => `missing: ${missing.join(', ')}`);
   const from = log.base.index;
   log.append(term, isOwnAdmission ? command : { kind: 'district.admit', node, store, links: [] });
   const index = log.end.lastIndex;

@@ -128,6 +128,10 @@ export const requirements = {
     7,
     'The node requests admission with its id and store id, and retries every `retryMs` milliseconds',
   ),
+  features: lifeCycleRequirement(
+    7,
+    'The node lists every required feature in its announcements and in its admission request',
+  ),
   admitted: lifeCycleRequirement(7, 'The node stops requesting admission once it is admitted'),
   learner: lifeCycleRequirement(8, 'The node sends no acknowledgements until it is a voter'),
   voter: lifeCycleRequirement(

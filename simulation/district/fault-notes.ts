@@ -1,8 +1,6 @@
 /**
  * The journal lines for injected faults, which are recorded under the node name `city`. The simulation
  * and the supervisor of real processes write the same lines, and the web UI reads their `fault`.
- *
- * Do not reword the messages: the web UI of an earlier release parses them.
  */
 import type { InjectedFault } from '../../protocol/journal/injected-fault.ts';
 import type { Faults } from '../../transport/simulated/memory.ts';

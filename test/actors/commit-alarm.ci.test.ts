@@ -58,7 +58,7 @@ test('commitsStalled lasts while leaders are elected that cannot replicate their
   const town = await startTown();
   const { commit, term } = town.replica('n1');
   town.kill(...NODES);
-  // An earlier release could append this entry, which every follower rejects.
+  // A faulty leader could append this entry, which every follower rejects.
   const call = { id: 'engine', intersection: 'x1', group: 'a', forS: 20, afterS: -1 };
   const entry = { term, command: { kind: 'preempt.call', ...call } };
   const { id, values } = town.copyStore('n1');

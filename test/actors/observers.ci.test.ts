@@ -17,7 +17,7 @@ const createWatch = ({ district, network, clock }: FaultyDistrict) =>
     decode,
   });
 
-/** Returns a function that announces an observer as `status` and earlier releases do. */
+/** Returns a function that announces an observer as `status` does. */
 const openAnnouncer = async (town: FaultyDistrict) => {
   const ignore = () => {};
   const handlers = { heard: ignore, lost: ignore, troubled: ignore };

@@ -1,14 +1,23 @@
 /** Checks that the page on compatibility names the previous release and the features that exist. */
+
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
+import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { ROOT } from '../source-text.ts';
 
-const page = readFileSync(join(ROOT, 'docs/reference/compatibility.md'), 'utf8');
+const readPage = (name: string) => readFileSync(join(ROOT, 'docs/reference', name), 'utf8');
 
-test('the page names the previous release, and every feature of a node', () => {
+test('the page names the previous release, and every optional feature', () => {
+  const page = readPage('compatibility.md');
   expect(page).toContain(PREVIOUS_RELEASE.version);
-  expect(NODE_FEATURES.filter((feature) => !page.includes(`\`${feature}\``))).toEqual([]);
+  const unnamed = NODE_FEATURES.filter((feature) => !page.includes(`\`${feature}\``));
+  expect(REQUIRED_FEATURES).toEqual(expect.arrayContaining(unnamed));
+});
+
+test('the protocol page lists the required features', () => {
+  const [, list = ''] = /## Features\n.*?```json(.*?)```/s.exec(readPage('protocol.md')) ?? [];
+  expect(JSON.parse(list)).toEqual(REQUIRED_FEATURES);
 });

@@ -189,6 +189,12 @@ const injectedBugs: readonly InjectedBug[] = [
     replacement: '        if False:\n',
     found: 'stale',
   },
+  {
+    bug: 'omits a feature from its admission request',
+    line: "'features': FEATURES}",
+    replacement: "'features': FEATURES[1:]}",
+    found: 'features',
+  },
 ];
 
 test('detects each bug that is injected into the Python node', async () => {

@@ -37,7 +37,8 @@ export const startDistrict = async (
   const nodes = new Map(ids.map((id) => [id, start(id)]));
   const all = [...nodes.values()];
   for (const node of all) {
-    await waitForPeers(node, ids.length - 1);
+    const peers = ids.filter((id) => nodes.get(id) !== node);
+    await node.until('all peers in the view', () => peers.every((id) => viewOf(node).has(id)));
     await node.fact(
       'replica.committed',
       ({ command }) =>

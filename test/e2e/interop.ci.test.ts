@@ -4,9 +4,11 @@
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import type { Command } from '../../protocol/cluster/log-commands.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import { waitForExit } from '../wait-for-exit.ts';
 import { crossroads } from './crossroads.ts';
@@ -20,6 +22,7 @@ interface PythonEvent {
   readonly what: string;
   readonly index?: number;
   readonly term?: number;
+  readonly reason?: string;
 }
 
 let sandbox: Sandbox;
@@ -34,20 +37,50 @@ afterEach(() => {
   return sandbox.clear();
 });
 
-test('a Python node joins, votes, acknowledges log entries, and leaves', async () => {
-  const plain = crossroads(2, discoveryPort(9), 'interop');
-  const discovery = { ...discoveryDefault, ...plain.discovery };
-  const { nodes, file, leader } = await startDistrict(sandbox, {
-    ...plain,
-    timing: lan(),
-    discovery,
-  });
-  child = spawn('python3', [python, file, 'py'], { stdio: ['ignore', 'pipe', 'inherit'] });
-  const ended = waitForExit(child);
+const describeDistrict = (name: string) => {
+  const plain = crossroads(2, discoveryPort(9), name);
+  return { ...plain, timing: lan(), discovery: { ...discoveryDefault, ...plain.discovery } };
+};
+
+const startPython = (program: string, file: string, id: string): ChildProcess => {
+  child = spawn('python3', [program, file, id], { stdio: ['ignore', 'pipe', 'inherit'] });
   createInterface({ input: child.stdout as NodeJS.ReadableStream }).on('line', (line) =>
     pythonEvents.push(JSON.parse(line) as PythonEvent),
   );
-  const eventsOf = (what: string) => pythonEvents.filter((one) => one.what === what);
+  return child;
+};
+
+const eventsOf = (what: string) => pythonEvents.filter((one) => one.what === what);
+
+const readStatus = async (file: string) => {
+  const status = sandbox.start('status', file, '--json');
+  await status.ended();
+  return JSON.parse(status.stdout) as { warnings: string[]; groups: unknown[] };
+};
+
+test('a Python node without features is refused with the remedy, and changes nothing', async () => {
+  const source = readFileSync(python, 'utf8').replace(/^FEATURES = \[[^\]]*\]/m, 'FEATURES = []');
+  const district = describeDistrict('outdated');
+  // It starts first and has the lowest id, so a bootstrap that counted it would wait for it.
+  startPython(sandbox.file('outdated.py', source), sandbox.file('py.json', district), 'a');
+  const { nodes, file, leader } = await startDistrict(sandbox, district);
+  await expect
+    .poll(() => eventsOf('refused')[0]?.reason)
+    .toMatch(/^a lacks required features .*: upgrade to Greenwave 0.10.0 or later; another impl/);
+
+  const { warnings, groups } = await readStatus(file);
+  expect(warnings).toContainEqual(expect.stringContaining('Required features are missing on a:'));
+  expect(groups).toMatchObject([{ voters: [{ node: expect.stringMatching(/^n/) }], outdated: [] }]);
+  expect(await sandbox.start('order', 'x1', 'flash', file).ended()).toBe(0);
+  const isAdmission = ({ command }: { command: Command }) =>
+    command.kind === 'district.admit' && command.node === 'a';
+  expect(nodes.get(leader)?.findFact('replica.committed', isAdmission)).toBeUndefined();
+});
+
+test('a Python node joins, votes, acknowledges log entries, and leaves', async () => {
+  const { nodes, file, leader } = await startDistrict(sandbox, describeDistrict('interop'));
+  const member = startPython(python, file, 'py');
+  const ended = waitForExit(member);
   for (const node of nodes.values()) await waitForPeers(node, 2);
   const killed = nodes.get(leader) as Process;
   const [other] = [...nodes.values()].filter((node) => node !== killed) as [Process];
@@ -59,6 +92,8 @@ test('a Python node joins, votes, acknowledges log entries, and leaves', async (
   expect(
     other.lines.filter((line) => line.kind === 'fact' && line.event.type === 'membership.left'),
   ).toEqual([]);
+  expect((await readStatus(file)).warnings).toEqual([]);
+  expect(await sandbox.start('order', 'x1', 'flash', file).ended()).toBe(0);
 
   // Kill one of the three voters, so that every commit requires both remaining voters.
   const mark = other.lines.length;
@@ -73,7 +108,7 @@ test('a Python node joins, votes, acknowledges log entries, and leaves', async (
   expect(Math.max(...eventsOf('acknowledges').map(({ index = 0 }) => index))).toBeGreaterThan(0);
 
   const before = other.lines.length;
-  child.kill('SIGTERM');
+  member.kill('SIGTERM');
   expect(await ended).toBe(0);
   const left = await other.fact('membership.left', ({ peer }) => peer === 'py', before);
   expect(left.how).toBe('goodbye');

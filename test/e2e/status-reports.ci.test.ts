@@ -1,7 +1,9 @@
 /** `greenwave status` does not mistake a lost alarm report for the absence of alarms. */
+
 import { expect, onTestFinished, test } from 'vitest';
 import { decode, encode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
+import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
 import type { Message } from '../../protocol/cluster/messages.ts';
 import { discoveryDefault } from '../../protocol/district/timing.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
@@ -28,7 +30,13 @@ const runStatus = async (lostReports: number): Promise<string> => {
       const { from, type, district, versions, contract } =
         decoded.message as InboundMessageOf<'membership.announce'>;
       if (from === 'n1') return;
-      const own = { ...port.address, store: 's1', asks: false, term: 0, features: [] };
+      const own = {
+        ...port.address,
+        store: 's1',
+        asks: false,
+        term: 0,
+        features: [...NODE_FEATURES],
+      };
       send({ ...own, type, district, versions, contract, phase: 'joining' });
       if (++requests > lostReports) send({ type: 'node.alarms', district, alarms: [ALARM] });
     },

@@ -10,11 +10,7 @@ import { retold } from '../../xstate-tools/test-generator/table.ts';
 
 const state = {
   voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
-  members: [
-    { node: 'a', store: 'sa', links: [], features: ['callCountdowns'] },
-    { node: 'b', store: 'sb', links: [], features: ['callCountdowns'] },
-    { node: 'c', store: 'sc', links: [] },
-  ],
+  members: [{ node: 'a', store: 'sa', links: [] }, { node: 'b', store: 'sb', links: [] }],
   preemptions: [{ id: 'fire', intersection: 'x', group: 'p', forS: 10 }],
 };
 
@@ -45,18 +41,13 @@ const events = {
   ...usual,
   'calls.tell, sentMs -5000': { ...usual['calls.tell'], sentMs: -5000 },
   'election.elected, leader b': { ...usual['election.elected'], leader: 'b' },
-  'election.elected, leader c': { ...usual['election.elected'], leader: 'c' },
   'election.lost, term 1': { ...usual['election.lost'], term: 1 },
   'replica.committed, appendedAtMs 0': { ...usual['replica.committed'], appendedAtMs: 0 },
   'replica.committed, command preempt.clear fire, index 4, state a b c': {
     ...usual['replica.committed'], index: 4, command: { kind: 'preempt.clear', id: 'fire' },
     state: {
       voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
-      members: [
-        { node: 'a', store: 'sa', links: [], features: ['callCountdowns'] },
-        { node: 'b', store: 'sb', links: [], features: ['callCountdowns'] },
-        { node: 'c', store: 'sc', links: [] },
-      ],
+      members: [{ node: 'a', store: 'sa', links: [] }, { node: 'b', store: 'sb', links: [] }],
     },
   },
 };
@@ -76,7 +67,6 @@ given('a node', `
   clock.jumped → stays
   election.elected → counting.following; leader = a; term = 1
   election.elected, leader b → counting.leading; leader = b; term = 1
-  election.elected, leader c → counting.following; leader = c; term = 1
   replica.committed → stays
     says clock.wake {id: calls:look, atMs: 0}
     calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
@@ -110,12 +100,12 @@ given('a node; election.elected', `
   clock.due → stays
   election.elected → stays
   election.elected, leader b → counting.leading; leader = b
-  election.elected, leader c → stays; leader = c
 `);
 
 given('a node; election.elected, leader b', `
   in counting.leading
   clock.due → stays
+  election.elected → counting.following; leader = a
   election.elected, leader b → stays
 `);
 
@@ -185,20 +175,23 @@ given('a node; election.elected, leader b; replica.committed, appendedAtMs 0', `
       3, waitsSince: 0, countdown: {endsAt: 10000}, status: started}]
 `);
 
-given('a node; election.elected, leader c; replica.committed', `
+given('a node; election.elected; replica.committed; clock.due', `
+  in counting.following
+  clock.due → stays; says clock.wake {id: calls:look, atMs: 250}
+  election.elected → stays; says clock.wake {id: calls:look, atMs: 0}; askedAt = null
+  election.elected, leader b → counting.leading
+    says clock.wake {id: calls:look, atMs: 0}
+    leader = b; askedAt = null
+`);
+
+given('a node; election.elected; replica.committed; calls.tell', `
   in counting.following
   clock.due → stays
     says calls.started {command: {kind: preempt.call, id: fire, intersection: x, group: p, forS:
-      10}, ageMs: 0, fromMs: 0}
-    says clock.wake {id: calls:look, atMs: 10000}
+      10}, ageMs: 6000, fromMs: -6000}
+    says clock.wake {id: calls:look, atMs: 5000}
     calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
-      3, waitsSince: 0, countdown: {endsAt: 10000}, status: started}]
-  wait → stays
-    says calls.started {command: {kind: preempt.call, id: fire, intersection: x, group: p, forS:
-      10}, ageMs: 0, fromMs: 0}
-    says clock.wake {id: calls:look, atMs: 10000}
-    calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
-      3, waitsSince: 0, countdown: {endsAt: 10000}, status: started}]
+      3, waitsSince: 0, countdown: {endsAt: 4000}, status: started}]
 `);
 
 given('a node; election.elected, leader b; replica.committed; clock.due', `
@@ -210,16 +203,16 @@ given('a node; election.elected, leader b; replica.committed; clock.due', `
   election.elected, leader b → stays; says clock.wake {id: calls:look, atMs: 0}; askedAt = null
 `);
 
-given('a node; election.elected, leader b; replica.committed; clock.due; wait', `
-  in counting.leading
-  election.elected → counting.following
-    says clock.wake {id: calls:look, atMs: 250}
-    calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
-      3, waitsSince: 250, countdown: null, status: unconfirmed}]; leader = a; askedAt = null
-  election.elected, leader b → stays
+given('a node; election.elected; replica.committed; clock.due; wait', `
+  in counting.following
+  election.elected → stays
     says clock.wake {id: calls:look, atMs: 250}
     calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
       3, waitsSince: 250, countdown: null, status: unconfirmed}]; askedAt = null
+  election.elected, leader b → counting.leading
+    says clock.wake {id: calls:look, atMs: 250}
+    calls = [{command: {kind: preempt.call, id: fire, intersection: x, group: p, forS: 10}, index:
+      3, waitsSince: 250, countdown: null, status: unconfirmed}]; leader = b; askedAt = null
 `);
 
 given('a node; election.elected; replica.committed; wait; calls.tell', `

@@ -32,21 +32,6 @@ const starts = {
       },
     },
   },
-  'a node with too much to hand over': {
-    id: 'b', district: 'd', timing, store: 'sb', intersection: 'x',
-    stored: {
-      log: {
-        base: null, first: 1,
-        entries: [
-          {
-            term: 1,
-            command: { kind: 'order.give', intersection: 'x', order: 'dark', allowsAbsent: true },
-          },
-        ],
-      },
-    },
-    handoverBytesMax: 10,
-  },
   'a stored member': {
     id: 'b', district: 'd', timing, store: 'sb', isApplicationMember: true, isStoredMember: true,
   },
@@ -84,7 +69,7 @@ const usual = {
   },
   'merge.invite': {
     type: 'merge.invite', from: 'a', group: '2.1.a.0', incarnation: 1, bytes: 100, district: 'd',
-    store: 'sa', reply: { host: '127.0.0.1', port: 6000 },
+    store: 'sa', reply: { host: '127.0.0.1', port: 6000 }, part: 0,
   },
   'merge.refuse': {
     type: 'merge.refuse', from: 'a', group: '2.1.a.0', incarnation: 1, bytes: 100, district: 'd',
@@ -157,7 +142,6 @@ const events = {
   'merge.invite, district other': { ...usual['merge.invite'], district: 'other' },
   'merge.invite, from c, store sc': { ...usual['merge.invite'], from: 'c', store: 'sc' },
   'merge.invite, group 1.1.a.0': { ...usual['merge.invite'], group: '1.1.a.0' },
-  'merge.invite, part 0': { ...usual['merge.invite'], part: 0 },
   'merge.invite, part 1': { ...usual['merge.invite'], part: 1 },
   'merge.invite, store other': { ...usual['merge.invite'], store: 'other' },
   'merge.refuse, district other': { ...usual['merge.refuse'], district: 'other' },
@@ -248,15 +232,6 @@ given('a node with an order', `
     isRetired = true
 `);
 
-given('a node with too much to hand over', `
-  starts in alone
-    stored = null; status = unverified; address = null; group = ""; firstVoters = []; leader = null;
-      leaderlessSinceAt = 0; targetCluster = ""; askedAt = 0; log = {base: null, first: 1, entries:
-      [{term: 1, command: {kind: order.give, intersection: x, order: dark, allowsAbsent: true}}]};
-      countdowns = {}; startup = {}; committed = {merges: {records: 0, directions: [], receipts: [],
-      disputes: [], conflicts: []}, held: [], index: 0, term: 0}
-`);
-
 given('a stored member', `
   starts in alone
     status = unverified; address = null; group = ""; firstVoters = []; leader = null;
@@ -298,7 +273,7 @@ given('a node; genesis.formed', `
   merge.invite, group 1.1.a.0 → stays
   merge.invite, district other → stays
   merge.invite, store other → stays
-  merge.invite, part 0 → stays
+  merge.invite, part 1 → stays
   merge.refuse → stays
   merge.refuse, from c → stays
   merge.refuse, group 1.1.a.0 → stays
@@ -375,7 +350,7 @@ given('a node; genesis.formed; membership.sighted', `
   merge.invite, group 1.1.a.0 → stays
   merge.invite, district other → offering; retry of offering in 600 ms; no retry of asking
   merge.invite, store other → offering; retry of offering in 600 ms; no retry of asking
-  merge.invite, part 0 → offering; retry of offering in 600 ms; no retry of asking
+  merge.invite, part 1 → offering; retry of offering in 600 ms; no retry of asking
   merge.refuse → stays
     says merge.blocked {group: 2.1.a.0, reason: a reason}
     says clock.wake {id: merge:unblock, atMs: 20000}
@@ -418,39 +393,9 @@ given('a node; genesis.formed; membership.sighted', `
 
 given('a node with an order; genesis.formed; membership.sighted', `
   in asking
-  merge.welcome → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20000}
   merge.welcome, from c → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20000}
   merge.welcome, district other → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20000}
   merge.welcome, confirmed 0000000000000000 0 0 3 1 → stays
-`);
-
-given('a node with too much to hand over; genesis.formed; membership.sighted', `
-  in asking
-  merge.invite → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20000}
-  merge.invite, from c, store sc → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20000}
-  merge.invite, district other → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20000}
-  merge.invite, store other → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20000}
 `);
 
 given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true, no leader', `
@@ -464,11 +409,6 @@ given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true
 given('a node; wire.opened; genesis.formed; membership.sighted', `
   in asking
   merge.invite → offering
-    says wire.send {to: {host: 127.0.0.1, port: 6000}, message: merge.offer {district: d, store: sa,
-      reply: {host: 127.0.0.1, port: 6000}, version: {digest: 293d0e34df59f94e, term: 0, index: 0},
-      wanted: 2.1.a.0, state: {voters: [], members: []}, countdowns: {}}}
-    retry of offering in 600 ms; no retry of asking
-  merge.invite, part 0 → offering
     says wire.send of 304 characters, digest b7914e0d8ef0197f
     retry of offering in 600 ms; no retry of asking
 `);
@@ -493,7 +433,6 @@ given('a node; genesis.formed; membership.sighted; merge.invite', `
   merge.invite, group 1.1.a.0 → stays
   merge.invite, district other → stays
   merge.invite, store other → stays
-  merge.invite, part 0 → stays
   merge.invite, part 1 → stays; retry of offering in 600 ms
   merge.refuse → watching
     says merge.blocked {group: 2.1.a.0, reason: a reason}
@@ -559,22 +498,6 @@ given('a node; genesis.formed; membership.sighted; wait', `
 given('a node; genesis.formed; membership.sighted, group 2.1.m.0, isRetired true, no leader; membership.sighted, group 1.1.a.0', `
   in watching
   wait → stays; says merge.unblocked
-`);
-
-given('a node with an order; genesis.formed; membership.sighted; wait', `
-  in watching
-  merge.welcome → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20600}
-`);
-
-given('a node with too much to hand over; genesis.formed; membership.sighted; wait', `
-  in watching
-  merge.invite → stays
-    says merge.blocked {group: 2.1.a.0, reason: the other cluster cannot take over the commands of
-      this one: upgrade its nodes}
-    says clock.wake {id: merge:unblock, atMs: 20600}
 `);
 
 given('a node; wire.opened; genesis.formed; membership.sighted; merge.invite', `

@@ -80,11 +80,6 @@ const usual = {
     port: 6000,
   },
   'membership.left': { type: 'membership.left', peer: 'a', how: 'goodbye', reason: 'a reason' },
-  'merge.offer': {
-    type: 'merge.offer', district: 'd', wanted: 'g', store: 'sb', reply: { host: 'h', port: 1 },
-    version: { digest: '0000000000000000', term: 1, index: 1 }, state: { voters: [], members: [] },
-    countdowns: {}, from: 'z', group: 'g', incarnation: 1, bytes: 100,
-  },
   'merge.part': {
     type: 'merge.part', district: 'd', store: 'sb', leader: { host: 'h', port: 2 },
     reply: { host: 'h', port: 1 }, version: { digest: '0000000000000000', term: 1, index: 1 },
@@ -1189,7 +1184,6 @@ given('a node; genesis.formed, no voters', `
   replica.fetch → stays
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [no leader is known], transient: true}
-  merge.offer → stays
   merge.part → stays
   replica.chunk → stays
   replica.chunk, data {"voters":[{"node":" → stays
@@ -1302,18 +1296,6 @@ given('a node; genesis.formed; election.elected', `
     log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
       df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: timetable.set}}]; matched = 2; sent =
       2; ticket = 2; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
-  merge.offer → stays
-    says replica.appended {index: 2, term: 1, matched: 2, commit: 0}
-    says storage.write {owner: replica, ticket: 2, puts: [{key: log/000000000002, value: {term: 1,
-      command: {kind: merge.record, receipts: [{group: g, digest: "0000000000000000", term: 1,
-      index: 1, items: []}]}}}], removes: [{from: log/000000000002, until: "log/~"}]}
-    says wire.send {to: *, message: replica.prepare {term: 1, prevIndex: 1, prevTerm: 1, entries:
-      [{term: 1, command: {kind: merge.record, receipts: [{group: g, digest: "0000000000000000",
-      term: 1, index: 1, items: []}]}}], commit: 0}}
-    log.entries = [{term: 1, command: {kind: term.open, leader: b, origin: {cluster:
-      df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: merge.record, receipts: [{group: g,
-      digest: "0000000000000000", term: 1, index: 1, items: []}]}}]; matched = 2; sent = 2; ticket =
-      2; writes = [{ticket: 1, index: 1}, {ticket: 2, index: 2}]
   merge.part → stays
     says wire.send {to: {host: h, port: 1}, message: merge.invite {district: d, store: sb, reply:
       {host: h, port: 2}, part: 1}}
@@ -1579,9 +1561,6 @@ given('a node; genesis.formed; election.elected × 2', `
       df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: term.open, leader: b, origin:
       {cluster: df65ec3e2c37e9e0, term: 1}}}, {term: 1, command: {kind: timetable.set}}]; matched =
       3
-  merge.offer → stays
-    says replica.appended {index: 2, term: 1, matched: 2, hasUnflushed: true, commit: 0}
-    log.entries = 316 characters, digest 6b2f18c762f6da4f; matched = 3
 `);
 
 given('a node; genesis.formed; election.elected; node.stopping', `
@@ -1713,7 +1692,6 @@ given('a node; genesis.formed; election.elected; node.stopping', `
   replica.request → stays
     says replica.answered {owner: x, ticket: 1, problems: [this node is not the leader], transient:
       true}
-  merge.offer → stays
   merge.part → stays
   replica.chunk, index 2, term 1 → stays
   replica.chunk, data {"voters":[{"node":", index 2, term 1 → stays
@@ -1850,12 +1828,6 @@ given('a node; genesis.formed; election.elected; storage.written, ticket 1', `
     followers.a = {store: other, match: 0, beatIndex: 1}
   detector.beat, from z, index 1, leader b, term 1 → stays
     followers.z = {store: sa, match: 0, beatIndex: 1}
-`);
-
-given('a restarted node; genesis.formed; election.elected; merge.offer', `
-  in primary
-  merge.offer → stays
-  merge.part → stays
 `);
 
 given('a restarted node; genesis.formed; election.elected, leader a; replica.chunk, data {"voters":[{"node":", term 1', `

@@ -24,6 +24,11 @@ FRAME_BYTES_MAX = 262144
 ANSWER_S_MAX = 3
 WINDOW = 1024
 HOST = '127.0.0.1'
+# This node stores every log entry without interpreting it, so it can list all required features.
+FEATURES = ['orders', 'timetables', 'groupTiming', 'intersectionChanges', 'flashDisplays',
+            'turnHeads', 'stageAfterFlash', 'adaptiveSettings', 'mainStreetPriority',
+            'skipWithoutCall', 'roster', 'registers', 'freePlans', 'stretchedTimetables',
+            'timeBase', 'callCountdowns']
 
 
 def canonical(value):
@@ -177,7 +182,7 @@ class Node(asyncio.DatagramProtocol):
         more = {'leader': self.leader} if self.leader else {}
         self.say_all('membership.announce', district=self.district, host=HOST, port=self.tcp_port,
                      store=self.store, phase=self.phase, asks=asks, versions=[1, 1],
-                     contract=self.contract, term=self.term, **more)
+                     contract=self.contract, term=self.term, features=FEATURES, **more)
 
     def answer_soon(self):
         def answer():
@@ -190,6 +195,8 @@ class Node(asyncio.DatagramProtocol):
     def on_membership_announce(self, sender, said, message):
         if sender == self.name:
             return
+        if said.get('alarms'):
+            self.say((said['host'], said['port']), 'node.alarms', district=self.district, alarms=[])
         accepted = [said['contract'], said.get('next'), *said.get('former', [])]
         if self.contract not in accepted:
             tell('refused', peer=sender, reason='different cluster configuration')
@@ -453,7 +460,8 @@ class Node(asyncio.DatagramProtocol):
             self.fetch()
         elif not self.is_admitted:
             self.say(self.leader, 'replica.propose', ticket=1, command={
-                'kind': 'district.admit', 'node': self.name, 'store': self.store, 'links': []})
+                'kind': 'district.admit', 'node': self.name, 'store': self.store, 'links': [],
+                'features': FEATURES})
 
     async def run(self, seconds):
         loop = asyncio.get_running_loop()

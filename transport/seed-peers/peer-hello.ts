@@ -5,7 +5,7 @@
  * name and follows key rotation.
  *
  * A holder with a key of its own adds the last field `"holder":"KEY.SIGNATURE"`, which signs the
- * object without it. Earlier releases ignore the field. Once the shared key is disabled, the MAC is
+ * object without it. Once the shared key is disabled, the MAC is
  * `-` and only the signature counts.
  */
 import { createHmac, timingSafeEqual } from 'node:crypto';

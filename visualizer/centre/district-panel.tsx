@@ -73,7 +73,7 @@ const Overview = ({ district: { condition, ageMs, seenMs, summary } }: Pick<Prop
     const { leader, term, nodes, present, intersections, plan, orders, commit } = summary;
     rows.push(
       ['Leader', leader === undefined ? 'none' : `${leader}, term ${term}`],
-      ['Plan', plan ? `${plan.id}, ${formatCycle(plan, intersections)}` : 'none'],
+      ['Plan', plan ? `${plan.id}, ${formatCycle(plan)}` : 'none'],
       ['Nodes', `${present} of ${nodes}`],
       ['Intersections', `${intersections}`],
       ['Orders', `${orders}`],

@@ -11,7 +11,6 @@ import {
   PREPARE_ENTRIES_MAX,
 } from '../../../protocol/cluster/consensus-messages.ts';
 import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
-import { needsRegisters } from '../../../protocol/cluster/log-commands.ts';
 import { ALL, type Send } from '../../../protocol/cluster/requests.ts';
 import { describeBacklog } from '../../district/proposals/leader-rules.ts';
 import { entriesAfter, lastIndexOf, termAt } from './log.ts';
@@ -40,8 +39,7 @@ export const resendUncommitted = (replica: Replica): Step => {
 
 /**
  * Returns the message with the next entries after `index`, or undefined if the peer needs a snapshot
- * because they have been compacted. A snapshot also replaces committed entries that an observer of an
- * earlier release cannot decode.
+ * because they have been compacted.
  */
 const buildResend = (replica: Replica, peer: string, index: number): Send | undefined => {
   const { log, commit, state, sent } = replica;
@@ -51,7 +49,6 @@ const buildResend = (replica: Replica, peer: string, index: number): Send | unde
     index,
     Math.min(PREPARE_ENTRIES_MAX, Math.max(0, commit - index)),
   );
-  if (committed.some(({ command }) => needsRegisters(command))) return undefined;
   const message = buildAppendMessage(replica, index, CATCH_UP_CHARS);
   const hint = describeBacklog(state, peer, committed.slice(0, message.entries.length));
   const more = index + message.entries.length < sent && { hasMore: true };

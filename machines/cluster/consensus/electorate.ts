@@ -181,7 +181,7 @@ export const electorateMachine = setup({
         : isRetired(context.state, { node: context.id, store: context.store }) &&
           listActiveVoters(context).length > 0,
     isTransferDue: and(['isCheckDue', 'mustTransferLeadership']),
-    /** A learner of an earlier release reports no index, so its response has to suffice. */
+    /** Another implementation may report no index, and then its response has to suffice. */
     hasCaughtUp: ({ context, event }) => {
       assertEvent(event, 'detector.alive');
       const probe = valueAt(context.probes, event.from);

@@ -5,19 +5,16 @@
  * transfer simply starts again.
  */
 
-import type { InboundMessageOf } from '../../../protocol/cluster/event.ts';
+import type { Command } from '../../../protocol/cluster/log-commands.ts';
 import type { Message } from '../../../protocol/cluster/messages.ts';
 import {
+  findTransferObstacle,
   isTransferred,
-  listTransferSteps,
+  listTransferCommands,
   type Transfer,
-  type TransferStep,
 } from '../../district/merge/transfer/transfer-commands.ts';
 import { flush, validateProposal } from './replica-leader.ts';
 import { type Replica, type Step, tentativeState, withEntry } from './replica-state.ts';
-
-type Offer = InboundMessageOf<'merge.offer'>;
-type PartMessage = InboundMessageOf<'merge.part'>;
 
 /** How long the transfer from one node keeps other nodes waiting without making progress. */
 const TRANSFER_TIMEOUT_MS = 3_000;
@@ -30,19 +27,19 @@ interface Draft {
   readonly obstacle?: string | undefined;
 }
 
-const appendStep = (draft: Draft, step: TransferStep): Draft => {
+const appendCommand = (draft: Draft, command: Command): Draft => {
   if (draft.obstacle !== undefined) return draft;
   const { replica } = draft;
-  const { command, obstacle } = step(tentativeState(replica));
-  if (!command) return { replica, obstacle };
-  const [problem] = validateProposal(replica, command).problems;
-  return problem === undefined
-    ? { replica: withEntry(replica, command) }
-    : { replica, obstacle: problem };
+  const [obstacle] = validateProposal(replica, command).problems;
+  return obstacle === undefined ? { replica: withEntry(replica, command) } : { replica, obstacle };
 };
 
-const appendTransfer = (replica: Replica, message: Transfer): Draft =>
-  listTransferSteps(message, replica.timing).reduce(appendStep, { replica });
+const appendTransfer = (replica: Replica, message: Transfer): Draft => {
+  const state = tentativeState(replica);
+  const obstacle = findTransferObstacle(state, message);
+  if (obstacle !== undefined) return { replica, obstacle };
+  return listTransferCommands(state, message, replica.timing).reduce(appendCommand, { replica });
+};
 
 /** Returns the steps that keep a draft's entries, or that keep none of them and send a refusal. */
 const conclude = (before: Replica, { replica, obstacle }: Draft, from: Transfer): Step => {
@@ -57,7 +54,7 @@ const isUnwanted = (replica: Replica, message: Transfer): boolean =>
   message.store !== replica.store || isTransferred(tentativeState(replica), message);
 
 /** All nodes of a cluster offer the same content, so one transfer at a time is enough. */
-const isNextPart = ({ transfer, term }: Replica, message: PartMessage): boolean => {
+const isNextPart = ({ transfer, term }: Replica, message: Transfer): boolean => {
   const { from, version, part, isLast, at } = message;
   const isActive = transfer?.term === term && at - transfer.at < TRANSFER_TIMEOUT_MS;
   if (part === 0) return isLast || !isActive;
@@ -69,7 +66,7 @@ const isNextPart = ({ transfer, term }: Replica, message: PartMessage): boolean 
   );
 };
 
-export const receivePart = (replica: Replica, message: PartMessage): Step => {
+export const receivePart = (replica: Replica, message: Transfer): Step => {
   if (isUnwanted(replica, message) || !isNextPart(replica, message))
     return { next: replica, emits: [] };
   const draft = appendTransfer(replica, message);
@@ -81,10 +78,4 @@ export const receivePart = (replica: Replica, message: PartMessage): Step => {
     next: { ...next, transfer: { from, digest: version.digest, part, term: replica.term, at } },
     emits: [...emits, { type: 'wire.send', to: message.reply, message: invitation }],
   };
-};
-
-/** Receives all parts at once. */
-export const receiveOffer = (replica: Replica, offer: Offer): Step => {
-  if (isUnwanted(replica, offer)) return { next: replica, emits: [] };
-  return conclude(replica, appendTransfer(replica, offer), offer);
 };

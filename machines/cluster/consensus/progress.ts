@@ -16,7 +16,7 @@
  * An election uses paths that a leader never does: a datagram from the candidate to each voter, and
  * TCP back. So a voter that does not lead checks both protocols with the other voters in rounds, and
  * reports a broken path in the same way. Such a report has no effect on elections or membership. A
- * round uses probes, to which every release responds. Followers of a large cluster multicast no
+ * round uses probes, to which every node responds. Followers of a large cluster multicast no
  * heartbeats, so there the probe asks for one, and an ack that promises none ends the check.
  *
  * Safety is not affected, because a leader may step down at any time. In a large cluster only the
@@ -152,7 +152,7 @@ export const progressMachine = setup({
       assertEvent(event, 'detector.beat');
       return awaitsBeat(context, event.from);
     },
-    /** An earlier release ignores the request for a heartbeat. */
+    /** Another implementation may ignore the request for a heartbeat. */
     isBeatDeclined: ({ context, event }) => {
       assertEvent(event, 'detector.alive');
       return wantsBeat(context, event.from) && event.hasSentBeat !== true;
@@ -389,7 +389,7 @@ export const progressMachine = setup({
               on: {
                 'detector.alive': [
                   {
-                    description: 'An ack from an earlier release, which sends no heartbeat.',
+                    description: 'An ack from a peer that sends no heartbeat on request.',
                     guard: 'isBeatDeclined',
                     actions: ['resetPeer', 'resetBeats'],
                   },

@@ -110,7 +110,7 @@ export const propose = (
   return { next: withFollowUp(next, command), result };
 };
 
-/** A proposal of an earlier release has no commit index, but its sender's heartbeats give a bound. */
+/** Another implementation may propose without a commit index, but its heartbeats give a bound. */
 export const findAppliedIndex = (
   { followers, commit }: Replica,
   proposal: InboundMessageOf<'replica.propose'>,

@@ -12,7 +12,7 @@ import type { Timing } from '../../../protocol/district/timing.ts';
 import { recordProposalTime, recordReceiptTimes } from '../../district/orders/call-entries.ts';
 import { initialState } from '../../district/replicated-state/apply-command.ts';
 import { handleFollowerHeartbeat, resendAfter, resendUncommitted, sendChunk } from './catch-up.ts';
-import { receiveOffer, receivePart } from './incoming-transfer.ts';
+import { receivePart } from './incoming-transfer.ts';
 import { assertReplicaStep } from './invariants.ts';
 import { lastIndexOf, termAt } from './log.ts';
 import {
@@ -73,7 +73,7 @@ export type Events =
       'replica.prepare' | 'replica.ack' | 'replica.nack' | 'replica.fetch' | 'replica.chunk'
     >
   | InboundMessageOf<'replica.propose' | 'replica.answer' | 'detector.beat'>
-  | InboundMessageOf<'merge.offer' | 'merge.part'>
+  | InboundMessageOf<'merge.part'>
   | FactOf<'genesis.formed' | 'election.advanced' | 'election.elected' | 'election.lost'>
   | FactOf<'storage.written' | 'node.stopping' | 'contract.changed' | 'enrolment.replanned'>
   | FactOf<'membership.joined' | 'membership.left'>
@@ -346,10 +346,8 @@ export const replicaSetup = setup({
       return { next: flushed.next, emits: [...flushed.emits, ...buildResponse(event, result)] };
     }),
     receiveTransfer: replicaAction((replica, event) => {
-      assertEvent(event, ['merge.offer', 'merge.part']);
-      return event.type === 'merge.part'
-        ? receivePart(replica, event)
-        : receiveOffer(replica, event);
+      assertEvent(event, 'merge.part');
+      return receivePart(replica, event);
     }),
     forwardRequest: replicaAction((replica, event) => {
       assertEvent(event, 'replica.request');

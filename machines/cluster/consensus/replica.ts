@@ -211,10 +211,6 @@ export const replicaMachine = replicaSetup.createMachine({
           description: 'Appends what is new in a part of a state transfer.',
           actions: 'receiveTransfer',
         },
-        'merge.offer': {
-          description: 'Appends what a node of an earlier release hands over.',
-          actions: 'receiveTransfer',
-        },
         'replica.ack': {
           description: 'AppendEntries succeeded: commits what a majority has.',
           guard: 'isCurrentTerm',

@@ -56,7 +56,7 @@ export type RejoinEvent =
   | InboundMessageOf<'membership.announce' | 'membership.goodbye' | 'detector.beat'>
   | { type: 'log.changed'; log: OwnLog };
 
-/** A member of an earlier release does not announce its log, which may therefore be ahead. */
+/** A member that does not announce its log may be ahead. */
 const mayBeAhead = ({ group, log }: Context, peer: Announcement | undefined): boolean =>
   !peer?.log || (peer.group === group && !isUpToDate(log, peer.log));
 

@@ -4,9 +4,8 @@
  */
 
 import type { Emitted, FactOf, InboundMessageOf, Only } from '../../../protocol/cluster/event.ts';
-import { isOutdatedNode } from '../../../protocol/cluster/features.ts';
-
 import { VIEW_MAX } from '../../../protocol/cluster/membership-messages.ts';
+import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 
 import { contractDifferences, contractDigest } from '../../../protocol/district/timing.ts';
 import {

@@ -73,7 +73,7 @@ const acknowledgeConflicts = (state: State, about: string): State =>
     ? { ...state, merges: { ...state.merges, conflicts: [] } }
     : state;
 
-/** Both refuse any other id than the reserved one, because an earlier release would end that preemption. */
+/** Both refuse any other id than the reserved one, which would name a real preemption. */
 export const mergeRecordHandlers: CommandHandlers<'merge.step' | 'alarm.acknowledge'> = {
   'merge.step': {
     validate: (_, { id }) => (id === MERGE_STEP_ID ? [] : ['a merge ends no preemption']),

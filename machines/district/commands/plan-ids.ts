@@ -25,8 +25,8 @@ export const isSelectionOf = (plan: Plan, configured: Pick<Plan, 'id'>): boolean
 const RELEASED_SUFFIX = 't0.0';
 
 /**
- * Returns the same plan with an id suffix that signals a return to automatic plan selection. A
- * dedicated command is not used, because nodes running earlier versions would not recognise it.
+ * Returns the same plan with an id suffix that signals a return to automatic plan selection. Stored
+ * logs and release 0.10.0 use this form instead of a command of its own.
  */
 export const markPlanReleased = (plan: Plan): Plan => ({
   ...plan,
@@ -61,7 +61,7 @@ export const hasCorridorPlan = ({ plan }: State): boolean => /^corridor:/.test(p
 export const MEASURED_NAME = 'measured';
 /**
  * The name of such a plan if intersections stretch their green intervals to its splits. It is a
- * name and not a field, because the nodes and clients of earlier releases reject a plan with a new
+ * name and not a field, because stored plans have it, and release 0.10.0 rejects a plan with a new
  * field.
  */
 export const STRETCHING_NAME = `${MEASURED_NAME}.timetables`;

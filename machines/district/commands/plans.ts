@@ -13,7 +13,8 @@ import { isPlanReleased, markPlanReleased, operatorPlanOf } from './plan-ids.ts'
 
 /**
  * Adopts a plan and records the intersections that it omits, which a leader must be able to tell
- * from those that join later. Earlier releases record none, and all members need the same state.
+ * from those that join later. A member without the feature `roster` recorded none, and a stored log
+ * must give the state that it gave then.
  */
 const applyPlan = (state: State, plan: Plan): State => {
   const { unplanned: _, ...rest } = state;

@@ -19,7 +19,7 @@ export interface Answer extends LogPosition {
   readonly cluster: string;
   /** Absent if the peer's log does not contain the intersection. */
   readonly digest?: string;
-  /** Absent if the peer runs an earlier release. */
+  /** Absent if `digest` is. */
   readonly orders?: readonly Order[];
 }
 
@@ -48,8 +48,7 @@ export const withAnswer = (
   if (message.nonce !== undefined && message.lastIndex === undefined) return answers;
   const answer = toAnswer(message);
   const known = answers.find(({ cluster }) => cluster === answer.cluster);
-  // Peers of earlier releases state no position, so there a digest counts more than none.
-  const isNewer = !known || isBehind(known, answer) || (!isBehind(answer, known) && !known.digest);
+  const isNewer = !known || isBehind(known, answer);
   return isNewer ? [...answers.filter((one) => one !== known), answer].slice(-VIEW_MAX) : answers;
 };
 

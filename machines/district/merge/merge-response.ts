@@ -9,8 +9,7 @@ import { nodesOf } from '../../../protocol/district/queries.ts';
 import { digestDescription } from '../commands/file-values.ts';
 import { stopsSignals } from '../commands/overrides.ts';
 import { toRecords, toValues } from '../registers/register-values.ts';
-import { buildMergeRecord, mayYield } from './transfer/merge-without-registers.ts';
-import { inferFollowed } from './transfer/state-offer.ts';
+import { findOutdatedMember } from './transfer/outdated-members.ts';
 import {
   computeWeight,
   countMembers,
@@ -76,8 +75,8 @@ const decideDirection = (
   // No district yields to a waiting node, whose cluster may come from a bench.
   if (decided || version?.lacksFiles) return undefined;
   if (state.merges?.directions.some((one) => one.group === group)) return {};
-  const yields = mayYield(state) && (own.lacksFiles === true || weight > computeWeight(own));
-  const command = buildMergeRecord(state, { direction: { group, yields } });
+  const yields = own.lacksFiles === true || weight > computeWeight(own);
+  const command: Command = { kind: 'merge.record', direction: { group, yields } };
   return { command, ...(version && !yields && { reply: 'invite' }) };
 };
 
@@ -98,11 +97,18 @@ const keepsItsCluster = (
   );
 };
 
-/** The members of an application's cluster hand nothing over, so only the direction is decided. */
-export const decideMemberResponse: typeof decideResponse = (request, own, committed) =>
-  keepsItsCluster(request, own, committed)
-    ? { reply: 'refuse', reason: SMALLER }
-    : (decideDirection(request, own, committed) ?? { reply: 'welcome' });
+/**
+ * The members of an application's cluster hand nothing over, so only the direction is decided. Their
+ * roster keeps the ids of past processes, so outdated ones matter only if they suspend the registers,
+ * without which no direction can be recorded.
+ */
+export const decideMemberResponse: typeof decideResponse = (request, own, committed) => {
+  if (keepsItsCluster(request, own, committed)) return { reply: 'refuse', reason: SMALLER };
+  const undecided = decideDirection(request, own, committed);
+  if (!undecided) return { reply: 'welcome' };
+  const outdated = !own.state.registers && findOutdatedMember(own.state);
+  return outdated ? { reply: 'refuse', reason: outdated } : undecided;
+};
 
 /** @param own The state at the end of the leader's log. */
 export const decideResponse = (
@@ -110,10 +116,12 @@ export const decideResponse = (
   own: Source,
   committed: CommittedMerges,
 ): MergeResponse => {
-  const { from: node, store = '', group, weight, version } = request;
+  const { from: node, store = '', group, weight, version, follows = [] } = request;
   const { state } = own;
   // An observer hands nothing over, and must not influence the direction.
   if (weight === undefined || !version) return { reply: 'welcome' };
+  const outdated = findOutdatedMember(state);
+  if (outdated) return { reply: 'refuse', reason: outdated };
   const isStoreRetired = isRetired(state, { node, store });
   if (version.lacksFiles && !isStoreRetired && !findServed(state, node))
     return { reply: 'refuse', reason: NOT_HELD };
@@ -129,7 +137,6 @@ export const decideResponse = (
     );
     return { reply: 'refuse', reason: RETIRED, retirement: toRecords(values) };
   }
-  const follows = request.follows ?? inferFollowed(committed.held, group, findServed(state, node));
-  if (!state.registers || !isUnlisted(node, follows, committed)) return { reply: 'confirm' };
+  if (!isUnlisted(node, follows, committed)) return { reply: 'confirm' };
   return { command: { kind: 'merge.record', keeper: { node, follows } } };
 };

@@ -27,7 +27,6 @@ import type { StoredCountdowns } from '../orders/countdowns.ts';
 import { pendingAdded, type StoredOrders } from '../orders/stored-orders.ts';
 import { type Carried, listFollowed, pendingCarried, selectCarried } from './carried.ts';
 import { type CommittedMerges, decideMemberResponse, decideResponse } from './merge-response.ts';
-import { buildOfferedState, exceedsOffer } from './transfer/state-offer.ts';
 import {
   buildParts,
   computeWeight,
@@ -56,8 +55,6 @@ export interface MergeInput extends StatusInput {
     readonly added?: StoredOrders;
     readonly isRetired?: boolean;
   };
-  /** Maximum size of a state transfer to a leader of release 0.3.0. Defaults to one TCP frame. */
-  readonly handoverBytesMax?: number;
 }
 
 export interface Context extends Omit<MergeInput, 'stored' | keyof StatusInput> {
@@ -101,16 +98,8 @@ const UNBLOCK_TIMER_ID = 'merge:unblock';
 /** A merge no longer counts as blocked if no attempt has failed for this many announcements. */
 const UNBLOCK_ANNOUNCEMENTS = 4;
 
-const describeObstacle = (event: Events): string => {
-  switch (event.type) {
-    case 'membership.sighted':
-      return 'this recovered cluster has no leader: check the network and start its voters; if they are lost, repeat the recovery';
-    case 'merge.refuse':
-      return event.reason;
-    default:
-      return 'the other cluster cannot take over the commands of this one: upgrade its nodes';
-  }
-};
+const LEADERLESS =
+  'this recovered cluster has no leader: check the network and start its voters; if they are lost, repeat the recovery';
 
 const computeLeaderTimeoutMs = ({ timing }: Context) =>
   timing.electionTimeoutMs + timing.heartbeatTimeoutMs;
@@ -193,21 +182,11 @@ export const mergeSetup = setup({
       const isObserver = context.intersection === undefined;
       return event.status.isRetired === true && !context.isRetired && !isObserver;
     },
-    isOfferTooLarge: ({ context, event }) => {
-      assertEvent(event, 'merge.invite');
-      if (!isFromTarget(context, event) || event.part !== undefined) return false;
-      return exceedsOffer(readSource(context), context.countdowns, context.handoverBytesMax);
-    },
     isStateTransferConfirmed: ({ context, event }) => {
       assertEvent(event, 'merge.welcome');
       if (!isFromTarget(context, event)) return false;
       const version = versionOf(readSource(context));
       return event.confirmed !== undefined && covers(event.confirmed.version, version);
-    },
-    /** A leader of an earlier release welcomes a node without taking anything over. */
-    wouldLoseCommands: ({ context, event }) => {
-      assertEvent(event, 'merge.welcome');
-      return isFromTarget(context, event) && !event.confirmed && holdsCommands(context);
     },
     hasNothingToLose: ({ context, event }) => {
       assertEvent(event, 'merge.welcome');
@@ -290,17 +269,23 @@ export const mergeSetup = setup({
       const { district, address: reply, countdowns } = context;
       if (!reply) return;
       const source = readSource(context);
-      const { store, reply: leader, part } = event;
-      const common = { district, store, reply, version: versionOf(source) };
-      const send = (message: Message) => enqueue.emit({ type: 'wire.send', to: leader, message });
-      if (part === undefined) {
-        const state = buildOfferedState(source);
-        return send({ type: 'merge.offer', ...common, wanted: event.group, state, countdowns });
-      }
+      const { store, reply: leader, part = 0 } = event;
       const parts = buildParts(source, { countdowns });
       const content = parts[part];
-      const flags = { isLast: part === parts.length - 1, isInherited: !source.state.registers };
-      if (content) send({ type: 'merge.part', ...common, leader, part, ...flags, ...content });
+      if (!content) return;
+      const message: Message = {
+        type: 'merge.part',
+        district,
+        store,
+        reply,
+        version: versionOf(source),
+        leader,
+        part,
+        isLast: part === parts.length - 1,
+        isInherited: !source.state.registers,
+        ...content,
+      };
+      enqueue.emit({ type: 'wire.send', to: leader, message });
     }),
     respond: enqueueActions(({ context, event, enqueue }) => {
       assertEvent(event, 'merge.ask');
@@ -326,9 +311,10 @@ export const mergeSetup = setup({
       enqueue.emit({ type: 'wire.send', to: event.reply, message: messages[reply] });
     }),
     reportBlocked: enqueueActions(({ context, event, enqueue }) => {
-      assertEvent(event, ['membership.sighted', 'merge.welcome', 'merge.invite', 'merge.refuse']);
+      assertEvent(event, ['membership.sighted', 'merge.refuse']);
+      const reason = event.type === 'merge.refuse' ? event.reason : LEADERLESS;
       const atMs = event.at + UNBLOCK_ANNOUNCEMENTS * context.timing.announceMs;
-      enqueue.emit({ type: 'merge.blocked', group: event.group, reason: describeObstacle(event) });
+      enqueue.emit({ type: 'merge.blocked', group: event.group, reason });
       enqueue.emit({ type: 'clock.wake', id: UNBLOCK_TIMER_ID, atMs });
     }),
     persistRetirement: emit({

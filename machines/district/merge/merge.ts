@@ -155,18 +155,11 @@ export const mergeMachine = mergeSetup.createMachine({
           guard: 'isLeaderOfTarget',
           actions: 'respond',
         },
-        'merge.invite': [
-          {
-            description: 'The state is too large for an older leader: reports it.',
-            guard: 'isOfferTooLarge',
-            actions: 'reportBlocked',
-          },
-          {
-            description: "The other leader requests this node's state.",
-            guard: 'isFromTarget',
-            target: 'offering',
-          },
-        ],
+        'merge.invite': {
+          description: "The other leader requests this node's state.",
+          guard: 'isFromTarget',
+          target: 'offering',
+        },
         'merge.refuse': [
           {
             description: 'The other cluster has retired this node: stores and reports it.',
@@ -179,18 +172,11 @@ export const mergeMachine = mergeSetup.createMachine({
             actions: 'reportBlocked',
           },
         ],
-        'merge.welcome': [
-          {
-            description: 'The other cluster has committed the state transfer.',
-            guard: 'isStateTransferConfirmed',
-            target: 'yielding',
-          },
-          {
-            description: 'An older leader cannot take over the commands: reports it.',
-            guard: 'wouldLoseCommands',
-            actions: 'reportBlocked',
-          },
-        ],
+        'merge.welcome': {
+          description: 'The other cluster has committed the state transfer.',
+          guard: 'isStateTransferConfirmed',
+          target: 'yielding',
+        },
       },
     },
     asking: {
@@ -202,18 +188,11 @@ export const mergeMachine = mergeSetup.createMachine({
           guard: 'isLeaderOfTarget',
           actions: 'respond',
         },
-        'merge.invite': [
-          {
-            description: 'The state is too large for an older leader: reports it.',
-            guard: 'isOfferTooLarge',
-            actions: 'reportBlocked',
-          },
-          {
-            description: "The other leader requests this node's state.",
-            guard: 'isFromTarget',
-            target: 'offering',
-          },
-        ],
+        'merge.invite': {
+          description: "The other leader requests this node's state.",
+          guard: 'isFromTarget',
+          target: 'offering',
+        },
         'merge.refuse': [
           {
             description: 'The other cluster has retired this node: stores and reports it.',
@@ -236,11 +215,6 @@ export const mergeMachine = mergeSetup.createMachine({
             description: 'Accepted, with no operator commands to hand over.',
             guard: 'hasNothingToLose',
             target: 'yielding',
-          },
-          {
-            description: 'An older leader cannot take over the commands: reports it.',
-            guard: 'wouldLoseCommands',
-            actions: 'reportBlocked',
           },
         ],
       },

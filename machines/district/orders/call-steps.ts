@@ -25,7 +25,7 @@ export interface CallsView {
   readonly commit: number;
   readonly leader: string | null;
   readonly isVoter: boolean;
-  /** The members that count calls down. Voters and the nodes that have a call come first. */
+  /** The members that a leader asks. Voters and the nodes that have a call come first. */
   readonly counters: readonly string[];
   /** When the node last asked for the age of calls. */
   readonly askedAt: number | null;
@@ -37,13 +37,12 @@ export interface Step {
 }
 
 export const listCounters = ({ members, voters, preemptions = [] }: State): string[] => {
-  const counting = members.filter(({ features }) => features?.includes('callCountdowns'));
-  const first = counting.filter(
+  const first = members.filter(
     ({ node, intersection }) =>
       voters.some((voter) => voter.node === node) ||
       preemptions.some((call) => call.intersection === intersection?.id),
   );
-  return [...new Set([...first, ...counting])].map(({ node }) => node);
+  return [...new Set([...first, ...members])].map(({ node }) => node);
 };
 
 /** Publishes a call with its age and, for a preemption, its start. */
@@ -104,22 +103,16 @@ const advance = (view: CallsView, { asked, graceMsOf }: Duties, at: number): Ste
 };
 
 export const advanceAsFollower = (view: CallsView, at: number): Step => {
-  const { leader, counters, intersection } = view;
-  const asked = counters.filter((node) => node === leader);
+  const { leader, intersection } = view;
+  const asked = leader === null ? [] : [leader];
   const isOwn = ({ command }: CountedCall) => command.intersection === intersection;
   const calls = view.calls.map((call): CountedCall => {
-    const { command, countdown, status, waitsSince } = call;
+    const { countdown, status, waitsSince } = call;
     if (status !== 'unconfirmed') return call;
-    // A leader of an earlier release cannot be asked, so the call runs from its receipt.
-    if (asked.length === 0) {
-      const endsAt = waitsSince + computeLifetimeMs(command);
-      return { ...call, countdown: countdown ?? { endsAt }, status: 'confirmed' };
-    }
     const isTrusted = !(isOwn(call) || view.isVoter) || waitsSince + ANSWER_TIMEOUT_MS <= at;
     return countdown && isTrusted ? { ...call, status: 'confirmed' } : call;
   });
-  const ownGraceMs = asked.length === 0 ? 0 : GRACE_STEP_MS;
-  const graceMsOf = (call: CountedCall) => (isOwn(call) ? ownGraceMs : null);
+  const graceMsOf = (call: CountedCall) => (isOwn(call) ? GRACE_STEP_MS : null);
   return advance({ ...view, calls }, { asked, graceMsOf }, at);
 };
 

@@ -18,7 +18,6 @@
  *   answer, as behind a firewall, relies on its own countdown.
  * - A new leader asks its peers about the calls that it inherits. If nobody knows the age, as after
  *   a power cut of the district or a merge, it drops the call and reports that.
- * - Under a leader of an earlier release, a call runs from its receipt.
  *
  * *Renewal.* A renewed preemption keeps its start (`active-calls.ts`), which decides among equal ranks.
  * The replicated state holds only the last renewal, so each node remembers the start beside the

@@ -41,8 +41,8 @@ export const keyOf = ({ order, requestId = '', untilMs, forMs }: Order): string 
   `${order} ${untilMs} ${forMs ?? ''} ${requestId}`;
 
 /**
- * Returns the duration to count down, or undefined if it cannot be determined yet. An override of
- * an earlier release has only an expiry time, which is converted once the clock is confirmed.
+ * Returns the duration to count down, or undefined if it cannot be determined yet. An override in
+ * an old store may have only an expiry time, which is converted once the clock is confirmed.
  */
 const computeDurationMs = (order: Order, now: Now, forcedMsMax: number): number | undefined => {
   const { forMs, untilMs = 0 } = order;

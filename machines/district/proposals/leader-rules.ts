@@ -2,12 +2,12 @@
  * What the district's commands require of the leader of the log, beyond Raft: which proposals it
  * refuses, what it appends by itself, and what it tells a follower that catches up.
  */
+
 import { decodeCommand } from '../../../protocol/cluster/decoded-command.ts';
 import {
   findFeaturesInUse,
   findMissingFeatures,
   findUnsupported,
-  isOutdatedNode,
 } from '../../../protocol/cluster/features.ts';
 import type { Command, Entry, State } from '../../../protocol/cluster/log-commands.ts';
 import {
@@ -16,6 +16,7 @@ import {
   ROSTER_DIFFERS,
 } from '../../../protocol/cluster/refusal-codes.ts';
 import type { Origin } from '../../../protocol/cluster/registers.ts';
+import { isOutdatedNode } from '../../../protocol/cluster/required-features.ts';
 import { canonicalJson } from '../../../protocol/digest.ts';
 import { findUnknownPlans } from '../../../protocol/district/plan-timetable.ts';
 import { findRosterDifferences } from '../commands/admission.ts';

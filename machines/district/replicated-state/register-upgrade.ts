@@ -1,7 +1,10 @@
 /**
- * Begins and suspends the registers. Members before release 0.4.0 keep none, and may serve a snapshot
- * without them. The state therefore has registers only while every member and the leader support
- * them. When they begin, they inherit whatever is in force.
+ * Begins and suspends the registers. A state has them only while every member and the leader have
+ * the feature `registers`. When they begin, they inherit whatever is in force.
+ *
+ * This is the only migration of an old store, and it is an entry of the log, so that all replicas
+ * make it at the same index. A suspension comes only from a stored log, or from a leader of 0.10.0,
+ * which admits a node without the feature.
  */
 
 import { isCommonFeature } from '../../../protocol/cluster/features.ts';
@@ -186,7 +189,7 @@ export const mayEndUpgrade = ({ kind }: Command): boolean =>
 /** Returns the entry that a leader appends if a state could have registers, but has none. */
 export const buildRegistersBegin = (state: State, origin: Origin): Command | undefined => {
   if (state.registers || !supportsRegisters(state)) return undefined;
-  // The entry repeats this field, because a member that ran an earlier release may lack it.
+  // The entry repeats this field, because the snapshot of a member that was outdated may lack it.
   const seen = state.suspendedRegisters;
   return { kind: 'registers.begin', origin, ...(seen && { seen }) };
 };

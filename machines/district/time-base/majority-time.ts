@@ -1,7 +1,7 @@
 /**
  * The vote on *majority time*: the UTC on which a majority of the hosts' clocks agrees, so that one
  * wrong clock changes nothing. Every node votes by itself, on the timestamps in message headers, which
- * every release sends. `docs/design/time.md` compares it with the other notions of time.
+ * every node sends. `docs/design/time.md` compares it with the other notions of time.
  *
  * A node that is alone trusts its own clock only if it is the leader, which makes it the only voter.
  * It then follows that clock until a majority agrees on one. If the majority is lost, its last result

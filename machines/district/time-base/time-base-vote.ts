@@ -1,7 +1,7 @@
 /**
  * The leader's vote on the *time base*, the local time from whose midnight the cycles count. Its
- * readings are precise to milliseconds, but only a leader receives them, and only from release 0.8.0
- * on. The vote in `majority-time.ts` has neither limit, and is too coarse for offsets.
+ * readings are precise to milliseconds, but only a leader receives them. Every node makes the vote
+ * in `majority-time.ts`, which is too coarse for offsets.
  */
 import { CLOCK_TOLERANCE_MS, type LocalClock } from '../../../protocol/cluster/time-base.ts';
 import { computeUtcErrorMs, correct, utcAheadOf, withZone } from './local-time.ts';

@@ -3,9 +3,8 @@
  * Pure helper functions for the modules that compute plans.
  *
  * Minimums count per signal group, so consecutive stages share the minimum of a group that they all
- * serve. Nodes of earlier releases accept only plans in which each stage has its whole minimum.
- * They cannot read a file with `intergreensS` or `opposing`, so only such files get the shorter
- * splits.
+ * serve. Only a file with `intergreensS` or `opposing` gets the shorter splits. In any other, each
+ * stage has its whole minimum, so that existing files keep their timing.
  */
 import { stageSecondsMin } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection, Stage } from '../../../protocol/district/district.ts';

@@ -43,8 +43,8 @@ interface Peer {
   readonly incarnation: number;
   readonly status: StoreStatus;
   readonly log?: keyof typeof LOGS;
-  /** An earlier release ignores the nonce, and reports no status. */
-  readonly isOld?: true;
+  /** True if the peer ignores the nonce, and reports no status. */
+  readonly omitsStatus?: true;
 }
 
 /** The second peer, and whether a dark order was in force before the board started. */
@@ -71,9 +71,9 @@ const SITUATIONS = {
   'a damaged store': { hasOrder: true, peer: { status: 'damagedStore' } },
   'an unreadable store': { hasOrder: true, peer: { status: 'unreadableStore' } },
   'a replacement board': { hasOrder: true, peer: { status: 'awaitingDistrict', log: 'unrelated' } },
-  'an earlier release': {
+  'a peer without a status': {
     hasOrder: true,
-    peer: { status: 'damagedStore', log: 'unrelated', isOld: true },
+    peer: { status: 'damagedStore', log: 'unrelated', omitsStatus: true },
   },
 } satisfies Record<string, { hasOrder: boolean; peer: Omit<Peer, 'id' | 'incarnation'> }>;
 type Situation = keyof typeof SITUATIONS;
@@ -89,12 +89,12 @@ interface World {
   readonly answers: Readonly<Record<string, Emitted>>;
 }
 
-const answer = ({ id, incarnation, status, log, isOld }: Peer, nonce: string): Emitted => {
+const answer = ({ id, incarnation, status, log, omitsStatus }: Peer, nonce: string): Emitted => {
   const fields = {
     district: 'd',
     from: BOARD,
     intersection: crossing.id,
-    ...(!isOld && { nonce }),
+    ...(!omitsStatus && { nonce }),
   };
   const request = fields as InboundMessageOf<'startup.ask'>;
   const message = log

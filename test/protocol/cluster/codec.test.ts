@@ -152,7 +152,6 @@ test('only messages that do not require a shared cluster are accepted from other
     'merge.ask',
     'merge.invite',
     'merge.part',
-    'merge.offer',
     'merge.refuse',
     'merge.welcome',
   ]);

@@ -1,4 +1,5 @@
 /** Tests which nodes and commands the leader refuses because of features. */
+
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import {
   findProposalProblems,
@@ -6,12 +7,9 @@ import {
 } from '../../../machines/district/proposals/leader-rules.ts';
 import { apply } from '../../../machines/district/replicated-state/apply-command.ts';
 import { traitsOf } from '../../../protocol/cluster/command-traits.ts';
-import {
-  findUnsupported,
-  NODE_FEATURES,
-  REQUIRED_FEATURES,
-} from '../../../protocol/cluster/features.ts';
+import { findUnsupported, NODE_FEATURES } from '../../../protocol/cluster/features.ts';
 import type { Command, Member, State } from '../../../protocol/cluster/log-commands.ts';
+import { REQUIRED_FEATURES } from '../../../protocol/cluster/required-features.ts';
 import { crossroads } from '../../machines/signals/signal-control/two-stage-intersection.ts';
 
 const member = (k: number, features?: readonly string[]): Member => ({

@@ -90,7 +90,6 @@ export const replica = {
     ],
     'The tests of merging are not in this suite.': [
       'primary merge.part: action receiveTransfer removed',
-      'primary merge.offer: action receiveTransfer removed',
     ],
   },
 };

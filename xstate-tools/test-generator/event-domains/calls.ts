@@ -1,6 +1,6 @@
 /**
  * Test generator inputs for the countdowns of calls (`calls`): calls of known and unknown age, under
- * this node, another leader and a leader of an earlier release.
+ * this node and under another leader.
  */
 import type { EventDomain } from '../event-domain.ts';
 import {
@@ -14,11 +14,7 @@ import {
 } from './shared-values.ts';
 
 const call = { id: 'fire', intersection: 'x', group: 'p', forS: 10 };
-/** Node `c` runs an earlier release. */
-const members = [
-  ...['a', 'b'].map((id) => ({ ...member(id), features: ['callCountdowns'] })),
-  member('c'),
-];
+const members = ['a', 'b'].map((id) => member(id));
 const called = {
   ...committedEvent({ kind: 'preempt.call', ...call }, 3),
   state: { ...state, members, preemptions: [call] },
@@ -40,7 +36,7 @@ export const calls: EventDomain = {
   leaves: ['replica.committed', 'replica.restored', 'election.elected', 'calls.tell'],
   values: { 'clock.jumped byMs': [3_000] },
   events: [
-    ...['a', 'b', 'c'].map(elected),
+    ...['a', 'b'].map(elected),
     called,
     witnessed,
     cleared,
@@ -51,6 +47,5 @@ export const calls: EventDomain = {
   cases: [
     [receive(elected('a')), receive(called), wait, receive(told), wait],
     [receive(elected('b')), receive(witnessed), wait, wait],
-    [receive(elected('c')), receive(called), wait],
   ],
 };

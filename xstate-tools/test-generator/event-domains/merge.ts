@@ -27,7 +27,6 @@ export const merge: EventDomain = {
   starts: {
     'a node': node,
     'a node with an order': withOrder,
-    'a node with too much to hand over': { ...withOrder, handoverBytesMax: 10 },
     'a stored member': { ...node, store: 'sb', isApplicationMember: true, isStoredMember: true },
   },
   leaves: ['replica.committed', 'replica.restored', 'storage.write', 'wire.keysChanged'],
@@ -65,7 +64,7 @@ export const merge: EventDomain = {
     'merge.ask voterCount': [undefined],
     'merge.ask group': [LOWER, HIGHER],
     'merge.invite group': [HIGHER, EARLIER],
-    'merge.invite part': [undefined, 0, 1],
+    'merge.invite part': [0, 1],
     'merge.refuse records': [undefined, [{ id: 'r', command: retirement, writes: [] }]],
     'merge.refuse unverified': [undefined, ['r']],
     'merge.refuse group': [HIGHER, EARLIER],

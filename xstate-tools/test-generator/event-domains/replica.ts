@@ -34,16 +34,6 @@ const request: MachineEvent = {
   ticket: 1,
   command: { kind: 'timetable.set' },
 };
-const offer = messageFrom('z', {
-  type: 'merge.offer',
-  district: 'd',
-  wanted: 'g',
-  store: self.store,
-  reply: { host: 'h', port: 1 },
-  version: { digest: '0'.repeat(16), term: 1, index: 1 },
-  state: { voters: [], members: [] },
-  countdowns: {},
-});
 const committedEntryFrom = (leader: string, term: number) =>
   messageFrom(leader, {
     type: 'replica.prepare',
@@ -63,7 +53,7 @@ export const replica: EventDomain = {
       stored: { base: { index: 0, term: 0, state }, first: 1, entries: [] },
     },
   },
-  leaves: ['replica.request', 'replica.chunk', 'replica.answer', 'merge.offer', 'merge.part'],
+  leaves: ['replica.request', 'replica.chunk', 'replica.answer', 'merge.part'],
   values: {
     'genesis.formed voters': [voters, undefined],
     'election.elected leader': ['b', 'a'],
@@ -107,7 +97,6 @@ export const replica: EventDomain = {
   },
   events: (context) => [
     request,
-    offer,
     part,
     ...[
       { index: lastIndexOf(context) + 1, offset: 0, data: snapshotJson },

@@ -158,7 +158,7 @@ const withKeeper = (state: State, { keeper }: MergeCommand): State => {
 /** Returns the state after a `merge.record` entry, or the reasons why the entry is invalid. */
 export const mergeIntoState = (before: State, command: MergeCommand): State | Problems => {
   const { registers } = before;
-  if (!registers) return { problems: ['a member runs an earlier release'] };
+  if (!registers) return { problems: ['the registers are suspended'] };
   if (![command.records, command.held].flatMap(toValues).every(isWellFormed)) {
     return { problems: ['a command of the other cluster is malformed'] };
   }

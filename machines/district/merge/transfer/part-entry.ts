@@ -14,6 +14,7 @@ import {
   type Value,
 } from '../../registers/register-values.ts';
 import { listNewHistory, type MergeCommand } from '../outcome/merged-state.ts';
+import { vacateIfOutdated } from './outdated-members.ts';
 import type { Part } from './state-transfer.ts';
 
 /** A part, with what the leader knows about its sender. */
@@ -48,9 +49,11 @@ export const buildEntry = (state: State, part: ReceivedPart): MergeCommand | und
     .flatMap((value) => toDescription(value) ?? [])
     .map((description) => toFileValue(description));
   const records = toRecords([...added.filter(isTrusted), ...listNewValues(own, files)]);
-  const roster = part.roster.filter(
-    ({ node }) => !state.members.some((member) => member.node === node && !isVacant(member)),
-  );
+  const roster = part.roster
+    .map(vacateIfOutdated)
+    .filter(
+      ({ node }) => !state.members.some((member) => member.node === node && !isVacant(member)),
+    );
   const history = listNewHistory(state, part.history);
   if (records.length + held.length + roster.length + history.length === 0) return undefined;
   const distrusted = registers.records

@@ -24,7 +24,7 @@ import { keyOf, type StoredCountdowns } from '../../orders/countdowns.ts';
 import { hasEnded, toRecords, toValues, type Value } from '../../registers/register-values.ts';
 import { inheritValues } from '../../replicated-state/register-upgrade.ts';
 import { byKind } from '../outcome/merged-state.ts';
-import { selectTransferredStore } from './merge-without-registers.ts';
+import { vacateIfOutdated } from './outdated-members.ts';
 
 /** Usual size of a part. A single larger command makes a part of its own. */
 const PART_CHARS = 60_000;
@@ -76,7 +76,7 @@ const copyVersion = ({
   ...(lacksFiles && { lacksFiles }),
 });
 
-/** Earlier releases require `items`, which nothing reads any more. */
+/** Release 0.10.0 requires `items`, which nothing reads. */
 export const buildReceipt = (group: string, version: StateTransferVersion): Receipt => ({
   group,
   ...copyVersion(version),
@@ -119,10 +119,10 @@ const withRemainders = (values: Value[], { orders = [] }: State, countdowns: Sto
 };
 
 const listRoster = ({ members }: State): MergedMember[] =>
-  members.flatMap(({ intersection, ...member }) => {
-    const store = selectTransferredStore(member);
-    return intersection ? { ...member, store, serves: intersection.id } : [];
-  });
+  members.flatMap(({ intersection, ...member }) =>
+    // The receiver does this too, but a leader of 0.10.0 would suspend its registers instead.
+    intersection ? vacateIfOutdated({ ...member, serves: intersection.id }) : [],
+  );
 
 export interface PartOptions {
   readonly countdowns: StoredCountdowns;

@@ -315,7 +315,7 @@ describe('the electorate machine', () => {
   test.each([
     ['is not promoted while it lacks a committed entry', 0, []],
     ['is promoted when it has every committed entry', 1, ['a b']],
-    ['of an earlier release is promoted on its response alone', undefined, ['a b']],
+    ['that reports no index is promoted on its response alone', undefined, ['a b']],
   ])('a learner %s (thesis 4.2.1)', (_, index, expected) => {
     const runner = started();
     runSteps(runner, [elected('a', 1), timing.settleMs + timing.retryMs]);

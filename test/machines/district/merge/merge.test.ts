@@ -166,7 +166,7 @@ describe('a node that receives a merge request', () => {
       emits: [{ to: reply, message: { type: 'merge.welcome', district: 'town' } }],
     },
     {
-      proves: 'welcomes an observer of an earlier release without deciding which cluster yields',
+      proves: 'welcomes an observer without deciding which cluster yields',
       given: [formed, elected('b')],
       when: { ...ask(OURS), group: BELOW, weight: 99 },
       emits: [{ to: reply, message: { type: 'merge.welcome', district: 'town' } }],

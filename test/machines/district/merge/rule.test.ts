@@ -1,4 +1,5 @@
 /** Tests the rule: what an operator has set is replaced only by a command that has seen it. */
+
 import { describe, expect, test } from 'vitest';
 import {
   isDisputed,
@@ -9,10 +10,6 @@ import { withSuspended } from '../../../../machines/district/commands/overrides.
 import { operatorPlanOf } from '../../../../machines/district/commands/plan-ids.ts';
 import { listFollowed } from '../../../../machines/district/merge/carried.ts';
 import { decideResponse } from '../../../../machines/district/merge/merge-response.ts';
-import {
-  buildMergeRecord,
-  findUpgradeObstacle,
-} from '../../../../machines/district/merge/transfer/merge-without-registers.ts';
 import { buildEntry } from '../../../../machines/district/merge/transfer/part-entry.ts';
 import {
   buildParts,
@@ -20,6 +17,7 @@ import {
   hasReceipt,
   versionOf,
 } from '../../../../machines/district/merge/transfer/state-transfer.ts';
+import { findTransferObstacle } from '../../../../machines/district/merge/transfer/transfer-commands.ts';
 import { keyOf } from '../../../../machines/district/orders/countdowns.ts';
 import { validateCommand } from '../../../../machines/district/replicated-state/apply-command.ts';
 import { buildPlan } from '../../../../machines/signals/coordination/plan-builder.ts';
@@ -37,6 +35,7 @@ import {
   descriptionOf,
   intersectionsOf,
   isRetired,
+  VACANT,
 } from '../../../../protocol/cluster/roster.ts';
 import { shiftMaximumGreens } from '../../../../simulation/scenarios/maintenance.ts';
 import { receivedFrom } from '../../machine-runner.ts';
@@ -182,7 +181,10 @@ describe('a file', () => {
     const partial = versionOf({ ...toSource(board), lacksFiles: true });
     const listCovered = (...versions: StateTransferVersion[]) => {
       const receipts = versions.map((one) => [buildReceipt('bench', one)]);
-      const state = run(town, ...receipts.map((one) => buildMergeRecord(town, { receipts: one })));
+      const state = run(
+        town,
+        ...receipts.map((one): Command => ({ kind: 'merge.record', receipts: one })),
+      );
       return [whole, partial].map((one) => hasReceipt(mergesOf(state), 'bench', one));
     };
     expect(listCovered(partial)).toEqual([false, true]);
@@ -273,40 +275,6 @@ describe('with keys', () => {
     }
   });
 
-  test('a cabinet of release 0.3.0 keeps its order too, although it does not say what it follows', () => {
-    const { registers: _, ...old } = bench;
-    const [part] = buildParts(toSource(old, 'g'), { countdowns: {} });
-    const unverified = part?.records.map(({ id }) => id) ?? [];
-    const entry = part && buildEntry(town, { ...part, group: 'g', unverified });
-    const version = versionOf(toSource(old, 'g'));
-    const state = run(town, {
-      kind: 'merge.record',
-      ...entry,
-      receipts: [buildReceipt('g', version)],
-    });
-    const message = {
-      district: 'd',
-      wanted: 'own',
-      reply: { host: 'h', port: 1 },
-      weight: 3,
-      version,
-    };
-    const request = {
-      ...receivedFrom('n3', { type: 'merge.ask', ...message }),
-      at: 0,
-      group: 'g',
-      isLeaderless: true,
-    };
-    const committed = {
-      merges: mergesOf(state),
-      held: state.registers?.held ?? [],
-      index: 1,
-      term: 1,
-    };
-    const { command, reply } = decideResponse(request, toSource(state), committed);
-    expect([reply, darkAt(run(state, ...(command ? [command] : [])))]).toEqual([undefined, ['x3']]);
-  });
-
   test('a kept order ends by the next command, and does not return', () => {
     const ended = run(kept, { ...end, intersection: 'x3' });
     expect(darkAt(merge(ended, bench, keys))).toEqual([]);
@@ -344,8 +312,9 @@ describe('with keys', () => {
   });
 });
 
-describe('a member of an earlier release', () => {
+describe('an outdated member', () => {
   const outdated = { ...admit(x3, 'town'), features: ['roster'] };
+  const almostCurrent = { ...outdated, features: ['roster', 'registers'] };
   const mixed = run(town, outdated, flash, suspendingDark);
   const begin = { kind: 'registers.begin', origin: { cluster: 'upgraded', term: 1 } } as const;
 
@@ -373,16 +342,36 @@ describe('a member of an earlier release', () => {
     }
   });
 
+  test('makes its leader refuse a node of another cluster, and name the member', () => {
+    const own = toSource(run(town, almostCurrent), 'own');
+    const version = versionOf(toSource(found('board', x1), 'g'));
+    const message = { district: 'd', wanted: 'own', reply: { host: 'h', port: 1 }, weight: 2 };
+    const request = { ...receivedFrom('n1', { type: 'merge.ask', ...message, version }), at: 0 };
+    const committed = { merges: mergesOf({}), held: [], index: 0, term: 0 };
+    expect(decideResponse(request, own, committed)).toEqual({
+      reply: 'refuse',
+      reason: expect.stringMatching(/^n3 of the other cluster .* upgrade it .* or retire it$/),
+    });
+  });
+
+  test('enters another roster as a placeholder, also from a node of 0.10.0', () => {
+    const [part] = buildParts(toSource(run(town, almostCurrent), 'old'), { countdowns: {} });
+    const roster = part?.roster.map((member) => ({ ...member, store: 'kept' })) ?? [];
+    const entry = part && buildEntry(found('board', x1), { ...part, roster, group: 'old' });
+    expect(entry?.roster).toMatchObject([
+      { node: 'n2', store: 'kept' },
+      { node: 'n3', store: VACANT },
+    ]);
+  });
+
   test.each<[string, State, State, boolean]>([
     ['its commands go to a new board', found('board', x1), mixed, false],
-    ['a new board joins its cluster', mixed, found('board', x1), false],
+    ['a new board would join its cluster', mixed, found('board', x1), true],
     ['both clusters hold commands', run(found('board', x1), dark), mixed, true],
-    ['its cluster would have to take commands over', mixed, run(found('board', x1), dark), true],
-    ['its cluster would have to decide between files', mixed, found('board', wrong), true],
   ])('blocks a merge or not if %s', (_, ours, theirs, isBlocked) => {
     const parts = buildParts(toSource(theirs, 'old'), { countdowns: {} });
     const obstacles = parts.map((part) =>
-      findUpgradeObstacle(ours, { ...part, group: 'old', isInherited: !theirs.registers }),
+      findTransferObstacle(ours, { ...part, group: 'old', isInherited: !theirs.registers }),
     );
     expect(obstacles.some(Boolean)).toBe(isBlocked);
   });

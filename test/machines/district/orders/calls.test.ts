@@ -1,15 +1,11 @@
 /** How a node learns the age of a call. `test/simulation/orders` has the runs of whole districts. */
-import { describe, expect, test } from 'vitest';
+import { expect, test } from 'vitest';
 import type { Log } from '../../../../machines/cluster/consensus/log.ts';
 import {
   findRenewal,
   recordReceiptTimes,
   type TimedLog,
 } from '../../../../machines/district/orders/call-entries.ts';
-import {
-  advanceAsFollower,
-  type CallsView,
-} from '../../../../machines/district/orders/call-steps.ts';
 import {
   applyReport,
   type CountedCall,
@@ -82,30 +78,4 @@ test.each([
   const tell = { type: 'calls.tell' as const, sentMs: 990, commit, calls, ...header };
   const [call] = applyReport([unknown], tell, { commit: 7, isFromLeader: true });
   expect(call?.countdown?.endsAt).toBe(endsAt);
-});
-
-describe('under a leader of an earlier release, a node', () => {
-  const view: CallsView = {
-    id: 'n2',
-    intersection: 'x',
-    calls: [unknown],
-    commit: 5,
-    leader: 'n1',
-    isVoter: true,
-    counters: ['n2', 'n3'],
-    askedAt: null,
-  };
-
-  test('asks nobody, and serves a call from its receipt', () => {
-    expect(advanceAsFollower(view, 0).emits).toEqual([
-      { type: 'calls.started', command, ageMs: 0, fromMs: 0 },
-      { type: 'clock.wake', id: 'calls:look', atMs: 30_000 },
-    ]);
-  });
-
-  test('clears the call itself', () => {
-    const { next } = advanceAsFollower(view, 0);
-    const [request] = advanceAsFollower({ ...view, ...next }, 30_000).emits;
-    expect(request).toMatchObject({ command: { kind: 'preempt.clear', id: 'fire' } });
-  });
 });
