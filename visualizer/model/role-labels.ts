@@ -1,4 +1,5 @@
 /** The label of each role, in Raft's terms. Every view takes it from here. */
+import { machineOfActor } from '../../actors/observability/principal-machines.ts';
 import { nameRole } from '../../protocol/cluster/raft-names.ts';
 import { viewCluster } from './clusters.ts';
 import {
@@ -17,9 +18,14 @@ const STATE_LABELS: ReadonlyMap<string, string> = new Map([
   ['replica backup', 'follower'],
 ]);
 
+/** A list of peers is easier to read with `trusted` than with `monitored(status.trusted probe.none)`. */
+const shortenPeerState = (path: string): string =>
+  path.replace(/^monitored[.(]status\.| probe\.none|\)$/g, '');
+
 /** Returns the text for the path of a state, such as `follower.voting`. */
 export const labelState = (machine: string, path: string): string =>
-  STATE_LABELS.get(`${machine} ${path}`) ?? path;
+  STATE_LABELS.get(`${machine} ${path}`) ??
+  (machineOfActor(machine) === 'peer' ? shortenPeerState(path) : path);
 
 /** True if the node believes that it leads, while another leads a later term of its cluster. */
 export const isOutdatedLeader = (district: DistrictView, node: NodeView): boolean =>

@@ -139,7 +139,7 @@ export const peerMachine = setup({
                   actions: 'suspectAfterSilence',
                 },
                 'peer.refused': {
-                  description: 'A refused connection is reported as a suspicion first.',
+                  description: 'The connection is refused: reports a suspicion first.',
                   target: 'suspected',
                   actions: 'suspectAfterRefusal',
                 },
@@ -149,7 +149,7 @@ export const peerMachine = setup({
               description: 'The heartbeats are overdue. A suspected leader may be replaced.',
               on: {
                 'peer.responded': {
-                  description: 'A heartbeat, a ping or an ack clears the suspicion.',
+                  description: 'The peer is alive: clears the suspicion.',
                   target: 'trusted',
                   actions: 'clearSuspicion',
                 },
@@ -204,7 +204,7 @@ export const peerMachine = setup({
           target: 'failed',
         },
         'peer.responded': {
-          description: "The peer was monitored only because the leader's view lacks it.",
+          description: "A doubted peer is alive: only the leader's view lacks it.",
           guard: 'isDoubted',
           target: 'unmonitored',
         },

@@ -1,7 +1,7 @@
 /**
  * Words the labels of transitions. Outside Raft, an event is shown by its type.
- * The triggers `always`, `clock.due` and `peer.silent` and the name of a delay do not say when a transition is
- * taken, so the condition from its description is shown instead.
+ * The triggers `always` and `clock.due`, the name of a delay and the events of `peer` do not say when a
+ * transition is taken, so the condition from its description is shown instead.
  */
 
 import { formatMessageType } from '../../../protocol/cluster/raft-names.ts';
@@ -26,7 +26,7 @@ export const addProjectTerms = (chart: Chart): Chart => ({
 
 /** Descriptions have the form `Condition: effect.` or `Condition.` */
 const readCondition = ({ kind, trigger, description }: ChartTransition): string | undefined =>
-  kind === 'event' && ![DEADLINE_EVENT, 'peer.silent'].includes(trigger)
+  kind === 'event' && trigger !== DEADLINE_EVENT && !trigger.startsWith('peer.')
     ? undefined
     : description?.replace(/:.*|\.$/, '');
 
