@@ -187,31 +187,23 @@ describe('the layers', () => {
     expect([...new Set(users)].filter((folder) => folder !== 'tools')).toEqual(['cli']);
   });
 
-  test('import local files with an explicit extension and have no import cycles', () => {
+  test('import local files with an explicit extension', () => {
     expect(imports.filter(({ to, isLocal }) => isLocal && !/\.(tsx?|json|css)$/.test(to))).toEqual(
       [],
     );
-    expect(findImportCycle()).toEqual([]);
   });
 
-  test('have no import cycles between directories, even through type imports', () => {
+  test.each([
+    ['files', (path: string) => path],
+    ['directories', dirname],
+  ])('have no import cycles between %s, even through types or dynamic imports', (_, placeOf) => {
     const links = new Map<string, Set<string>>();
     for (const { from, to, isLocal } of imports) {
-      const [here, there] = [dirname(from), dirname(to)];
+      const [here, there] = [placeOf(from), placeOf(to)];
       if (isLocal && here !== there) links.set(here, (links.get(here) ?? new Set()).add(there));
     }
-    const reachableFrom = (start: string): Set<string> => {
-      const found = new Set<string>();
-      const open = [start];
-      for (let folder = open.pop(); folder !== undefined; folder = open.pop()) {
-        const next = [...(links.get(folder) ?? [])].filter((one) => !found.has(one));
-        for (const one of next) found.add(one);
-        open.push(...next);
-      }
-      return found;
-    };
     expect(links.size).toBeGreaterThan(30);
-    expect([...links.keys()].filter((folder) => reachableFrom(folder).has(folder))).toEqual([]);
+    expect(findCycle(links)).toEqual([]);
   });
 
   test('do not import one machine from another, except in the files that list them', () => {
@@ -240,29 +232,20 @@ describe('the layers', () => {
   });
 });
 
-/**
- * Returns the files of an import cycle, or an empty array if there is none. Type imports are
- * ignored because they are erased at compile time.
- */
-const findImportCycle = (): string[] => {
-  const state = new Map<string, 'open' | 'done'>();
-  const importsByPath = new Map(sources.map((source) => [source.path, importsOf(source)]));
-  const visit = (path: string, trail: readonly string[]): string[] => {
-    if (state.get(path) === 'done') return [];
-    if (state.get(path) === 'open') return [...trail, path];
-    state.set(path, 'open');
-    for (const { to, isLocal, isType } of importsByPath.get(path) ?? []) {
-      const found = isLocal && !isType ? visit(to, [...trail, path]) : [];
-      if (found.length > 0) return found;
+/** Returns one cycle of a directed graph, or an empty array if there is none. */
+const findCycle = (links: ReadonlyMap<string, ReadonlySet<string>>): string[] => {
+  const visited = new Set<string>();
+  const search = (places: Iterable<string>, trail: readonly string[]): string[] => {
+    for (const place of places) {
+      if (trail.includes(place)) return [...trail.slice(trail.indexOf(place)), place];
+      if (visited.has(place)) continue;
+      visited.add(place);
+      const cycle = search(links.get(place) ?? [], [...trail, place]);
+      if (cycle.length > 0) return cycle;
     }
-    state.set(path, 'done');
     return [];
   };
-  for (const { path } of sources) {
-    const found = visit(path, []);
-    if (found.length > 0) return found;
-  }
-  return [];
+  return search(links.keys(), []);
 };
 
 describe('pure code', () => {
