@@ -8,6 +8,7 @@
  */
 
 import { alarmSchema, endedAlarmSchema } from './alarms.ts';
+import { parseValidJson } from './json.ts';
 import { quorumStatusSchema } from './quorum-status.ts';
 import { recordOf, type Static, Type } from './schema.ts';
 import { schemaCheck } from './schema-check.ts';
@@ -86,11 +87,5 @@ export type NodeStatus = Static<typeof nodeStatusSchema>;
 const statusValidator = schemaCheck(nodeStatusSchema);
 
 /** Parses a node's status line. Returns undefined if the line is invalid, and never throws. */
-export const parseNodeStatus = (text: string): NodeStatus | undefined => {
-  try {
-    const value: unknown = JSON.parse(text);
-    return statusValidator.isValid(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
+export const parseNodeStatus = (text: string): NodeStatus | undefined =>
+  parseValidJson(text, statusValidator.isValid);

@@ -10,6 +10,7 @@
 
 import { join } from 'node:path';
 import type { District } from '../protocol/district/resolved-district.ts';
+import { messageOf } from '../protocol/error-message.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';
@@ -81,7 +82,7 @@ export const handleCrashes = ({
     // written.
     if (hasCrashed) return;
     hasCrashed = true;
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     ignoreErrors(() => enterSafeState?.(`the process crashed: ${reason}`));
     void save(how, error)
       .then((where) => report(`${name} crashed: ${reason}; ${where}`))

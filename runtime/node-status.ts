@@ -8,14 +8,10 @@ import type { GreenwaveNode } from '../actors/node/node.ts';
 import { readQuorumStatus } from '../actors/observability/roster-view.ts';
 import { readProcessMetrics, TimerLag } from '../cabinet/host/process-metrics.ts';
 import { boundAt, type Estimate } from '../machines/cluster/consensus/clock-estimate.ts';
-import type { Context as Election } from '../machines/cluster/consensus/election.ts';
-import type { Replica } from '../machines/cluster/consensus/replica-state.ts';
 import type { Context as Timekeeper } from '../machines/cluster/consensus/timekeeper.ts';
 import type { Context as Detector } from '../machines/cluster/membership/detector.ts';
-import type { Context as Membership } from '../machines/cluster/membership/membership.ts';
 import { phiAfter } from '../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../machines/cluster/membership/suspicion.ts';
-import type { Context as Arrivals } from '../machines/signals/vehicle-detection/arrivals.ts';
 import type { BusEvent } from '../protocol/cluster/event.ts';
 import type { Order } from '../protocol/cluster/operator-orders.ts';
 import { type NodeStatus, RECENT_ALARM_MS } from '../protocol/host-status.ts';
@@ -54,12 +50,12 @@ export class NodeStatusCollector {
 
   /** Returns the node's status at time `nowMs`, as measured by the node's clock. */
   of(node: GreenwaveNode, intersection: string | undefined, nowMs: number): NodeStatus {
-    const replica = contextOf<Replica>(node, 'replica');
-    const view = contextOf<Membership>(node, 'membership')?.view ?? [];
-    const sensors = contextOf<Arrivals>(node, 'arrivals')?.sensors ?? [];
-    const boundMs = clockBoundMs(contextOf<Timekeeper>(node, 'timekeeper'), nowMs);
+    const replica = node.getSnapshot('replica')?.context;
+    const view = node.getSnapshot('membership')?.context.view ?? [];
+    const sensors = node.getSnapshot('arrivals')?.context.sensors ?? [];
+    const boundMs = clockBoundMs(node.getSnapshot('timekeeper')?.context, nowMs);
     // The replica remembers a lost leader until the next term.
-    const leader = contextOf<Election>(node, 'election')?.leader ?? null;
+    const leader = node.getSnapshot('election')?.context.leader ?? null;
     const quorum = readQuorumStatus(node.getSnapshot);
     return {
       type: 'node.status',
@@ -72,7 +68,7 @@ export class NodeStatusCollector {
       commit: replica?.commit ?? 0,
       inView: view.length + 1,
       ...(quorum && { quorum }),
-      phi: phiByPeer(contextOf<Detector>(node, 'detector'), nowMs),
+      phi: phiByPeer(node.getSnapshot('detector')?.context, nowMs),
       ...(boundMs !== undefined && { clockBoundMs: boundMs }),
       sensors: sensors.length,
       failedSensors: sensors.filter(({ fault }) => fault !== null).length,
@@ -98,11 +94,6 @@ export class NodeStatusCollector {
 const increment = (counts: Map<string, number>, name: string): void => {
   counts.set(name, (counts.get(name) ?? 0) + 1);
 };
-
-const contextOf = <C>(
-  node: GreenwaveNode,
-  machine: Parameters<GreenwaveNode['getSnapshot']>[0],
-): C | undefined => node.getSnapshot(machine)?.context as C | undefined;
 
 const phiByPeer = (detector: Detector | undefined, nowMs: number): Record<string, number> => {
   if (!detector) return {};

@@ -5,7 +5,7 @@
 
 import type { ActorRefFrom } from 'xstate';
 import { lastIndexOf, lastTermOf } from '../../machines/cluster/consensus/log.ts';
-import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
+import { tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
 import type { descriptionMachine } from '../../machines/district/description/description.ts';
 import {
   type AgreedDescription,
@@ -21,7 +21,6 @@ import {
 import { hasLog } from '../../machines/district/description/startup-status.ts';
 import { pendingCarried } from '../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../machines/district/orders/countdowns.ts';
-import type { Context as Orders } from '../../machines/district/orders/orders.ts';
 import { assert } from '../../protocol/assert.ts';
 import { decodeCommand } from '../../protocol/cluster/decoded-command.ts';
 import type { BusEvent, Emitted } from '../../protocol/cluster/event.ts';
@@ -129,12 +128,12 @@ const answerStartingPeers = (wiring: NodeWiring, { seal, store }: ResolvedNodeOp
         wiring.sendMessage(buildRollCallAnswer(event, status));
       return;
     }
-    const replica = snapshot.context as Replica;
+    const replica = snapshot.context;
     const state = tentativeState(replica);
     // A node that has joined but has no log yet would report every intersection as unknown.
     if (state.voters.length === 0) return;
     const log = { state, index: lastIndexOf(replica.log), term: lastTermOf(replica.log) };
-    const { running = {} } = (wiring.stateOf('orders')?.context ?? {}) as Partial<Orders>;
+    const running = wiring.stateOf('orders')?.context.running ?? {};
     const hasCommands = seal?.records?.isSharedKeyDisabled === true;
     const countdowns = saveCountdowns(running, event.at);
     wiring.sendMessage(buildStartupAnswer(event, log, countdowns, { status, hasCommands }));

@@ -9,9 +9,7 @@
  * and nothing could ever end it. The node then keeps running as it is.
  */
 import { termAt } from '../../machines/cluster/consensus/log.ts';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { identifyOrder, withSuspended } from '../../machines/district/commands/overrides.ts';
-import type { Context as Startup } from '../../machines/district/description/startup-state.ts';
 import { findOrdersAhead } from '../../machines/district/merge/carried.ts';
 import { saveCountdowns } from '../../machines/district/orders/countdowns.ts';
 import type { Context as Orders } from '../../machines/district/orders/orders.ts';
@@ -55,9 +53,9 @@ export const watchUnstoredOrders = (
       followed = event.puts[0]?.value as Followed;
   });
   return () => {
-    const orders = node.getSnapshot('orders')?.context as Orders | undefined;
-    const replica = node.getSnapshot('replica')?.context as Replica | undefined;
-    const startup = node.getSnapshot('startup')?.context as Startup | undefined;
+    const orders = node.getSnapshot('orders')?.context;
+    const replica = node.getSnapshot('replica')?.context;
+    const startup = node.getSnapshot('startup')?.context;
     if (!orders?.intersection || !replica) return () => ({});
     const { index, term } = orders.isCaughtUp
       ? { index: replica.commit, term: termAt(replica.log, replica.commit) ?? replica.base.term }

@@ -6,6 +6,7 @@
 
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import type { DriverClock } from '../host/driver-timer.ts';
 import { hostClock } from '../host/host-clock.ts';
 import {
@@ -116,6 +117,6 @@ const verifyBulbs = async (
       await new Promise<void>((resolve) => void clock.setTimeout(resolve, POLL_INTERVAL_MS));
     }
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 };

@@ -13,6 +13,7 @@ import { formatList } from '../../protocol/list-text.ts';
 import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { createLivePrinter, Screen } from '../../runtime/io/live-output.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
+import { pluralise } from '../../runtime/pluralise.ts';
 
 const REDRAW_INTERVAL_MS = 100;
 /** A pulse that has ended stays highlighted for this long, so that a short one is visible. */
@@ -30,7 +31,7 @@ const formatValue = ({ sensor }: ChannelWiring, value: number | null): string =>
 };
 
 export const summariseWiring = ({ intersection, channels, undetected }: Wiring): string => {
-  const count = `${channels.length} channel${channels.length === 1 ? '' : 's'}`;
+  const count = pluralise(channels.length, 'channel');
   const recall = `; served without detection: ${undetected.join(', ')}`;
   return `${intersection.id}: ${count}${undetected.length > 0 ? recall : ''}`;
 };

@@ -28,6 +28,7 @@ import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { Reading, Readings } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
 import { readDistrictFile } from '../../runtime/files/district-file.ts';
@@ -247,8 +248,7 @@ export class SumoTraffic implements TrafficSource {
       }
     } catch (error) {
       if (this.#isEnding) return;
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#options.onEnd(`lost the connection to SUMO: ${reason}`);
+      this.#options.onEnd(`lost the connection to SUMO: ${messageOf(error)}`);
     }
   }
 

@@ -1,6 +1,6 @@
 /** Builds the fields of an intersection in a district file, each derived value with its reason. */
 
-import { roundToHundredths } from '../../protocol/arithmetic.ts';
+import { roundToHundredths, sumOf } from '../../protocol/arithmetic.ts';
 import { greenGroupsOf } from '../../protocol/district/queries.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { Commented } from './commented-json.ts';
@@ -140,7 +140,7 @@ const computeMaxWait = ({ stages }: Layout, times: Times): Derived => {
     );
     return roundUp(Math.max(...spansS));
   });
-  const cycleS = stagesS.reduce((sum, seconds) => sum + seconds, 0);
+  const cycleS = sumOf(stagesS);
   return {
     seconds: Math.max(DEFAULT_MAX_WAIT_S, cycleS),
     formula: `longest cycle (maximum green + intergreen of each stage) = ${stagesS.join(' + ')} = ${cycleS} s, at least ${DEFAULT_MAX_WAIT_S} s`,

@@ -1,5 +1,6 @@
 /** Changes single cells in the text of a UTDF file, in its own number format, and nothing else. */
 import { assert } from '../../protocol/assert.ts';
+import { appendTo } from '../../protocol/collections.ts';
 import type { Row } from './utdf/records.ts';
 import type { Tables } from './utdf/tables.ts';
 
@@ -42,7 +43,7 @@ export const createCellEditor = (text: string, tables: Tables) => {
       const cells = columns.map((column, k) =>
         OWNER_COLUMNS.includes(column) ? (fields[k] ?? '') : format(values.get(column)),
       );
-      added.set(at, [...(added.get(at) ?? []), cells.with(0, record).join(separator)]);
+      appendTo(added, at, cells.with(0, record).join(separator));
     },
     toText: (): string =>
       parts.map((part, at) => [part, ...(added.get(at) ?? [])].join(parts[1] ?? '\n')).join(''),

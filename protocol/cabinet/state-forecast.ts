@@ -5,6 +5,7 @@
  */
 
 import { GROUPS_MAX } from '../district/district.ts';
+import { parseValidJson } from '../json.ts';
 import { type Static, Type } from '../schema.ts';
 import { schemaCheck } from '../schema-check.ts';
 import { lampSchema } from './lamp.ts';
@@ -56,11 +57,5 @@ export type ForecastLine = Static<typeof forecastLineSchema>;
 const validator = schemaCheck(forecastLineSchema);
 
 /** Returns undefined if the line is invalid, and never throws. */
-export const parseForecastLine = (text: string): ForecastLine | undefined => {
-  try {
-    const value: unknown = JSON.parse(text);
-    return validator.isValid(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
+export const parseForecastLine = (text: string): ForecastLine | undefined =>
+  parseValidJson(text, validator.isValid);

@@ -39,7 +39,8 @@ const specificityOn = ({ days }: Hours, names: readonly string[]): number | unde
   return found.length === 0 ? undefined : Math.max(...found);
 };
 
-const parseMinutes = (time: string): number => {
+/** Converts a time of day, such as `07:30`, to minutes after midnight. */
+export const parseMinuteOfDay = (time: string): number => {
   const [hours = 0, minutes = 0] = time.split(':').map(Number);
   return hours * 60 + minutes;
 };
@@ -54,7 +55,7 @@ export const computePrecedence = (
   minute: number,
   { today, yesterday }: Days,
 ): number | undefined => {
-  const [from, to] = [parseMinutes(hours.from), parseMinutes(hours.to)];
+  const [from, to] = [parseMinuteOfDay(hours.from), parseMinuteOfDay(hours.to)];
   const crossesMidnight = to < from;
   if (minute >= from && (crossesMidnight || minute < to)) {
     const specificity = specificityOn(hours, today);
@@ -103,7 +104,7 @@ const rangesOverlap = (a: Hours, b: Hours, daysLater: number): boolean => {
 };
 
 const toMinuteRange = (hours: Hours, day: number): { from: number; to: number } => {
-  const [from, to] = [parseMinutes(hours.from), parseMinutes(hours.to)];
+  const [from, to] = [parseMinuteOfDay(hours.from), parseMinuteOfDay(hours.to)];
   const begin = from + day * DAY_MINUTES;
   return { from: begin, to: begin + (to < from ? to - from + DAY_MINUTES : to - from) };
 };

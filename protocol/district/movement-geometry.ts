@@ -9,6 +9,7 @@
  *
  * What neither source places is left out, so that no conflict is invented.
  */
+import { mod } from '../arithmetic.ts';
 import type { DrivingSide, Group, Intersection } from './district.ts';
 import { streetOf } from './queries.ts';
 
@@ -51,8 +52,7 @@ const TURN_DEG = new Map(Object.entries({ t: 0, l: 90, L: 135, s: 180, R: 225, r
 const DIRECTION_TOLERANCE_DEG = 90;
 const ARM_NAME = /^(?:(.*)\.)?((?:north|south)-?(?:east|west)|[a-z]+)(?:[-_](.*))?$/i;
 
-export const clockwiseDeg = (fromDeg: number, toDeg: number): number =>
-  (((toDeg - fromDeg) % 360) + 360) % 360;
+export const clockwiseDeg = (fromDeg: number, toDeg: number): number => mod(toDeg - fromDeg, 360);
 
 export const angleDeg = (aDeg: number, bDeg: number): number =>
   Math.min(clockwiseDeg(aDeg, bDeg), clockwiseDeg(bDeg, aDeg));

@@ -5,6 +5,7 @@
  * File validation and the controllers use these functions. The lamp driver and the checks of stated
  * rules do not, because they must not share code with what they check.
  */
+import { mod } from '../arithmetic.ts';
 import type { CycleGreens, Group, Intersection, Stage } from './district.ts';
 import { greenGroupsOf, streetOf } from './queries.ts';
 
@@ -137,9 +138,7 @@ export const findCycleGreenTraps = (
   { cycleS, greens }: CycleGreens,
 ) => {
   const isGreenAt = (group: string, atS: number) =>
-    greens[group]?.some(
-      ({ fromS, untilS }) => (((atS - fromS) % cycleS) + cycleS) % cycleS < untilS - fromS,
-    );
+    greens[group]?.some(({ fromS, untilS }) => mod(atS - fromS, cycleS) < untilS - fromS);
   return pairs.filter(([turn, oncoming]) =>
     greens[turn]?.some(({ permissive, untilS }) => {
       const afterS = untilS + ROUNDING_S;

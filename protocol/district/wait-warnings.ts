@@ -1,4 +1,5 @@
 /** Timing warnings about a waiting limit that the stages, a program or a plan cannot keep. */
+import { sumOf } from '../arithmetic.ts';
 import type { Problem } from '../assert.ts';
 import { formatSeconds } from '../time-span.ts';
 import { conflictsOf } from './check-intersection.ts';
@@ -128,6 +129,6 @@ const computeMinWaitS = (intersection: Intersection, rivals: readonly Group[]): 
     const intergreensS = others.map((starting) => intergreenS(intersection, ending, starting));
     return ending.minGreenS + Math.min(...intergreensS);
   });
-  const cycleS = turnsS.reduce((sum, seconds) => sum + seconds, 0);
+  const cycleS = sumOf(turnsS);
   return cycleS - Math.min(...rivals.map(({ minGreenS }) => minGreenS));
 };

@@ -1,5 +1,6 @@
 /** Wraps a member of an application's cluster as actor logic, for a machine to invoke. */
 import { type CallbackActorLogic, createActor, type EventObject, fromCallback } from 'xstate';
+import { messageOf } from '../../protocol/error-message.ts';
 import { type JoinClusterOptions, startMember } from './join-cluster.ts';
 import { memberRoleMachine } from './member-role.ts';
 
@@ -42,7 +43,7 @@ export const clusterMember: CallbackActorLogic<EventObject, ClusterMemberInput> 
     const onEvent: JoinClusterOptions['onEvent'] = (event) => isStopped || role.send(event);
     const joined = Promise.resolve(departures.get(key))
       .then(() => (isStopped ? undefined : startMember({ ...input, onEvent }, onFailed)))
-      .catch((error: unknown) => onFailed(error instanceof Error ? error.message : String(error)));
+      .catch((error: unknown) => onFailed(messageOf(error)));
     return () => {
       isStopped = true;
       role.send({ type: 'node.stopping' });

@@ -4,7 +4,6 @@
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
-import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { DETECTION_MS, DURATION_MS, type Occurrences, recordFaults } from './fault-reports.ts';
@@ -20,7 +19,7 @@ interface Leader {
 
 /** Returns the incarnation with which this member, or a peer in its view, runs. */
 const findIncarnation = ({ getSnapshot }: GreenwaveNode, id: string): number | undefined => {
-  const own = getSnapshot('membership')?.context as Membership | undefined;
+  const own = getSnapshot('membership')?.context;
   return own && (id === own.id ? own : valueAt(own.view, id))?.incarnation;
 };
 

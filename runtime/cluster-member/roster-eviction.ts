@@ -7,7 +7,6 @@
  */
 import type { Clock } from '../../actors/bus/clock.ts';
 import { readRosterView } from '../../actors/observability/roster-view.ts';
-import type { Context as Electorate } from '../../machines/cluster/consensus/electorate.ts';
 import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Emitted } from '../../protocol/cluster/event.ts';
 import { MEMBERS_MAX, type Voter } from '../../protocol/cluster/log-commands.ts';
@@ -22,7 +21,7 @@ const listEvictions = ({ getSnapshot }: Proposer): string[] => {
   const roster = replica?.leader === replica?.id ? readRosterView(getSnapshot) : undefined;
   const excess = (roster?.state.members.length ?? 0) + FREE_PLACES - MEMBERS_MAX;
   if (!roster || excess <= 0) return [];
-  const { peers = [] } = (getSnapshot('electorate')?.context ?? {}) as Partial<Electorate>;
+  const peers = getSnapshot('electorate')?.context.peers ?? [];
   // A member that this process has never seen was dead before all others.
   const deadSince = ({ node }: Voter) => valueAt(peers, node)?.sinceAt ?? -1;
   return roster.state.members

@@ -3,19 +3,18 @@ import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readRosterView } from '../../actors/observability/roster-view.ts';
 import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { ClusterView } from '../../machines/cluster/member-lifecycle/departure.ts';
-import type { Context as Membership } from '../../machines/cluster/membership/membership.ts';
 import type { Voter } from '../../protocol/cluster/log-commands.ts';
 import { isRetired } from '../../protocol/cluster/roster.ts';
 
 export const readReplica = (getSnapshot: GreenwaveNode['getSnapshot']) =>
-  getSnapshot('replica')?.context as Replica | undefined;
+  getSnapshot('replica')?.context;
 
 export const isRemoved = ({ id: node, store, state }: Replica): boolean =>
   isRetired(state, { node, store }) &&
   !state.voters.some((one) => one.node === node && isRetired(state, one));
 
 export const readClusterView = (getSnapshot: GreenwaveNode['getSnapshot']): ClusterView => {
-  const membership = getSnapshot('membership')?.context as Membership | undefined;
+  const membership = getSnapshot('membership')?.context;
   const peers = membership?.view.map(([node]) => node) ?? [];
   const replica = readReplica(getSnapshot);
   const roster = readRosterView(getSnapshot);

@@ -10,6 +10,7 @@ import type { NodeFactory, RestartOptions } from '../../actors/node/incarnations
 import type { GreenwaveNode, NodeOptions } from '../../actors/node/node.ts';
 import type { TimerLag } from '../../cabinet/host/process-metrics.ts';
 import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import { validateUnicastAddress } from '../../transport/host-addresses.ts';
 import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Transport } from '../../transport/transport.ts';
@@ -197,8 +198,7 @@ const createTransport = ({ options, address, keyring, knownPeers }: Host): Trans
   });
 
 const describeRestartError = (id: string, error: unknown): ExitReason => {
-  const cause = error instanceof Error ? error.message : String(error);
-  const reason = `${id} cannot start its next incarnation: ${cause}`;
+  const reason = `${id} cannot start its next incarnation: ${messageOf(error)}`;
   // The store was closed during the restart. If another process has opened it in the meantime,
   // that process is running a duplicate of this node.
   if (error instanceof StoreInUseError) return { why: 'duplicate', reason };

@@ -9,6 +9,7 @@ import {
   findPermissionViolation,
   type RequiredPermission,
 } from '../../protocol/cluster/operator-limits.ts';
+import { parseValidJson } from '../../protocol/json.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { OperatorError, UnavailableError } from '../files/operator-error.ts';
@@ -24,12 +25,8 @@ const check = schemaCheck(hostRecordsSchema);
 
 /** Throws an `OperatorError` if the text is not that of a file of records. */
 export const parseHostRecords = (file: string, text: string): HostRecords => {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (check.isValid(value)) return value;
-  } catch {
-    // Reported below.
-  }
+  const records = parseValidJson(text, check.isValid);
+  if (records) return records;
   throw new OperatorError(`${file} is damaged, or holds no key records`);
 };
 

@@ -4,6 +4,7 @@
  */
 
 import { findKeyProblem } from '../../protocol/cluster/key-records.ts';
+import { isLoopbackAddress } from '../../transport/host-addresses.ts';
 import { OperatorError } from '../files/operator-error.ts';
 import { watchFile } from '../io/disk.ts';
 import { type HolderKeySet, Keyring } from './authentication/keyring.ts';
@@ -55,11 +56,9 @@ const selectKeys = (district: string, file: string, content: AnyKeyFile): KeySet
 export const INSECURE_WARNING =
   'WARNING: no keys (--insecure): anyone on this network can read messages, send commands and impersonate nodes';
 
-const isLoopback = (address: string): boolean => address.startsWith('127.');
-
 /** Returns true if unauthenticated hosts on the network could join the district. */
 export const isInsecure = (address: string, { keyFile }: KeyOptions): boolean =>
-  keyFile === undefined && !isLoopback(address);
+  keyFile === undefined && !isLoopbackAddress(address);
 
 const DISTRICT_KEY_ADVICE =
   'pass the key of this board or person with --key-file (`greenwave key init` and ' +
@@ -79,7 +78,7 @@ export const loadKeyring = (
     if (insecure) throw new OperatorError('--key-file and --insecure are mutually exclusive');
     return loadOptionalKeyring(district, { keyFile });
   }
-  if (insecure || isLoopback(address)) return undefined;
+  if (insecure || isLoopbackAddress(address)) return undefined;
   throw new OperatorError(`a key is required because other hosts can reach ${address}: ${advice}`);
 };
 

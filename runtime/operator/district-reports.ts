@@ -3,6 +3,7 @@
 import { realClock } from '../../actors/bus/clock.ts';
 import type { BusEvent, FactOf, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
+import { parseValidJson } from '../../protocol/json.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { Arrivals } from './arrivals.ts';
 import type { Peer } from './obstacles.ts';
@@ -87,11 +88,8 @@ export class DistrictReports {
     if (offset !== 0 && offset !== this.#stateText.length) return;
     this.#stateText = this.#stateText.slice(0, offset) + data;
     if (this.#stateText.length < total) return;
-    try {
-      const state: unknown = JSON.parse(this.#stateText);
-      if (schemaCheck(stateSchema).isValid(state)) this.supplied = { node, state };
-    } catch {
-      // The client asks again.
-    }
+    const state = parseValidJson(this.#stateText, schemaCheck(stateSchema).isValid);
+    // If the state is invalid, the client asks again.
+    if (state) this.supplied = { node, state };
   }
 }

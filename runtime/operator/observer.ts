@@ -12,7 +12,6 @@ import { COMMIT_TIMEOUT_MS, type CommandOutcome } from '../../actors/requests/co
 import { messageAs } from '../../actors/wire/replay-check.ts';
 import { termAt } from '../../machines/cluster/consensus/log.ts';
 import { type Replica, tentativeState } from '../../machines/cluster/consensus/replica-state.ts';
-import type { Context as Timekeeper } from '../../machines/cluster/consensus/timekeeper.ts';
 import { applyEventToState } from '../../machines/district/replicated-state/apply-command.ts';
 import { decode } from '../../protocol/cluster/codec.ts';
 import { findLimitViolation, isOperatorCommand } from '../../protocol/cluster/command-traits.ts';
@@ -243,7 +242,7 @@ class JoinedObserver implements Observer {
   }
 
   commonMs(): number | undefined {
-    const context = this.node.getSnapshot('timekeeper')?.context as Timekeeper | undefined;
+    const context = this.node.getSnapshot('timekeeper')?.context;
     const offsetMs = context?.estimates.at(-1)?.offsetMs;
     return offsetMs === undefined ? undefined : realClock.now() + offsetMs;
   }
@@ -320,7 +319,7 @@ class JoinedObserver implements Observer {
   }
 
   #replica(): Replica | undefined {
-    return this.node.getSnapshot('replica')?.context as Replica | undefined;
+    return this.node.getSnapshot('replica')?.context;
   }
 
   /** Checks `condition` after every event of the node. Resolves to false on timeout. */

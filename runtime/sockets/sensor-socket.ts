@@ -17,6 +17,7 @@ import { connectLocal } from '../../cabinet/host/local-socket.ts';
 import { MonitoredSocket } from '../../cabinet/host/monitored-socket.ts';
 import { type SensorFrame, sensorFrameSchema } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { parseValidJson } from '../../protocol/json.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
@@ -46,7 +47,7 @@ export const sensorsAt =
       readSocketLines(
         socket,
         (line) => {
-          const frame = parseFrame(line);
+          const frame = parseValidJson(line, frameCheck.isValid);
           if (frame && !isClosed) onFrame(frame);
           else if (!frame && !hasReported) {
             hasReported = true;
@@ -69,15 +70,6 @@ export const sensorsAt =
       },
     };
   };
-
-const parseFrame = (line: string) => {
-  try {
-    const value: unknown = JSON.parse(line);
-    return frameCheck.isValid(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
 
 /** Maximum number of bytes buffered for a slow node. Further readings for that node are dropped. */
 const BUFFERED_BYTES_MAX = 1_000_000;

@@ -12,9 +12,9 @@ import { startupSocket } from '../../cabinet/host/address.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
 import { isLampOrder } from '../../machines/district/commands/overrides.ts';
 import { followsFileIfAlone } from '../../machines/district/description/startup-status.ts';
-import type { Context as Phases } from '../../machines/signals/signal-control/phases.ts';
 import { messages } from '../../protocol/cluster/messages.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { parseValidJson } from '../../protocol/json.ts';
 import { type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { mayHaveLostOrder } from '../../protocol/startup-status.ts';
@@ -51,14 +51,8 @@ export const canEndWait = ({
 }: Pick<StartupLine, 'status' | 'awaitsAddress'>): boolean =>
   mayHaveLostOrder(status) || (awaitsAddress && followsFileIfAlone(status));
 
-export const parseStartupLine = (text: string): StartupLine | undefined => {
-  try {
-    const value: unknown = JSON.parse(text);
-    return lineCheck.isValid(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
+export const parseStartupLine = (text: string): StartupLine | undefined =>
+  parseValidJson(text, lineCheck.isValid);
 
 export const serialiseStartupLine = (line: StartupLine): string => `${JSON.stringify(line)}\n`;
 
@@ -82,7 +76,7 @@ const readReport = (
   intersection: string,
 ): NonNullable<StartupLine['report']> => {
   const { orders: all = [] } = readRosterView(getSnapshot)?.state ?? {};
-  const report = (getSnapshot('phases')?.context as Phases | undefined)?.mode.report;
+  const report = getSnapshot('phases')?.context.mode.report;
   return {
     orders: all.filter((order) => order.intersection === intersection && isLampOrder(order)),
     ...(report && { control: report }),

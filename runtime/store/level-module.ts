@@ -4,6 +4,7 @@
  * therefore calls `loadLevel` outside its `try` block.
  */
 import type { ClassicLevel } from 'classic-level';
+import { messageOf } from '../../protocol/error-message.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
 /** Thrown when the native module of LevelDB cannot be loaded. The systemd units do not restart. */
@@ -20,7 +21,7 @@ export const loadLevel = async (): Promise<typeof ClassicLevel> => {
   try {
     return (await import('classic-level')).ClassicLevel;
   } catch (error) {
-    const [cause] = (error instanceof Error ? error.message : String(error)).split('\n');
+    const [cause] = messageOf(error).split('\n');
     throw new NativeModuleError(
       `the native module of LevelDB (classic-level) cannot be loaded on ${process.platform}-${process.arch}: ` +
         `${cause}; no store was changed. If the program is a bundle, keep classic-level external, ` +

@@ -16,7 +16,6 @@ import {
   type RestartOptions,
 } from '../../actors/node/incarnations.ts';
 import { createNode, type GreenwaveNode, type NodeOptions } from '../../actors/node/node.ts';
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import type { NodeMachines } from '../../machines/node.ts';
 import type { Alarm } from '../../protocol/alarms.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
@@ -395,7 +394,7 @@ export class SimulatedNode {
       incarnation,
       disk,
       now: this.clock.now,
-      replica: () => this.getSnapshot('replica')?.context as Replica | undefined,
+      replica: () => this.getSnapshot('replica')?.context,
     };
   }
 }

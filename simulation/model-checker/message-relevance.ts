@@ -8,6 +8,7 @@
  * there is one table for each combination of these two conditions.
  */
 
+import { appendTo } from '../../protocol/collections.ts';
 import type { NodeTransitions } from './node-transitions.ts';
 import type { NodeGraph, Reachability } from './reachable-node-states.ts';
 
@@ -135,9 +136,7 @@ const findPredecessors = (edges: NodeGraph['edges'], faultsLeft: number): Predec
   for (const [from, outgoing] of edges) {
     for (const { to, needs } of outgoing) {
       if ((needs & ~faultsLeft) !== 0 || to === from) continue;
-      const sources = predecessors.get(to);
-      if (sources) sources.push(from);
-      else predecessors.set(to, [from]);
+      appendTo(predecessors, to, from);
     }
   }
   return predecessors;

@@ -3,7 +3,7 @@
  * the same leader and have committed a new entry. A simulation must converge within
  * `CONVERGENCE_MS_MAX` of the last fault.
  */
-import { type Pairs, valueAt } from '../../machines/collections/immutable-map.ts';
+import { valueAt } from '../../machines/collections/immutable-map.ts';
 import type { Simulation } from '../district/simulation.ts';
 
 /**
@@ -12,11 +12,6 @@ import type { Simulation } from '../district/simulation.ts';
  * transfer for a node with an empty disk, and a margin.
  */
 export const CONVERGENCE_MS_MAX = 30_000;
-
-interface MembershipContext {
-  readonly view?: Pairs<unknown>;
-  readonly group?: string;
-}
 
 /** The last committed index of every cluster that has existed, keyed by cluster id. */
 export type Progress = ReadonlyMap<string, number>;
@@ -31,27 +26,27 @@ export const findConvergenceProblem = (
 ): string | undefined => {
   const running = simulation.running();
   const clusters = new Set(
-    running.map((id) => contextOf<MembershipContext>(simulation, id, 'membership')?.group),
+    running.map((id) => simulation.node(id).getSnapshot('membership')?.context.group),
   );
   const [cluster = ''] = clusters;
   if (clusters.size !== 1) return `expected one cluster, found: ${[...clusters].join(', ')}`;
   const sinceIndex = since.get(cluster) ?? 0;
   const leaders = running.map(
-    (id) => contextOf<{ leader: string | null }>(simulation, id, 'election')?.leader ?? null,
+    (id) => simulation.node(id).getSnapshot('election')?.context.leader ?? null,
   );
   const [leader] = leaders;
   for (const [k, id] of running.entries()) {
     if (leaders[k] === null) return `${id} has no leader`;
     if (leaders[k] !== leader)
       return `${id} follows ${leaders[k]}, but ${running[0]} follows ${leader}`;
-    const view = contextOf<MembershipContext>(simulation, id, 'membership')?.view ?? [];
+    const view = simulation.node(id).getSnapshot('membership')?.context.view ?? [];
     const missing = running.find((other) => other !== id && valueAt(view, other) === undefined);
     if (missing !== undefined) return `${missing} is missing from the membership view of ${id}`;
     if (view.length > running.length - 1) {
       const [extra] = view.find(([other]) => other === id || !running.includes(other)) ?? [];
       return `${id} still has ${extra} in its membership view`;
     }
-    const commit = contextOf<{ commit: number }>(simulation, id, 'replica')?.commit ?? 0;
+    const commit = simulation.node(id).getSnapshot('replica')?.context.commit ?? 0;
     if (commit <= sinceIndex)
       return `${id} is at commit index ${commit} and has committed nothing after ${sinceIndex}`;
   }
@@ -69,9 +64,3 @@ export const progressOf = (simulation: Simulation): Progress =>
 /** Returns the highest committed index of any cluster. */
 export const highestCommitIndex = (simulation: Simulation): number =>
   Math.max(0, ...progressOf(simulation).values());
-
-const contextOf = <Context>(
-  simulation: Simulation,
-  id: string,
-  machine: 'membership' | 'election' | 'replica',
-): Context | undefined => simulation.node(id).getSnapshot(machine)?.context as Context | undefined;

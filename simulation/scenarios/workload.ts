@@ -96,11 +96,11 @@ export const leaderOf = (simulation: Simulation): string | undefined => {
   for (const id of simulation.running()) {
     const election = simulation.node(id).getSnapshot('election');
     if (election?.value !== 'leader') continue;
-    const { term } = election.context as { term: number };
+    const { term } = election.context;
     if (term > latest) [latest, leader] = [term, id];
   }
   return leader;
 };
 
 const replicaOf = (simulation: Simulation, id: string): Replica | undefined =>
-  simulation.node(id).getSnapshot('replica')?.context as Replica | undefined;
+  simulation.node(id).getSnapshot('replica')?.context;

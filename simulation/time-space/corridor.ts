@@ -6,9 +6,10 @@ import {
   type CorridorOptions,
   findCorridors,
 } from '../../machines/signals/coordination/corridors.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import { streetOf } from '../../protocol/district/queries.ts';
-import { direction, type Vector } from '../traffic/approaches.ts';
+import { direction, dot, type Vector } from '../traffic/approaches.ts';
 import { layOutIntersections } from '../traffic/intersection-layout.ts';
 
 /** Cosine of the largest angle between a street and a signal head that faces its through traffic. */
@@ -96,8 +97,6 @@ const positionOf = ({ byId }: StreetGraph, id: string): Vector => {
   return { x, y };
 };
 
-const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
-
 /** Orients a path from west to east or from south to north. */
 const orientPath = (path: readonly string[], byId: ReadonlyMap<string, Intersection>) => {
   const { x, y } = computeHeading(path, byId);
@@ -163,7 +162,7 @@ const buildDirection = (
   );
   const timedStops = stops.map((stop, k) => ({
     ...stop,
-    travelMs: travelTimesMs.slice(0, k).reduce((sum, ms) => sum + ms, 0),
+    travelMs: sumOf(travelTimesMs.slice(0, k)),
     groups: findThroughGroups(stop.intersection, {
       into: links[k - 1],
       out: links[k],
@@ -172,7 +171,7 @@ const buildDirection = (
     }),
   }));
   const lengthM = (links as Link[]).reduce((sum, link) => sum + link.lengthM, 0);
-  const travelMs = travelTimesMs.reduce((sum, ms) => sum + ms, 0);
+  const travelMs = sumOf(travelTimesMs);
   const speedMps = (lengthM / travelMs) * 1000;
   return { name: formatHeading(computeHeading(ids, graph.byId)), stops: timedStops, speedMps };
 };

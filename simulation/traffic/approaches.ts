@@ -4,6 +4,7 @@
  * group names. The map in the web UI and the queue model share this code, so that vehicles stop
  * where the map draws their signal.
  */
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 
 export interface Vector {
@@ -88,7 +89,7 @@ export const direction = (from: Vector, to: Vector): Vector => {
 
 export const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
-export const distinctDirections = (vectors: readonly Vector[]): Vector[] =>
+const distinctDirections = (vectors: readonly Vector[]): Vector[] =>
   vectors.filter((vector, k) => vectors.findIndex((other) => dot(vector, other) > 0.999) === k);
 
 /** SUMO turn directions in lane order, from the centre line to the kerb, for right-hand traffic. */
@@ -100,9 +101,7 @@ const TURN_ORDER = 'tLlsRr';
  */
 export const computeLaneRank = (turns: string): number => {
   const ranks = [...turns].map((turn) => TURN_ORDER.indexOf(turn));
-  return ranks.length === 0
-    ? TURN_ORDER.indexOf('s')
-    : ranks.reduce((sum, rank) => sum + rank, 0) / ranks.length;
+  return ranks.length === 0 ? TURN_ORDER.indexOf('s') : sumOf(ranks) / ranks.length;
 };
 
 /**

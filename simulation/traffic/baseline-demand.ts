@@ -4,6 +4,7 @@
  * from stages of equal length. Any district can therefore be simulated with uncongested traffic,
  * although district files specify no demand.
  */
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { Lane, Road, RoadNetwork, TurnDirection } from './road-network.ts';
@@ -43,7 +44,7 @@ export const estimateBaselineDemand = (
     );
     return Math.min(...loads);
   });
-  const total = entryCapacities.reduce((sum, capacity) => sum + capacity, 0) || 1;
+  const total = sumOf(entryCapacities) || 1;
   const shares = entryCapacities.map((capacity) => capacity / total);
   const flows = propagateFlows(roads, shares);
   const laneLoads = roads.lanes.map((lane) => {

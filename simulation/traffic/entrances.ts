@@ -3,6 +3,7 @@
  * time to their delay.
  */
 
+import { appendTo } from '../../protocol/collections.ts';
 import type { Road, TurnChoice } from './road-network.ts';
 import { STEP_MS, type Vehicle } from './vehicle.ts';
 
@@ -22,9 +23,7 @@ export class Entrances {
 
   /** Queues a vehicle at the start of an entry road. */
   arrive(road: Road, arrival: WaitingVehicle): void {
-    const waiting = this.#waiting.get(road);
-    if (waiting) waiting.push(arrival);
-    else this.#waiting.set(road, [arrival]);
+    appendTo(this.#waiting, road, arrival);
   }
 
   /**

@@ -10,6 +10,7 @@ import {
 import { changeMs } from '../../machines/signals/intersection-model/stage-sequence.ts';
 import { buildTimelines } from '../../machines/signals/intersection-model/timelines.ts';
 import { transition } from '../../machines/signals/intersection-model/transition.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { Intersection, Stage } from '../../protocol/district/district.ts';
 import type { IntersectionPlan } from '../../protocol/district/plan.ts';
 import { resolvePlanStages } from '../../protocol/district/plan-windows.ts';
@@ -38,7 +39,7 @@ export const buildPlannedTimelines = (
 const computeTimelines = (intersection: Intersection, planned: IntersectionPlan): Timelines => {
   const stages = resolvePlanStages(intersection, planned) ?? [];
   const splitsMs = planned.splits.map(({ splitS }) => Math.round(splitS * 1000));
-  const cycleMs = splitsMs.reduce((sum, ms) => sum + ms, 0);
+  const cycleMs = sumOf(splitsMs);
   const changes = stages.map((from, k) =>
     timeChange(intersection, from, stages[(k + 1) % stages.length] ?? from),
   );

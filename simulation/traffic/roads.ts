@@ -3,7 +3,7 @@
  * and the turns that each lane allows. Streets that the file does not describe default to
  * right-hand traffic in which most vehicles go straight.
  */
-import { appendTo } from '../../protocol/collections.ts';
+import { groupBy } from '../../protocol/collections.ts';
 import type { Intersection, Link } from '../../protocol/district/district.ts';
 import {
   direction,
@@ -153,11 +153,10 @@ const addPlainLanes = (road: RoadDraft, count: number, lanes: Lane[]): void => {
 };
 
 const groupTurnChoices = (lanes: readonly Lane[]): TurnChoice[] => {
-  const byDestination = new Map<string, Turn[]>();
-  for (const turn of lanes.flatMap(({ turns }) => turns)) {
-    const key = `${turn.direction} ${turn.to.id}`;
-    appendTo(byDestination, key, turn);
-  }
+  const byDestination = groupBy(
+    lanes.flatMap(({ turns }) => turns),
+    ({ direction, to }) => `${direction} ${to.id}`,
+  );
   return [...byDestination.values()].flatMap((turns) => {
     const [first] = turns;
     return first ? [{ direction: first.direction, turns }] : [];

@@ -2,6 +2,7 @@
  * Confidence intervals for traffic studies. The seeds of a study are independent samples, and there
  * are few of them, so the intervals use Student's t distribution.
  */
+import { sumOf } from '../../protocol/arithmetic.ts';
 
 export interface Estimate {
   readonly n: number;
@@ -18,8 +19,7 @@ const NORMAL_QUANTILE = 1.96;
 const tQuantileOf = (degrees: number): number =>
   T_QUANTILES[degrees - 1] ?? NORMAL_QUANTILE + 2.372 / degrees + 2.823 / degrees ** 2;
 
-export const computeMean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;
+export const computeMean = (values: readonly number[]): number => sumOf(values) / values.length;
 
 export const estimateMean = (values: readonly number[]): Estimate => {
   const n = values.length;

@@ -3,7 +3,6 @@
  * stage controllers directly, because a journal would slow the run down.
  */
 import { followsPhases } from '../../actors/observability/node-forecast.ts';
-import type { Context as Phases } from '../../machines/signals/signal-control/phases.ts';
 import { groupBy } from '../../protocol/collections.ts';
 import { MODE_REASONS, type ModeReport } from '../../protocol/control-mode.ts';
 import { CONTROLS, type Intersection } from '../../protocol/district/district.ts';
@@ -34,7 +33,7 @@ export class FallbackTime {
         const node = simulation.node(intersection.node);
         const phases = node.getSnapshot('phases');
         const isRunning = phases !== undefined && followsPhases(phases);
-        const report = isRunning ? (phases.context as Phases).mode.report : undefined;
+        const report = isRunning ? phases.context.mode.report : undefined;
         this.#samples += 1;
         if (report && !isFallback(intersection, report)) continue;
         this.#fallbackSamples += 1;

@@ -41,7 +41,7 @@ export const findLeader = (simulation: Simulation): Leader | undefined =>
     .flatMap((id): Leader[] => {
       const state = simulation.node(id).getSnapshot('election');
       if (state?.value !== 'leader') return [];
-      return [{ leader: id, term: (state.context as { term: number }).term }];
+      return [{ leader: id, term: state.context.term }];
     })
     .sort((a, b) => b.term - a.term)[0];
 

@@ -2,7 +2,6 @@
  * Parses the node and link faults of `greenwave drive` (`--kill`, `--cut`) and injects them. Times
  * are in seconds since the start of the scenario.
  */
-import type { Replica } from '../../machines/cluster/consensus/replica-state.ts';
 import { votersOf } from '../../machines/cluster/consensus/replica-state.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -124,7 +123,7 @@ const selectVictims = (what: string, simulation: Simulation): string[] => {
   const leader = findLeader(simulation)?.leader;
   if (leader === undefined) return [];
   if (what === 'leader') return [leader];
-  const replica = simulation.node(leader).getSnapshot('replica')?.context as Replica | undefined;
+  const replica = simulation.node(leader).getSnapshot('replica')?.context;
   const voters = replica ? votersOf(replica).voters.map(({ node }) => node) : [];
   const others = voters.filter((node) => node !== leader).sort();
   return [leader, ...others].slice(0, Math.floor(voters.length / 2) + 1);

@@ -5,7 +5,7 @@
  */
 
 import { type CountedHour, formatCountedHour } from '../../formats/sumo/io/counted-hour.ts';
-import { WEEKDAYS } from '../../protocol/district/calendar.ts';
+import { parseMinuteOfDay, WEEKDAYS } from '../../protocol/district/calendar.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import { followsPlan } from '../../protocol/district/queries.ts';
@@ -16,7 +16,7 @@ import {
 } from '../../protocol/district/schedule.ts';
 import { formatList } from '../../protocol/list-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { createDailyTimetable, MINUTES_PER_DAY, SCENARIO_DAY, toMinute } from './scenario-time.ts';
+import { createDailyTimetable, MINUTES_PER_DAY, SCENARIO_DAY } from './scenario-time.ts';
 
 /** How the plan of a run is selected. */
 export interface PlanChoice {
@@ -112,7 +112,7 @@ export const findPlanOfHour = (
 ): { due: string | undefined; changes: boolean } => {
   const schedule = resolveSchedule(district);
   const counts = new Map<string | undefined, number>();
-  const startMinute = toMinute(from);
+  const startMinute = parseMinuteOfDay(from);
   for (let minute = startMinute; minute < startMinute + HOUR_MINUTES; minute += 1) {
     const day = WEEKDAYS.indexOf(weekday) + Math.floor(minute / MINUTES_PER_DAY);
     const namesOf = (k: number) => [WEEKDAYS.at(k % WEEKDAYS.length) ?? weekday];

@@ -1,7 +1,6 @@
 /** Records which plans the nodes of a run adopt, so that a study reports what ran. */
 
 import { MEASURED_NAME, planNameOf } from '../../machines/district/commands/plan-ids.ts';
-import type { Context as Coordination } from '../../machines/signals/coordination/coordination.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Simulation } from '../../simulation/district/simulation.ts';
 import type { PlanOutcome } from './plan-choice.ts';
@@ -27,7 +26,7 @@ const readPlanName = (simulation: Simulation): string | undefined => {
   for (const node of intersections.flatMap(nodesOf)) {
     const coordination = simulation.node(node).getSnapshot('coordination');
     if (!coordination || coordination.value === 'following') continue;
-    const { plan } = (coordination.context as Coordination).state;
+    const { plan } = coordination.context.state;
     if (!plan) return undefined;
     const name = planNameOf(plan);
     if (plans.some(({ id }) => id === name)) return name;

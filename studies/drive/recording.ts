@@ -5,6 +5,7 @@
 
 import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
+import { appendTo } from '../../protocol/collections.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { ArrivalRecorder } from '../../simulation/traffic/arrivals-on-green.ts';
 import {
@@ -48,9 +49,7 @@ export class Recording {
   }
 
   show(intersection: string, lamps: Lamps, atMs: number): void {
-    const changes = this.#changes.get(intersection);
-    if (changes) changes.push({ atMs, lamps });
-    else this.#changes.set(intersection, [{ atMs, lamps }]);
+    appendTo(this.#changes, intersection, { atMs, lamps });
   }
 
   observe(ms: number, sightings: readonly VehicleObservation[]): void {

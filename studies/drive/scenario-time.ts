@@ -4,6 +4,7 @@
  */
 
 import { mod } from '../../protocol/arithmetic.ts';
+import { parseMinuteOfDay } from '../../protocol/district/calendar.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { ConfiguredPlan } from '../../protocol/district/plan.ts';
 import {
@@ -18,11 +19,6 @@ import { computeWarmUpS } from './warm-up.ts';
 export const SCENARIO_DAY = 'wed';
 const EVERY_DAY = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 export const MINUTES_PER_DAY = 1440;
-
-export const toMinute = (time: string): number => {
-  const [hour = 0, minute = 0] = time.split(':').map(Number);
-  return hour * 60 + minute;
-};
 
 export const createDailyTimetable = (switches: Switch[]): Timetable => ({
   week: EVERY_DAY.map(() => 1),
@@ -87,6 +83,6 @@ const shiftMinute = (minute: number, shiftS: number): number =>
   mod(minute + Math.floor(shiftS / 60), MINUTES_PER_DAY);
 
 const shiftTimeOfDay = (time: string, shiftS: number): string => {
-  const shifted = shiftMinute(toMinute(time), shiftS);
+  const shifted = shiftMinute(parseMinuteOfDay(time), shiftS);
   return [Math.floor(shifted / 60), shifted % 60].map((n) => `${n}`.padStart(2, '0')).join(':');
 };

@@ -7,6 +7,7 @@
 import { inspect } from 'node:util';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { isRecord } from '../../protocol/json.ts';
 import type { SimulatedNode } from '../../simulation/district/simulated-node.ts';
 import { buildIntersectionState, buildLayout } from './controller-messages.ts';
 import { ControllerProcess } from './controller-process.ts';
@@ -17,7 +18,6 @@ import {
   type ControllerLayout,
   type ControllerSetup,
   type CreateController,
-  isRecord,
   quoteExcerpt,
 } from './controller-protocol.ts';
 import { type ControllerSummary, FallbackLog } from './fallback-log.ts';

@@ -9,6 +9,7 @@ import type { ChildProcess } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { setTimeout as wait } from 'node:timers/promises';
 import { assert } from '../../protocol/assert.ts';
+import { isRecord, tryParseJson } from '../../protocol/json.ts';
 import { killShellCommand, startShellCommand } from '../../runtime/io/child-processes.ts';
 import {
   type Answer,
@@ -16,7 +17,6 @@ import {
   type ControllerFailure,
   type ControllerLayout,
   type ControllerStep,
-  isRecord,
   quoteExcerpt,
 } from './controller-protocol.ts';
 import { LineReader } from './line-reader.ts';
@@ -101,7 +101,7 @@ export class ControllerProcess implements ControllerConnection {
 
   /** Returns undefined for the delayed answer to an earlier step. */
   #parseAnswer(line: string, step: number): Answer | undefined {
-    const answer = parseJson(line);
+    const answer = tryParseJson(line);
     if (!isRecord(answer)) {
       const message = `wrote ${quoteExcerpt(line)}, which is not a JSON object; write logs to standard error`;
       return { reason: 'invalid', message };
@@ -121,11 +121,3 @@ export class ControllerProcess implements ControllerConnection {
     return this.#exit;
   }
 }
-
-const parseJson = (line: string): unknown => {
-  try {
-    return JSON.parse(line);
-  } catch {
-    return undefined;
-  }
-};

@@ -78,9 +78,6 @@ export interface ControllerConnection {
   close(): Promise<void>;
 }
 
-export const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
-
 const EXCERPT_CHARS_MAX = 80;
 
 /** Quotes the start of a controller's text for a message, without control characters. */

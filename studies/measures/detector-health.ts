@@ -6,6 +6,7 @@
  */
 
 import { DETECTOR_ON } from '../../formats/event-log/event-codes.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import { groupBy } from '../../protocol/collections.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
@@ -109,7 +110,7 @@ const computeMedians = <Item>(
   new Map([...groups].map(([key, items]) => [key, median(items.map((item) => numberOf(item)))]));
 
 const createAnomalyTest = (values: readonly number[]): ((value: number) => boolean) => {
-  const mean = values.reduce((sum, value) => sum + value, 0) / values.length;
+  const mean = sumOf(values) / values.length;
   const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0);
   const deviation = Math.sqrt(squares / (values.length - 1));
   return (value) => Math.abs(value - mean) / (deviation + EPSILON) > ANOMALY_Z_SCORE;

@@ -4,6 +4,7 @@
  */
 
 import { readScenario } from '../../formats/sumo/scenario.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import type { StudyRow } from '../comparison/means.ts';
 import { runInParallel } from '../comparison/parallel-runs.ts';
@@ -35,8 +36,7 @@ export const runActuatedBaseline = async (
       return { scenario, control: CONTROL, seed, ...figures };
     });
   } catch (error) {
-    const cause = error instanceof Error ? error.message : error;
-    printError(`warning: there is no comparison with ${CONTROL}: ${cause}`);
+    printError(`warning: there is no comparison with ${CONTROL}: ${messageOf(error)}`);
     return [];
   }
 };

@@ -6,26 +6,21 @@
  */
 import { execFileSync } from 'node:child_process';
 import Table from 'cli-table3';
-import { Command, InvalidArgumentError } from 'commander';
+import { Command } from 'commander';
 import { importNetwork } from '../../formats/sumo/import/import-network.ts';
 import { findSumo } from '../../formats/sumo/io/executables.ts';
 import { readScenario } from '../../formats/sumo/scenario.ts';
 import { startSumo } from '../../formats/sumo/sumo.ts';
 import { SENSING, type Sensing } from '../../protocol/cabinet/sensor-readings.ts';
 import { startScenario } from '../../studies/drive/simulator/running-scenario.ts';
+import { parseCount } from './integer-option.ts';
 import { formatTwoDigits, summariseSamples } from './statistics.ts';
-
-const parsePositiveInteger = (text: string): number => {
-  const value = Number(text);
-  if (Number.isInteger(value) && value > 0) return value;
-  throw new InvalidArgumentError('It must be a positive integer.');
-};
 
 const command = new Command('bench:sumo')
   .description('Measures the overhead of exchanging data with SUMO at every step.')
   .argument('<scenario>', 'SUMO configuration file (.sumocfg)')
-  .option('--runs <n>', 'number of runs in each mode', parsePositiveInteger, 5)
-  .option('--seconds <n>', 'simulated seconds per run', parsePositiveInteger, 3600)
+  .option('--runs <n>', 'number of runs in each mode', parseCount, 5)
+  .option('--seconds <n>', 'simulated seconds per run', parseCount, 3600)
   .parse();
 const { runs, seconds } = command.opts<{ runs: number; seconds: number }>();
 const scenario = await readScenario(command.args[0] ?? '');

@@ -2,6 +2,7 @@
  * Compares the lamps of an imported controller with its UTDF file. The expected greens come from
  * `Start`, `End`, `Yellow` and `AllRed`; the import is used only as a black box.
  */
+import { mod } from '../../protocol/arithmetic.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import type {
@@ -144,11 +145,9 @@ const findShownGreens = (
     isProtected ? lamps[group] === 'green' : lamps[group]?.startsWith('green') === true,
   ).filter(({ fromS }) => fromS >= WARM_UP_CYCLES * cycleS);
 
-const wrap = (seconds: number, cycleS: number): number => ((seconds % cycleS) + cycleS) % cycleS;
-
 /** Returns the distance between two points of the cycle. */
 const distanceS = (aS: number, bS: number, cycleS: number): number =>
-  Math.min(wrap(aS - bS, cycleS), wrap(bS - aS, cycleS));
+  Math.min(mod(aS - bS, cycleS), mod(bS - aS, cycleS));
 
 /** Returns the greens of a movement. Consecutive phases form one green, as an overlap does. */
 const computeExpectedGreens = (phases: readonly UtdfPhase[], cycleS: number): Span[] => {
@@ -158,7 +157,7 @@ const computeExpectedGreens = (phases: readonly UtdfPhase[], cycleS: number): Sp
     .filter((phase) => !phases.some((other) => follows(other, phase)))
     .map((first) => {
       const last = phases.reduce((end) => phases.find((next) => follows(end, next)) ?? end, first);
-      const greenS = wrap(last.endS - first.startS, cycleS) - last.changeS;
+      const greenS = mod(last.endS - first.startS, cycleS) - last.changeS;
       return { fromS: first.startS, untilS: first.startS + greenS };
     });
 };
@@ -202,7 +201,7 @@ const compareCycleAndOffset = (
         : referenceEvent === REFERENCE.red
           ? first.untilS + signal.phases[0].changeS
           : first.fromS;
-    const lateS = wrap(eventS - offsetS + cycleS / 2, cycleS) - cycleS / 2;
+    const lateS = mod(eventS - offsetS + cycleS / 2, cycleS) - cycleS / 2;
     return [{ lateS, cycleErrorS: Math.abs(second.fromS - first.fromS - cycleS) }];
   });
   if (references.length === 0) return [{ subject: 'cycle', errorS: Number.POSITIVE_INFINITY }];

@@ -11,6 +11,7 @@
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { isIPv4 } from 'node:net';
 import { TAG_CHARS } from '../../protocol/cluster/message-authentication.ts';
+import { parseValidJson } from '../../protocol/json.ts';
 import {
   type Address,
   acceptsSharedKey,
@@ -101,14 +102,8 @@ export const decodeHello = (
 export const readClaimedKeyId = (bytes: Buffer): string | undefined =>
   HOLDER_FIELD.exec(bytes.toString('latin1', 0, Math.max(0, bytes.lastIndexOf(' '))))?.[1];
 
-const parseHello = (json: string): Hello | 'malformed' => {
-  try {
-    const value: unknown = JSON.parse(json);
-    return hasHelloFields(value) ? value : 'malformed';
-  } catch {
-    return 'malformed';
-  }
-};
+const parseHello = (json: string): Hello | 'malformed' =>
+  parseValidJson(json, hasHelloFields) ?? 'malformed';
 
 /** The prefix separates a hello from every other text that a holder signs. */
 const buildSignedText = (json: string): string => `peer.hello ${json}`;

@@ -8,6 +8,7 @@
  * and the last. Other systems therefore join once for each socket, and poll only the interface.
  */
 import type { Socket } from 'node:dgram';
+import { messageOf } from '../../protocol/error-message.ts';
 import { formatAddresses, hostAddresses, SenderFilter } from '../host-addresses.ts';
 import { REJOIN_INTERVAL_MS } from '../limits.ts';
 import type { Address } from '../transport.ts';
@@ -119,7 +120,7 @@ export class Multicast {
   }
 
   #describeFailure(error: unknown): string {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const localAddresses = hostAddresses();
     const { interface: ownAddress } = this.#options;
     if (

@@ -7,8 +7,11 @@ interface Props {
   readonly children: ComponentChildren;
 }
 
-/** Set through the element, because the linter allows `tabIndex` only on interactive elements. */
-const makeFocusable = (element: HTMLElement | null): void => {
+/**
+ * An element that scrolls must be reachable by keyboard. The index is set through the element,
+ * because the linter allows `tabIndex` only on interactive elements.
+ */
+export const makeFocusable = (element: HTMLElement | null): void => {
   if (element) element.tabIndex = 0;
 };
 

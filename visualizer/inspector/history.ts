@@ -4,6 +4,7 @@
  * definition and the last evicted snapshot, which together describe the state before the oldest
  * retained message. These actor records may use at most half of the limit.
  */
+import { tryParseJson } from '../../protocol/json.ts';
 import { checkJsonSize } from './json-size.ts';
 
 /** The memory overhead of a message, in addition to its payload. */
@@ -74,12 +75,8 @@ const toSnapshotMessage = (message: Message, eventType: string): Buffer => {
 export const parseMessage = (bytes: Buffer): Message | string => {
   const excess = checkJsonSize(bytes);
   if (excess !== undefined) return `message ${excess}`;
-  let value: unknown;
-  try {
-    value = JSON.parse(bytes.toString());
-  } catch {
-    return 'message is not valid JSON';
-  }
+  const value = tryParseJson(bytes.toString());
+  if (value === undefined) return 'message is not valid JSON';
   if (typeof value !== 'object' || value === null) return 'message is not a JSON object';
   const { type, sessionId, sourceId } = value as Partial<Message>;
   if (typeof type !== 'string' || !TYPES.has(type)) return 'unknown message type';

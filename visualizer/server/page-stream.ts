@@ -11,6 +11,7 @@ import { timingSafeEqual } from 'node:crypto';
 import type { RawData, WebSocket } from 'ws';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { parseValidJson } from '../../protocol/json.ts';
 import { Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/websocket-clients.ts';
@@ -188,7 +189,7 @@ export class PageStream {
   }
 
   async #handleMessage(page: WebSocket, data: RawData, isBinary: boolean): Promise<void> {
-    const message = isBinary ? undefined : parsePageMessage(String(data));
+    const message = isBinary ? undefined : parseValidJson(String(data), isPageMessage.isValid);
     if (!message) {
       page.close(CLOSE_POLICY_VIOLATION, 'not a valid action');
       return;
@@ -242,15 +243,6 @@ const batchLines = (lines: readonly JournalLine[]): ServerMessage[] =>
     kind: 'lines',
     lines: lines.slice(k * BATCH_LINES, (k + 1) * BATCH_LINES),
   }));
-
-const parsePageMessage = (text: string): ClientMessage | undefined => {
-  try {
-    const value: unknown = JSON.parse(text);
-    return isPageMessage.isValid(value) ? value : undefined;
-  } catch {
-    return undefined;
-  }
-};
 
 const isValidToken = (candidate: string, token: string): boolean => {
   const [a, b] = [Buffer.from(candidate), Buffer.from(token)];

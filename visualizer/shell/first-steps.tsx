@@ -4,6 +4,7 @@
  */
 import { signal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
+import { messageOf } from '../../protocol/error-message.ts';
 import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { leaderOf } from '../model/district-view.ts';
 import { type GuidedAction, planFireEngine, planPartition } from '../model/guide/guided-actions.ts';
@@ -31,8 +32,9 @@ const perform = async (model: ViewModel, history: History, action: GuidedAction)
     await model.source.act(action);
   } catch (error) {
     if (attempts.value.get(history)?.tracker !== tracker) return;
-    const reason = error instanceof Error ? error.message : String(error);
-    attempts.value = new WeakMap([[history, { tracker, error: `Action failed: ${reason}` }]]);
+    attempts.value = new WeakMap([
+      [history, { tracker, error: `Action failed: ${messageOf(error)}` }],
+    ]);
   }
 };
 

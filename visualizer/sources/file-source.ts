@@ -6,6 +6,7 @@
 
 import { InputDecoder } from '../../protocol/input-text.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
+import { tryParseJson } from '../../protocol/json.ts';
 import { applyLine } from '../model/apply-line.ts';
 import { createEmptyView, type Streets } from '../model/district-view.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
@@ -54,12 +55,8 @@ const parseLine = (
   text: string,
   lineNumber: number,
 ): JournalLine | { opening: JournalSnapshot } | undefined => {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw new Error(`line ${lineNumber} is not valid JSON`);
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) throw new Error(`line ${lineNumber} is not valid JSON`);
   if (typeof value === 'object' && value !== null) {
     if ('opening' in value) return value as { opening: JournalSnapshot };
     const isLine =

@@ -5,6 +5,7 @@
  */
 import type { AnyMachineSnapshot, AnyStateMachine, AnyStateNode } from 'xstate';
 import { canonicalText } from '../../protocol/canonical-text.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import { listStateNodes, pathOf } from './chart-elements.ts';
 import { Checkpoint, copyDeeply } from './checkpoint.ts';
 import {
@@ -76,9 +77,6 @@ export interface RunState {
 const SAVED_LARGE_VALUES_MAX = 100;
 
 type Origin = Pick<RunState, 'nowMs' | 'randomIndex' | 'timers'> & Partial<RunState>;
-
-export const messageOf = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error);
 
 export class MachineRun {
   readonly machine: InstrumentedMachine;

@@ -4,6 +4,7 @@
  * outcome.
  */
 import { canonicalText } from '../../protocol/canonical-text.ts';
+import { isRecord } from '../../protocol/json.ts';
 import { toStatePaths } from './chart-elements.ts';
 import type { Statement, Timer } from './effects.ts';
 import type { MachineRun, RunState } from './machine-run.ts';
@@ -24,9 +25,6 @@ export interface Outcome {
   readonly delayChanges: Readonly<Record<string, number | null>>;
   readonly throws?: string;
 }
-
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 /** Returns the fields of `after` that differ from `before`, keyed by dotted path. */
 const diffFields = (before: unknown, after: unknown, pathPrefix = ''): Record<string, unknown> => {

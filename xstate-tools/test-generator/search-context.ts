@@ -3,18 +3,12 @@
  * Rejects a machine that cannot start or that depends on the clock or on random numbers.
  */
 import type { AnyStateMachine } from 'xstate';
+import { messageOf } from '../../protocol/error-message.ts';
 import { createBusEvents } from './bus-events.ts';
 import { createChartEvents } from './chart-events.ts';
 import type { EventDomain } from './event-domain.ts';
 import { countNewlySummarised } from './large-values.ts';
-import {
-  hasEnded,
-  MachineRun,
-  type Move,
-  messageOf,
-  nextTimer,
-  type RunState,
-} from './machine-run.ts';
+import { hasEnded, MachineRun, type Move, nextTimer, type RunState } from './machine-run.ts';
 import { inferPayload } from './placeholder-payload.ts';
 import {
   countCombinations,

@@ -1,5 +1,6 @@
 /** Reads Parquet tables one row group at a time. Only columns with a known name are decoded. */
 import type { FileMetaData } from 'hyparquet';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { LogError } from '../log-error.ts';
 import { formatCount, formatDistinct } from '../message-text.ts';
 import { decodeLatin1 } from './latin1.ts';
@@ -36,7 +37,7 @@ export const readParquetTable: TableReader = async function* (source, spec) {
         'export it with smaller row groups',
     );
   }
-  spec.checkRowCount?.(lengths.reduce((sum, length) => sum + length, 0));
+  spec.checkRowCount?.(sumOf(lengths));
   const known = findColumns(header, Object.values(spec.names).flat());
   assertGroupSizes(
     source,

@@ -8,6 +8,7 @@
  */
 
 import { roundToHundredths } from '../../../protocol/arithmetic.ts';
+import { appendTo } from '../../../protocol/collections.ts';
 import type { Link } from '../../../protocol/district/district.ts';
 import { createInternalLengthLookup } from '../network/internal-lanes.ts';
 import type { SumoConnection, SumoEdge, SumoNetwork } from '../network/sumo-network.ts';
@@ -67,9 +68,7 @@ const buildRoadGraph = (network: SumoNetwork, lights: RoadGraph['lights']): Road
   for (const connection of connections) {
     const { from, to, direction } = connection;
     if (direction !== 't' && isStreet(edges.get(from)) && isStreet(edges.get(to))) {
-      const list = leaving.get(from);
-      if (list) list.push(connection);
-      else leaving.set(from, [connection]);
+      appendTo(leaving, from, connection);
     }
   }
   return { lights, edges, leaving, insideM: createInternalLengthLookup(network) };

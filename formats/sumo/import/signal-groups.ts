@@ -25,7 +25,7 @@
  * groups cannot express this, so such groups are split into single links, which keeps the network's
  * safe stages possible.
  */
-import { appendTo } from '../../../protocol/collections.ts';
+import { groupBy } from '../../../protocol/collections.ts';
 import type { Group } from '../../../protocol/district/district.ts';
 import { hasPair } from '../../../protocol/district/signal-rules.ts';
 import { numberDuplicates } from '../../import/group-names.ts';
@@ -64,11 +64,7 @@ export const groupSignals = (
   phases: readonly CheckedPhase[],
   edges: SumoNetwork['edges'],
 ): SignalGroup[] => {
-  const signalsByKey = new Map<string, Signal[]>();
-  for (const signal of light.signals) {
-    const key = groupingKey(signal, phases);
-    appendTo(signalsByKey, key, signal);
-  }
+  const signalsByKey = groupBy(light.signals, (signal) => groupingKey(signal, phases));
   const candidates = [...signalsByKey.values()].flatMap((signals) =>
     partitionByFoes(light, signals),
   );

@@ -3,6 +3,7 @@
  * and its units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
  * configuration names that file in a processing instruction.
  */
+import { tryParseJson } from '../../../protocol/json.ts';
 import { FOOT_M } from '../../../protocol/length.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
@@ -68,12 +69,8 @@ export const parseStreetInstruction = (body: string, fail: (message: string) => 
 
 /** Throws `SumoError`. */
 export const parseStreetRecord = (text: string): StreetRecord => {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    throw new SumoError(`the file is not valid JSON; ${REMEDY}`);
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) throw new SumoError(`the file is not valid JSON; ${REMEDY}`);
   if (recordCheck.isValid(value)) return value;
   const [error] = recordCheck.errors(value, 1);
   throw new SumoError(`${error?.instancePath || 'the file'} ${error?.message}; ${REMEDY}`);

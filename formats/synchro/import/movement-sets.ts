@@ -4,7 +4,7 @@
  * movement. So does a permitted left turn that could be caught in a yellow trap, because the rule
  * against traps applies to signal groups.
  */
-import { appendTo } from '../../../protocol/collections.ts';
+import { groupBy } from '../../../protocol/collections.ts';
 import type { Controller } from '../utdf/controller.ts';
 import { findGreenConflicts } from '../utdf/green-conflicts.ts';
 import { isLeftTurn, isOncoming, type Movement } from '../utdf/movements.ts';
@@ -42,11 +42,11 @@ export const groupMovements = (controller: Controller): MovementSet[] => {
     const side = isLeftTurn(movement) ? 'left' : 'right';
     return isLeftTurn(movement) || isOverlapArrow ? `${side} arrow ${own.toSorted()}` : 'circular';
   };
-  const sets = new Map<string, Movement[]>();
-  for (const movement of movements) {
-    const key = `${movement.node} ${movement.heading} ${allPhasesOf(movement)} ${indicationOf(movement)}`;
-    appendTo(sets, key, movement);
-  }
+  const sets = groupBy(
+    movements,
+    (movement) =>
+      `${movement.node} ${movement.heading} ${allPhasesOf(movement)} ${indicationOf(movement)}`,
+  );
   return [...sets.values()].map((members) => {
     const own = [...new Set(members.flatMap(protectedPhasesOf))];
     const others = [...new Set(members.flatMap(allPhasesOf))].filter((one) => !own.includes(one));

@@ -3,6 +3,7 @@
  * parser also accepts files saved by spreadsheets: any separator, decimal commas, titles, empty
  * lines and any letter case.
  */
+import { appendTo } from '../../../protocol/collections.ts';
 import { normaliseName, splitLine } from '../../../protocol/csv-line.ts';
 import { withDestinations } from './derived-destinations.ts';
 import type { Records, Row } from './records.ts';
@@ -189,9 +190,7 @@ class Table {
     if (this.#columns[0] === 'intid') this.rows.set(node, row);
     else {
       const plan = row.get('planid');
-      const records = this.#records.get(plan) ?? [];
-      this.#records.set(plan, records);
-      records.push({ node, name: normaliseName(fields[0] ?? ''), row });
+      appendTo(this.#records, plan, { node, name: normaliseName(fields[0] ?? ''), row });
     }
   }
 

@@ -1,6 +1,7 @@
 /** Reads the `--places` file, which positions districts on the city map. */
 
 import { decodeText } from '../../../protocol/input-text.ts';
+import { isRecord } from '../../../protocol/json.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { describeRepeatedKeys } from '../../../runtime/files/repeated-keys.ts';
@@ -21,7 +22,7 @@ export const readPlacesFile = (file: string): Record<string, DistrictOffset> => 
   }
   const repeats = describeRepeatedKeys(file, decodeText(bytes));
   if (repeats !== undefined) throw new OperatorError(repeats);
-  if (typeof value !== 'object' || value === null || Array.isArray(value)) {
+  if (!isRecord(value)) {
     throw formatError('the content is not a JSON object');
   }
   for (const [name, offset] of Object.entries(value)) {

@@ -5,7 +5,6 @@
  */
 
 import { randomUUID } from 'node:crypto';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { persistGatewayKeys } from '../../../runtime/keys/gateway-key.ts';
@@ -101,7 +100,7 @@ export const runGateway = async (
     withObserver(district, joining, async (observer) => {
       const { node } = observer;
       report(`discovered district ${district.name}`);
-      gateway.open(() => node.getSnapshot('replica')?.context as Replica | undefined);
+      gateway.open(() => node.getSnapshot('replica')?.context);
       operatorService.open(observer);
       const surveyAlarms = () => node.survey(SURVEY_DURATION_MS, { alarmChanges: true });
       surveyAlarms();

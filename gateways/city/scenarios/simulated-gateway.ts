@@ -1,6 +1,5 @@
 /** A simulated gateway that crashes at random times and restarts on a randomly chosen node. */
 
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import type { Random } from '../../../simulation/district/random.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
@@ -61,9 +60,7 @@ export class SimulatedGateway {
     const { city, engine, record, hasFaults } = this.#environment;
     const [node] = this.#random.shuffle(city.running());
     const getReplica = () =>
-      node === undefined
-        ? undefined
-        : (city.node(node).getSnapshot('replica')?.context as Replica | undefined);
+      node === undefined ? undefined : city.node(node).getSnapshot('replica')?.context;
     // An observer counts as having joined the cluster once it knows the leader and has received the
     // replicated state.
     const { leader = null, state } = getReplica() ?? {};

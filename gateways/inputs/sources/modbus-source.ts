@@ -7,6 +7,7 @@
 import { Socket } from 'node:net';
 import modbus from 'jsmodbus';
 import { hostClock } from '../../../cabinet/host/host-clock.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { ModbusAddress, ModbusSource } from '../wiring/wiring.ts';
 import type { Channel, Failure } from './channel.ts';
 import {
@@ -162,7 +163,7 @@ export class ModbusPoller implements Source {
   }
 
   #isSlow(): boolean {
-    return this.#pollsMs.reduce((sum, ms) => sum + ms, 0) > POLLS_AVERAGED * POLL_INTERVAL_MS_MAX;
+    return sumOf(this.#pollsMs) > POLLS_AVERAGED * POLL_INTERVAL_MS_MAX;
   }
 
   async #read(connection: Connection, { table, first, last }: Block) {

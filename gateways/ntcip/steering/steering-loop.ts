@@ -4,6 +4,7 @@ import type { Clock } from '../../../actors/bus/clock.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { NumberedIntersection } from '../../../protocol/district/district.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../../protocol/district/signal-rules.ts';
+import { messageOf } from '../../../protocol/error-message.ts';
 import type { Configuration } from '../controller/configuration.ts';
 import type { PhaseMap } from '../controller/phase-map.ts';
 import type { Session } from '../controller/session.ts';
@@ -89,7 +90,7 @@ export const startSteering = (controller: Controller, options: SteeringOptions):
     },
     error: (error) => {
       void gate.release();
-      const reason = `the planner failed: ${error instanceof Error ? error.message : error}`;
+      const reason = `the planner failed: ${messageOf(error)}`;
       options.onMode('suspended', { cause: 'guard', reason });
     },
   });

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { createLocalTimeConverter } from '../../../formats/event-log/recording/local-time.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../../formats/event-log/writing/csv-text.ts';
 import { writeJunction, writeTraffic } from '../../../formats/sumo/junction-scenario.ts';
+import { messageOf } from '../../../protocol/error-message.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { type AgentOptions, startAgent } from './agent.ts';
 import type { ControllerEvent, VirtualController } from './controller.ts';
@@ -77,8 +78,9 @@ const openLog = (path: string): number => {
     writeSync(file, CSV_HEADER);
     return file;
   } catch (error) {
-    const reason = error instanceof Error ? error.message : error;
-    throw new OperatorError(`cannot create ${path} (${reason}); choose a new file for --event-log`);
+    throw new OperatorError(
+      `cannot create ${path} (${messageOf(error)}); choose a new file for --event-log`,
+    );
   }
 };
 

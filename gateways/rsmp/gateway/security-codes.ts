@@ -6,6 +6,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { closeSync, fstatSync, openSync, readFileSync } from 'node:fs';
 import { replacePrivateFilesSync } from '../../../cabinet/host/durable-file.ts';
+import { tryParseJson } from '../../../protocol/json.ts';
 import { Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
@@ -73,12 +74,7 @@ export class SecurityCodes {
 
 const readCodes = (file: string): Codes => {
   const text = readPrivateFile(file);
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    value = undefined;
-  }
+  const value = tryParseJson(text);
   const repeats = value === undefined ? undefined : describeRepeatedKeys(file, text);
   if (repeats !== undefined) throw new OperatorError(repeats);
   if (isCodes(value)) return value;

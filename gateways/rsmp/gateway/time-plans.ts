@@ -5,7 +5,7 @@
 
 import { planNameOf } from '../../../machines/district/commands/plan-ids.ts';
 import { mod } from '../../../protocol/arithmetic.ts';
-import { type Days, WEEKDAYS } from '../../../protocol/district/calendar.ts';
+import { type Days, parseMinuteOfDay, WEEKDAYS } from '../../../protocol/district/calendar.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { PLAN_NUMBER_MAX } from '../../../protocol/district/number-limits.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
@@ -78,10 +78,6 @@ export const toTimePlans = (
   });
 
 const MINUTES_PER_DAY = 24 * 60;
-const parseMinuteOfDay = (time: string): number => {
-  const [hours = 0, minutes = 0] = time.split(':').map(Number);
-  return hours * 60 + minutes;
-};
 
 /**
  * Returns the scheduled plan changes for each day of the week, Monday first. Holidays are ignored.

@@ -3,6 +3,7 @@
  * own, and they limit the size of untrusted input: strings, arrays and the whole message.
  * Additional fields are allowed and ignored.
  */
+import { tryParseJson } from '../../../protocol/json.ts';
 import { type Static, Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 
@@ -80,12 +81,8 @@ export type ParseResult =
 
 /** Parses and validates a message from a supervisor. Never throws. */
 export const parseSupervisorMessage = (text: string): ParseResult => {
-  let value: unknown;
-  try {
-    value = JSON.parse(text);
-  } catch {
-    return { problem: 'Invalid JSON' };
-  }
+  const value = tryParseJson(text);
+  if (value === undefined) return { problem: 'Invalid JSON' };
   if (!envelope.isValid(value)) return { problem: 'Not an RSMP message' };
   const { type, mId } = value;
   const idField = mId === undefined ? {} : { id: mId };

@@ -4,6 +4,7 @@
  */
 import type { Emitted, InboundMessageOf } from '../../../protocol/cluster/event.ts';
 import { type State, stateSchema } from '../../../protocol/cluster/log-commands.ts';
+import { parseValidJson } from '../../../protocol/json.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import { createLruCache } from '../../collections/lru-cache.ts';
 import { entriesAfter, LOG_END, lastIndexOf, logKey, replaceAfter, termAt } from './log.ts';
@@ -233,14 +234,7 @@ const SNAPSHOTS_MAX = 2;
 const snapshotCache = createLruCache<State | undefined>(SNAPSHOTS_MAX);
 
 const parseState = (text: string): State | undefined =>
-  snapshotCache(text, () => {
-    try {
-      const value: unknown = JSON.parse(text);
-      return isState(value) ? value : undefined;
-    } catch {
-      return undefined;
-    }
-  });
+  snapshotCache(text, () => parseValidJson(text, isState));
 
 const installSnapshot = (replica: Replica, base: Snapshot): Step => {
   const { index, term, state } = base;

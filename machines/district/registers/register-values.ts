@@ -19,7 +19,7 @@ import {
   type RegisterKind,
 } from '../../../protocol/cluster/log-commands.ts';
 import type { Position, Target, Write } from '../../../protocol/cluster/registers.ts';
-import { appendTo } from '../../../protocol/collections.ts';
+import { groupBy } from '../../../protocol/collections.ts';
 
 export interface Value extends Write {
   readonly id: string;
@@ -80,14 +80,8 @@ export const rankValues = (values: readonly Value[]): Value[] => {
 };
 
 /** Returns the values of each register, by {@link registerKeyOf}. */
-export const groupByRegister = (values: readonly Value[]): Map<string, Value[]> => {
-  const registers = new Map<string, Value[]>();
-  for (const value of values) {
-    const key = registerKeyOf(value);
-    appendTo(registers, key, value);
-  }
-  return registers;
-};
+export const groupByRegister = (values: readonly Value[]): Map<string, Value[]> =>
+  groupBy(values, registerKeyOf);
 
 /** Combines two copies of one value. Its expiry can only come closer. */
 const joinCopies = (a: Value, b: Value): Value => {

@@ -18,6 +18,7 @@ import {
   type OperatorLimits,
   operatorLimitsSchema,
 } from '../../../protocol/cluster/operator-limits.ts';
+import { tryParseJson } from '../../../protocol/json.ts';
 import { Type } from '../../../protocol/schema.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 
@@ -75,14 +76,6 @@ export const renewGrant = (
   );
 };
 
-const parseContent = (content: string): unknown => {
-  try {
-    return JSON.parse(Buffer.from(content, 'base64url').toString());
-  } catch {
-    return undefined;
-  }
-};
-
 /**
  * Verifies and parses a delegation certificate. Returns undefined if it is malformed or not signed
  * with the operator key.
@@ -99,7 +92,7 @@ export const readGrant = (text: string, operatorPublic: KeyObject): Grant | unde
   const isSigned = (signed: string, proof: string) =>
     verify(null, encodeForSigning(signed), operatorPublic, Buffer.from(proof, 'base64url'));
   if (!isSigned(content, signature)) return undefined;
-  const grant = parseContent(content);
+  const grant = tryParseJson(Buffer.from(content, 'base64url').toString());
   if (!check.isValid(grant)) return undefined;
   const { key: x, limits } = grant;
   const jwk = { kty: 'OKP', crv: 'Ed25519', x };

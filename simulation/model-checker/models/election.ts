@@ -4,10 +4,7 @@
  * grow.
  */
 
-import {
-  type Context as Election,
-  electionMachine,
-} from '../../../machines/cluster/consensus/election.ts';
+import { electionMachine } from '../../../machines/cluster/consensus/election.ts';
 import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
@@ -17,7 +14,7 @@ import { recover } from '../disk-model.ts';
 import type { Bounds } from '../fault-budget.ts';
 import type { Model, StateSpaceSize } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
-import { leadersStepDownOnHigherTerm, votesAreUpToDate } from './protocol-rules.ts';
+import { electionOf, leadersStepDownOnHigherTerm, votesAreUpToDate } from './protocol-rules.ts';
 import { votesArePersisted, votesAreStable } from './step-properties.ts';
 
 export const CLUSTER_ID = 'g';
@@ -59,9 +56,6 @@ const createSetup = (nodes: readonly string[]): NodeSetup => ({
   // in an untimed model the leader may assume that at any time.
   isCarried: ({ message }, from) => message.type !== 'detector.beat' || message.leader === from,
 });
-
-const electionOf = (view: NodeView): Election | undefined =>
-  view.contextOf('election') as Election | undefined;
 
 /**
  * Returns true if a node's term is at most `termMax` and the node has not started a pre-vote for a

@@ -11,8 +11,8 @@ import type { NodeView, Transition } from '../node-model.ts';
 
 type StepProperty = (transition: Transition) => string | undefined;
 
-const electionOf = (view: NodeView) => view.contextOf('election') as Election | undefined;
-const replicaOf = (view: NodeView) => view.contextOf('replica') as Replica | undefined;
+export const electionOf = (view: NodeView) => view.contextOf('election') as Election | undefined;
+export const replicaOf = (view: NodeView) => view.contextOf('replica') as Replica | undefined;
 
 /** Raft section 5.1: a leader steps down when it receives a higher term. */
 export const leadersStepDownOnHigherTerm: StepProperty = ({ before, stimulus, after }) => {

@@ -3,10 +3,8 @@
  * machines. The search starts with an elected leader and covers one leader change.
  */
 
-import type { Context as Election } from '../../../machines/cluster/consensus/election.ts';
 import { electionMachine } from '../../../machines/cluster/consensus/election.ts';
 import { replicaMachine } from '../../../machines/cluster/consensus/replica.ts';
-import type { Replica } from '../../../machines/cluster/consensus/replica-state.ts';
 import { detectorMachine } from '../../../machines/cluster/membership/detector.ts';
 import { canonicalText } from '../../../protocol/canonical-text.ts';
 import type { Emitted } from '../../../protocol/cluster/event.ts';
@@ -17,7 +15,7 @@ import type { Bounds } from '../fault-budget.ts';
 import type { InitStep, Model, StateSpaceSize } from '../model.ts';
 import { type NodeSetup, type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { CLUSTER_ID, createNodeInput, isWithinTermLimit, votersOf } from './election.ts';
-import { commitsOwnTerm } from './protocol-rules.ts';
+import { commitsOwnTerm, replicaOf } from './protocol-rules.ts';
 import {
   acksArePersisted,
   acksRespectVotes,
@@ -40,11 +38,6 @@ const createSetup = (nodes: readonly string[], voters: readonly string[]): NodeS
   startEvents: () => [{ type: 'genesis.formed', group: CLUSTER_ID, voters: votersOf(voters) }],
   isCarried: ({ message }, from) => message.type !== 'detector.beat' || message.leader === from,
 });
-
-export const electionOf = (view: NodeView): Election | undefined =>
-  view.contextOf('election') as Election | undefined;
-export const replicaOf = (view: NodeView): Replica | undefined =>
-  view.contextOf('replica') as Replica | undefined;
 
 interface Summary {
   readonly log: { readonly offset: number; readonly entries: readonly Entry[] } | null;

@@ -31,29 +31,14 @@ import type { Model } from '../model.ts';
 import { type NodeView, storeOf, type Transition } from '../node-model.ts';
 import { votersOf } from './election.ts';
 import { promptLearners } from './electorate.ts';
+import { crossing } from './start-up-crossing.ts';
 
 const LEADER = 'a';
 const STORELESS = 'd';
 const PEERS = ['b', 'c', STORELESS];
 const timing = { ...lan(), settleMs: 1, retryMs: 1 };
 
-const groups = ['west', 'north'];
-const agreed: Intersection = {
-  id: 'x',
-  node: 'c',
-  position: [0, 0],
-  groups: groups.map((id) => ({
-    id,
-    kind: 'vehicle',
-    minGreenS: 5,
-    maxGreenS: 30,
-    amberS: 3,
-    redClearanceS: 1,
-  })),
-  conflicts: [['west', 'north']],
-  yields: [],
-  stages: groups.map((id) => ({ id, green: [id] })),
-};
+const agreed: Intersection = { ...crossing, node: 'c' };
 
 const base: State = {
   voters: votersOf([LEADER, 'b', 'c']),
@@ -68,7 +53,11 @@ const base: State = {
     id: 'p',
     cycleS: 40,
     intersections: [
-      { id: 'x', offsetS: 0, splits: groups.map((stage) => ({ stage, splitS: 20 })) },
+      {
+        id: 'x',
+        offsetS: 0,
+        splits: agreed.stages.map(({ id: stage }) => ({ stage, splitS: 20 })),
+      },
     ],
   },
 };

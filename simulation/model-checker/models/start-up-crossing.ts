@@ -1,4 +1,4 @@
-/** The intersection of the start-up models, which the node `b` serves. */
+/** The intersection of the start-up and roster models. The node `b` serves it by default. */
 import type { Intersection } from '../../../protocol/district/district.ts';
 
 const groups = ['west', 'north'];

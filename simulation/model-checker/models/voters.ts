@@ -15,7 +15,8 @@ import type { Bounds } from '../fault-budget.ts';
 import type { InitStep, Model, StateSpaceSize } from '../model.ts';
 import type { NodeView, Transition } from '../node-model.ts';
 import { votersOf } from './election.ts';
-import { admitRequest, electionOf, replicaModel, replicaOf } from './replica.ts';
+import { electionOf, replicaOf } from './protocol-rules.ts';
+import { admitRequest, replicaModel } from './replica.ts';
 
 const fourNodes = ['a', 'b', 'c', 'd'];
 const LEARNER = 'e';

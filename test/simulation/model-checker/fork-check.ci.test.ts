@@ -5,7 +5,8 @@
 import { expect, test } from 'vitest';
 import { explore } from '../../../simulation/model-checker/breadth-first-search.ts';
 import { StateSpace } from '../../../simulation/model-checker/cluster-state-space.ts';
-import { replicaModel, replicaOf } from '../../../simulation/model-checker/models/replica.ts';
+import { replicaOf } from '../../../simulation/model-checker/models/protocol-rules.ts';
+import { replicaModel } from '../../../simulation/model-checker/models/replica.ts';
 import type { Transition } from '../../../simulation/model-checker/node-model.ts';
 
 const FORK_CHECK = 'a follower that lacks no entry requests the last entry of its leader';

@@ -8,6 +8,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import { resolvePackagePath } from '../../../runtime/files/installation.ts';
 import { createTable } from '../figure-table.ts';
@@ -22,7 +23,6 @@ const SERVICES = ['lamps', 'node'] as const;
 const durationS = Number(process.argv[2] ?? 600);
 
 const readProc = (pid: string, file: string) => readFileSync(`/proc/${pid}/${file}`, 'utf8');
-const sum = (values: readonly number[]) => values.reduce((total, value) => total + value, 0);
 
 /** Adds up a value of a service's process and of its I/O process. */
 const sumProcesses = (
@@ -32,11 +32,11 @@ const sumProcesses = (
 ) => {
   const pid = `${cabinet.processes.get(service)?.pid}`;
   const children = readProc(pid, `task/${pid}/children`).match(/\d+/g) ?? [];
-  return sum([pid, ...children].map(read));
+  return sumOf([pid, ...children].map(read));
 };
 
 const sumFileBytes = (folder: string): number =>
-  sum(
+  sumOf(
     readdirSync(folder, { recursive: true, encoding: 'utf8' }).map(
       (name) => statSync(join(folder, name)).size,
     ),

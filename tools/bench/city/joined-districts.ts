@@ -11,6 +11,7 @@ import { createNode, type GreenwaveNode } from '../../../actors/node/node.ts';
 import { BorderForecasts } from '../../../gateways/city/border-forecasts.ts';
 import { encodeJson } from '../../../gateways/city/messages.ts';
 import { splitCity } from '../../../gateways/city/split/split-city.ts';
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { assert } from '../../../protocol/assert.ts';
 import type { BusEvent } from '../../../protocol/cluster/event.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
@@ -215,7 +216,7 @@ export const measureBorderDelays = async (
     const districts = new JoinedDistricts({ ...options, hasGateways });
     await districts.run(WARM_UP_S);
     const delays = await districts.run(MEASURED_S);
-    return delays.reduce((sum, one) => sum + one, 0) / delays.length;
+    return sumOf(delays) / delays.length;
   };
   return {
     withoutForecastsS: await measureMeanDelay(false),

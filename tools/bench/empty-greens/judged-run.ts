@@ -3,7 +3,6 @@ import { followsPhases } from '../../../actors/observability/node-forecast.ts';
 import { get } from '../../../formats/sumo/traci/commands.ts';
 import { lane } from '../../../formats/sumo/traci/variables.ts';
 import { VEHICLE_SPACE_M } from '../../../machines/signals/intersection-model/tuning.ts';
-import type { Context as Phases } from '../../../machines/signals/signal-control/phases.ts';
 import type { Simulation } from '../../../simulation/district/simulation.ts';
 import { type DriveSetup, type DriveStep, drive } from '../../../studies/drive/drive-run.ts';
 import type { RunningScenario } from '../../../studies/drive/simulator/running-scenario.ts';
@@ -38,7 +37,7 @@ export const driveWithOracle = async (setup: DriveSetup) => {
 const isHeldByPlanner = (simulation: Simulation, node: string): boolean => {
   const phases = simulation.node(node).getSnapshot('phases');
   if (!phases || !followsPhases(phases)) return false;
-  const { mode, current, next } = phases.context as Phases;
+  const { mode, current, next } = phases.context;
   return mode.report.mode === 'adaptive' && !next && current?.hold?.rule === 'planner';
 };
 

@@ -3,10 +3,11 @@
  * forecasts in each control mode. Uses the bundled district by default.
  */
 import Table from 'cli-table3';
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
 import { CONTROLS } from '../../../protocol/district/district.ts';
 import { isShared } from '../../../protocol/district/queries.ts';
 import { readDistrict, shippedDistrict } from '../../../runtime/files/district-file.ts';
+import { parseCount } from '../integer-option.ts';
 import { summariseSamples } from '../statistics.ts';
 import { evaluateForecasts, type ForecastOutcome, isWithinBounds } from './forecast-evaluation.ts';
 
@@ -21,17 +22,11 @@ const TOLERANCE_MS = 2000;
  */
 const HORIZON_BUCKETS_S = [3, 6, 10, 15, 25, 40, Number.POSITIVE_INFINITY];
 
-const parsePositiveInteger = (text: string): number => {
-  const value = Number(text);
-  if (Number.isInteger(value) && value > 0) return value;
-  throw new InvalidArgumentError('It must be a positive integer.');
-};
-
 const program = new Command('figures')
   .argument('[districts...]', 'district files', [shippedDistrict])
-  .option('--seeds <n>', 'number of runs for each control mode', parsePositiveInteger, 2)
-  .option('--from <seed>', 'first seed', parsePositiveInteger, 1)
-  .option('--minutes <n>', 'duration of each run', parsePositiveInteger, 15)
+  .option('--seeds <n>', 'number of runs for each control mode', parseCount, 2)
+  .option('--from <seed>', 'first seed', parseCount, 1)
+  .option('--minutes <n>', 'duration of each run', parseCount, 15)
   .addOption(new Option('--control <kind>', 'measure only this control mode').choices(CONTROLS))
   .option('--calm', 'run without preemptions and faults')
   .option('--ahead', 'also break down the results by forecast horizon')

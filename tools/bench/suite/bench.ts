@@ -4,9 +4,11 @@
  * bound.
  */
 import { Command, InvalidArgumentError } from 'commander';
+import { messageOf } from '../../../protocol/error-message.ts';
 import { PREVIOUS_RELEASE } from '../../releases/previous-release.ts';
 import { FigureTable } from '../figure-table.ts';
 import { formatGuards } from '../guards.ts';
+import { parseCount } from '../integer-option.ts';
 import { baselineRevision, currentRevision } from '../revision.ts';
 import { benchActorsView } from './actors-view.ts';
 import { benchBorders, benchCentre } from './city.ts';
@@ -41,12 +43,6 @@ const PARTS: Readonly<Record<string, (run: BenchRun) => void | Promise<void>>> =
   borders: benchBorders,
 };
 const PART_NAMES = Object.keys(PARTS);
-
-const parseCount = (text: string): number => {
-  const value = Number(text);
-  if (Number.isInteger(value) && value > 0) return value;
-  throw new InvalidArgumentError('It must be a positive integer.');
-};
 
 const parseParts = (text: string): string[] => {
   const names = text.split(',');
@@ -86,7 +82,7 @@ const prepareBaseline = (argument: string) => {
   try {
     return baselineRevision(argument);
   } catch (error) {
-    return command.error(`error: --compare: ${error instanceof Error ? error.message : error}`);
+    return command.error(`error: --compare: ${messageOf(error)}`);
   }
 };
 

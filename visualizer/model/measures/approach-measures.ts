@@ -2,6 +2,7 @@
  * Performance measures of an approach: arrivals on green, green duration and delay (Day et al.
  * 2014). An approach's cycle starts at the end of its green.
  */
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import { appendTo } from '../../../protocol/collections.ts';
 import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
 import type { EndReason } from './green-ends.ts';
@@ -100,4 +101,4 @@ const splitIntoCycles = (
   });
 
 export const computeMean = (values: readonly number[]): number | undefined =>
-  values.length === 0 ? undefined : values.reduce((sum, value) => sum + value, 0) / values.length;
+  values.length === 0 ? undefined : sumOf(values) / values.length;

@@ -4,6 +4,7 @@
  * treated as a separate approach.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { dot } from '../../../simulation/traffic/approaches.ts';
 import { layOutIntersections } from '../../../simulation/traffic/intersection-layout.ts';
 import type { Streets } from '../district-view.ts';
 import { direction, type Vector } from '../geometry.ts';
@@ -84,8 +85,6 @@ const computeUpstreamDirection = (
   if (!neighbour) return { x, y };
   return direction({ x: atX, y: atY }, { x: neighbour[0], y: neighbour[1] });
 };
-
-const dot = (a: Vector, b: Vector): number => a.x * b.x + a.y * b.y;
 
 /** Returns the bearing of a vector: the clockwise angle from north, from 0 to 2π. */
 const computeBearing = ({ x, y }: Vector): number =>

@@ -3,6 +3,7 @@
  * tree, and the chart and the details of one of them.
  */
 import { EmptyState } from '../../elements/empty-state.tsx';
+import { makeFocusable } from '../../elements/scroll-area.tsx';
 import { statusOf } from '../../model/actor-log.ts';
 import { ActorCanvas } from './actor-canvas.tsx';
 import { nameActor } from './actor-chart.ts';
@@ -19,11 +20,6 @@ export const ConnectionHint = () => (
     <code>greenwave/inspect</code>.
   </>
 );
-
-/** The details scroll, so they must be reachable by keyboard. */
-const makeFocusable = (element: HTMLElement | null) => {
-  if (element) element.tabIndex = 0;
-};
 
 export const ActorsPane = ({ model }: { model: ActorsModel }) => {
   const [actor, actors] = [model.selected.value, model.actors.value];

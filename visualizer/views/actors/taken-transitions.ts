@@ -3,7 +3,7 @@
  * `@statelyai/inspect` sends only the event and the new state, so every route that fits is returned.
  */
 
-import { groupBy } from '../../../protocol/collections.ts';
+import { appendTo, groupBy } from '../../../protocol/collections.ts';
 import type { TransitionAddress } from '../../../xstate-tools/inspector-client/microstep.ts';
 import type { ActorState } from '../../model/actor-log.ts';
 import { listActiveStates, listEnteredStates } from '../statecharts/activity.ts';
@@ -148,7 +148,7 @@ export const findFittingTransitions = (chart: Chart, change: Change): ChartTrans
   for (const transition of reachable)
     for (const next of listNext(transition)) {
       if (reachable.add(next).size > CANDIDATES_MAX) return [];
-      predecessors.set(next, [...(predecessors.get(next) ?? []), transition]);
+      appendTo(predecessors, next, transition);
     }
   const fitting = new Set([...reachable].filter(hasArrived));
   for (const transition of fitting)

@@ -3,6 +3,7 @@
  * of its own, with its nodes on a ring. In a large cluster only the voters are on the ring, and the
  * learners are small boxes below it.
  */
+import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Vector } from '../../model/geometry.ts';
 
 export interface Box extends Vector {
@@ -59,8 +60,6 @@ const findRoomyWidth = ({ ring: { length } }: GroupPlan): number => {
 const findTightWidth = ({ ring: { length } }: GroupPlan): number =>
   (length <= 2 ? CARD.width : 2 * CARD.width + 4) + 2 * PADDING_PX;
 
-const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
-
 /** Returns how many nodes a ring can hold at this width. */
 export const findRingCapacity = (width: number): number => (width >= 470 ? 9 : 7);
 
@@ -68,10 +67,10 @@ export const layOut = (groups: readonly GroupPlan[], width: number): Layout => {
   const room = width - GAP_PX * (groups.length - 1);
   // Short arrows are better than a group below the edge of the view.
   const roomy = groups.map(findRoomyWidth);
-  const minimums = sum(roomy) <= room ? roomy : groups.map(findTightWidth);
-  const total = sum(minimums);
+  const minimums = sumOf(roomy) <= room ? roomy : groups.map(findTightWidth);
+  const total = sumOf(minimums);
   const isStacked = total > room;
-  const count = sum(groups.map(({ ring, small }) => ring.length + small.length));
+  const count = sumOf(groups.map(({ ring, small }) => ring.length + small.length));
   const fullHeight = count <= 3 ? TRIANGLE_HEIGHT_PX : RING_HEIGHT_PX;
   const places = new Map<string, Place>();
   const areas: Area[] = [];

@@ -8,6 +8,7 @@ import {
   phiAfter,
 } from '../../../machines/cluster/membership/phi-accrual.ts';
 import { intervalStatsOf } from '../../../machines/cluster/membership/suspicion.ts';
+import { appendTo } from '../../../protocol/collections.ts';
 import { quantile } from '../../../protocol/quantile.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
 import type { History } from '../../model/history.ts';
@@ -35,9 +36,7 @@ export const computeSuspicionLevels = ({
   const arrivals = new Map<string, number[]>();
   for (const line of history.between(t - WINDOW_MS, t, MAX_LINES)) {
     if (line.kind !== 'heard' || line.node !== leader || line.type !== 'detector.beat') continue;
-    const arrivalTimes = arrivals.get(line.peer);
-    if (arrivalTimes) arrivalTimes.push(line.t);
-    else arrivals.set(line.peer, [line.t]);
+    appendTo(arrivals, line.peer, line.t);
   }
   const levels = new Map<string, number>();
   for (const [node, times] of arrivals) {
@@ -68,9 +67,7 @@ export const computeLeaderSuspicions = ({
   for (const line of history.between(nowMs - WINDOW_MS, nowMs, MAX_LINES)) {
     if (line.kind !== 'heard' || line.type !== 'detector.beat') continue;
     if (line.peer !== district.nodes.get(line.node)?.leader) continue;
-    const arrivalTimes = arrivals.get(line.node);
-    if (arrivalTimes) arrivalTimes.push(line.t);
-    else arrivals.set(line.node, [line.t]);
+    appendTo(arrivals, line.node, line.t);
   }
   const levels = new Map<string, number>();
   for (const [node, times] of arrivals) {

@@ -2,6 +2,7 @@
  * Tracks which parts of a picture are taken, so that a label covers no signal and no other label.
  * A label that finds no free place is left out.
  */
+import { appendTo } from '../../../protocol/collections.ts';
 import type { Size, Vector } from '../../model/geometry.ts';
 import { locateCrossingHead, pointOnArm } from './arm.ts';
 import { type Box, type PlacedSite, toPixel } from './projection.ts';
@@ -60,9 +61,7 @@ export class LabelSpace {
 
   reserve(box: Box): void {
     for (const key of this.#listCells(box)) {
-      const boxes = this.#cells.get(key);
-      if (boxes) boxes.push(box);
-      else this.#cells.set(key, [box]);
+      appendTo(this.#cells, key, box);
     }
   }
 

@@ -1,4 +1,5 @@
 /** Follows causal chains of messages across nodes. */
+import { appendTo } from '../../../protocol/collections.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { messageKeyOf } from './exchange.ts';
 
@@ -10,9 +11,7 @@ export const indexEffects = (lines: readonly JournalLine[]): ReadonlyMap<string,
   const effects = new Map<string, string[]>();
   for (const line of lines) {
     if (line.kind !== 'said' || line.cause === undefined) continue;
-    const existing = effects.get(line.cause);
-    if (existing) existing.push(messageKeyOf(line));
-    else effects.set(line.cause, [messageKeyOf(line)]);
+    appendTo(effects, line.cause, messageKeyOf(line));
   }
   return effects;
 };

@@ -6,8 +6,8 @@ import { machineOfActor } from '../../../actors/observability/principal-machines
 import { steeringMachine } from '../../../gateways/ntcip/steering/steering.ts';
 import { peerMachine } from '../../../machines/cluster/membership/peer.ts';
 import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
+import { isRecord } from '../../../protocol/json.ts';
 import type { Chart } from './chart.ts';
-import { isRecord } from './definition-values.ts';
 import { type MachineDefinition, readChart } from './read-chart.ts';
 import { addProjectTerms } from './transition-label.ts';
 import { createEmptyChart } from './unknown-states.ts';

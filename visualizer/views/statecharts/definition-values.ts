@@ -1,12 +1,10 @@
 /** Reads the values of a machine definition, which may come from any program, as JSON. */
+import { isRecord } from '../../../protocol/json.ts';
 
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** What `@statelyai/inspect` sends instead of a value below its `serializationDepthLimit`. */
 export const isCut = (value: unknown): boolean => value === '[Object]' || value === '[Array]';
-
-export const isRecord = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 export const toFields = (value: unknown): Fields => (isRecord(value) ? value : {});
 

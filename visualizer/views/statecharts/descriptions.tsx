@@ -1,6 +1,7 @@
 /** Lists the descriptions of the active states, or of a selected one, with their transitions. */
 
 import { useEffect, useState } from 'preact/hooks';
+import { makeFocusable } from '../../elements/scroll-area.tsx';
 import { labelState } from '../../model/role-labels.ts';
 import { type Chart, type ChartState, flattenStates, formatPath } from './chart.ts';
 import { formatNamedTrigger } from './transition-label.ts';
@@ -15,11 +16,6 @@ interface Props {
 
 /** On a low screen, the chart needs the space until the user asks for a description. */
 const hasRoom = innerHeight >= 940;
-
-/** A list that scrolls must be reachable by keyboard. */
-const makeFocusable = (element: HTMLElement | null) => {
-  if (element) element.tabIndex = 0;
-};
 
 export const Descriptions = ({ chart, active, selectedPath, onSelect }: Props) => {
   const [isOpen, setOpen] = useState(hasRoom);

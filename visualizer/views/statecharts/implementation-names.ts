@@ -3,7 +3,8 @@
  * described using the metadata that XState attaches to them. In JSON, only the name of the function
  * is left, as `{ type: NAME }`.
  */
-import { isRecord, toFields, toText } from './definition-values.ts';
+import { isRecord } from '../../../protocol/json.ts';
+import { toFields, toText } from './definition-values.ts';
 
 /** The metadata properties of the built-in guard and action functions that XState creates. */
 interface BuiltInFunction {

@@ -1,4 +1,5 @@
 /** Determines which nodes are in each state of a chart, and how their names fit beside the state's. */
+import { appendTo } from '../../../protocol/collections.ts';
 import type { DistrictView } from '../../model/district-view.ts';
 import { compareIds } from '../../model/wording.ts';
 import { listActiveStates } from './activity.ts';
@@ -25,9 +26,7 @@ export const findOccupancy = ({ nodes }: DistrictView, machine: string): Occupan
   for (const { node, machines, standing } of nodes.values()) {
     if (standing === 'down' || standing === 'unknown') continue;
     for (const path of listActiveStates(machines[machine])) {
-      const others = occupancy.get(path);
-      if (others) others.push(node);
-      else occupancy.set(path, [node]);
+      appendTo(occupancy, path, node);
     }
   }
   return occupancy;

@@ -7,8 +7,9 @@
  * a placeholder. `createMachine` would throw on such a definition, so this module resolves ids and
  * targets itself, by XState's rules. Tests compare the result with XState's own state nodes.
  */
+import { isRecord } from '../../../protocol/json.ts';
 import { appendToPath, type Chart, type ChartState, type ChartTransition } from './chart.ts';
-import { type Fields, isCut, isRecord, toFields, toList, toText } from './definition-values.ts';
+import { type Fields, isCut, toFields, toList, toText } from './definition-values.ts';
 import { formatAction, formatGuard, isBuiltInGuard } from './implementation-names.ts';
 
 /** A machine, or a definition that was received as JSON and so has no implementations. */

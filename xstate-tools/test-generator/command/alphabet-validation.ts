@@ -1,10 +1,9 @@
 /** Validates an entry of a module's `alphabets` export, which is usually untyped JavaScript. */
+import { isRecord } from '../../../protocol/json.ts';
 import type { EventDomain } from '../event-domain.ts';
 
 type Check = (value: unknown) => boolean;
 
-const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 const isEvent: Check = (value) => isRecord(value) && typeof value['type'] === 'string';
 const isString: Check = (value) => typeof value === 'string';
 const isBoolean: Check = (value) => typeof value === 'boolean';

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
-import { messageOf } from '../machine-run.ts';
+import { messageOf } from '../../../protocol/error-message.ts';
 import { assertSupportedLibrary } from '../xstate-support.ts';
 import {
   generateMachineTests,

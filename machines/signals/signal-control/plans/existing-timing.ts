@@ -8,7 +8,7 @@
  * stage by stage.
  */
 
-import { mod, roundToMs } from '../../../../protocol/arithmetic.ts';
+import { mod, roundToMs, sumOf } from '../../../../protocol/arithmetic.ts';
 import { checkPlan } from '../../../../protocol/district/check-intersection.ts';
 import type { CycleGreens, Intersection, Program } from '../../../../protocol/district/district.ts';
 import { hasInnerStopLines } from '../../../../protocol/district/inner-stop-lines.ts';
@@ -70,7 +70,7 @@ const convertProgram = (intersection: Intersection): SignalTiming | null => {
   for (const { stage, splitS = 0 } of program.steps) {
     byStage.set(stage, roundToMs(splitS + (byStage.get(stage) ?? 0)));
   }
-  const cycleS = roundToMs([...byStage.values()].reduce((sum, splitS) => sum + splitS, 0));
+  const cycleS = roundToMs(sumOf(byStage.values()));
   if (cycleS < PLAN_CYCLE_S.min || cycleS > PLAN_CYCLE_S.max) return null;
   const splits = [...byStage].map(([stage, splitS]) => ({ stage, splitS }));
   const existing = { id, cycleS, offsetS: wrapOffsetS(program.offsetS, cycleS), splits };
