@@ -4,6 +4,7 @@
  * in messages.
  */
 import type { Problem } from '../assert.ts';
+import { memoise } from '../memoise.ts';
 import { checkFlash } from './check-flash.ts';
 import { checkSignalRules } from './check-signal-rules.ts';
 import { checkCycleGreens } from './cycle-greens.ts';
@@ -19,15 +20,10 @@ export type Report = (path: Path, message: string) => void;
  * Caches the index by intersection id for each list of intersections. The cache is effective
  * because the list in the replicated state rarely changes.
  */
-const indexCache = new WeakMap<readonly Intersection[], ReadonlyMap<string, Intersection>>();
-
-const indexById = (intersections: readonly Intersection[]): ReadonlyMap<string, Intersection> => {
-  const cached = indexCache.get(intersections);
-  if (cached) return cached;
-  const index = new Map(intersections.map((intersection) => [intersection.id, intersection]));
-  indexCache.set(intersections, index);
-  return index;
-};
+const indexById = memoise(
+  (intersections: readonly Intersection[]): ReadonlyMap<string, Intersection> =>
+    new Map(intersections.map((intersection) => [intersection.id, intersection])),
+);
 
 /**
  * Checks that intersections can run a plan: every planned intersection, stage and signal group

@@ -2,6 +2,7 @@
  * Finds out whether vehicles pass two signals of one intersection in a row. Its timing then holds a
  * green wave between them, which no link describes.
  */
+import { memoise } from '../memoise.ts';
 import type { Intersection } from './district.ts';
 import { listRoutes, recoverGeometry } from './movement-geometry.ts';
 import { streetOf } from './queries.ts';
@@ -19,19 +20,9 @@ const continuesOnSameStreet = (intersection: Intersection): boolean => {
   return routes.some(({ from }) => entered.has(from));
 };
 
-const cache = new WeakMap<Intersection, boolean>();
-
-export const hasInnerStopLines = (intersection: Intersection): boolean => {
-  const found = cache.get(intersection) ?? detectInnerStopLines(intersection);
-  cache.set(intersection, found);
-  return found;
-};
-
-/**
- * A SUMO edge has one direction, so a shared name shows an inner stop line. Other files give both
- * directions of an arm one name, such as `a1.W`, which also names the junction.
- */
-const detectInnerStopLines = (intersection: Intersection): boolean => {
+export const hasInnerStopLines = memoise((intersection: Intersection): boolean => {
+  // A SUMO edge has one direction, so a shared name shows an inner stop line. Other files give both
+  // directions of an arm one name, such as `a1.W`, which also names the junction.
   const routes = listStreetRoutes(intersection);
   const hasTwoWayNames = routes.some((one) =>
     routes.some(({ from, to }) => from === one.to && to === one.from),
@@ -39,4 +30,4 @@ const detectInnerStopLines = (intersection: Intersection): boolean => {
   const geometry = hasTwoWayNames ? recoverGeometry(intersection) : undefined;
   if (!geometry || geometry.isEstimated) return continuesOnSameStreet(intersection);
   return new Set(geometry.routes.map(({ junction }) => junction)).size > 1;
-};
+});

@@ -14,6 +14,7 @@ import { createLruCache } from '../../machines/collections/lru-cache.ts';
 import { type Decoded, decode } from '../../protocol/cluster/codec.ts';
 import type { InboundMessage, InboundMessageOf } from '../../protocol/cluster/event.ts';
 import type { Command } from '../../protocol/cluster/log-commands.ts';
+import { memoise } from '../../protocol/memoise.ts';
 
 /**
  * Cache capacity, sufficient for the commands of two maximum-length logs. Evicted commands are
@@ -21,17 +22,13 @@ import type { Command } from '../../protocol/cluster/log-commands.ts';
  */
 const COMMANDS_MAX = 512;
 
-const decoded = new WeakMap<Uint8Array, Decoded>();
 const commands = createLruCache<Command>(COMMANDS_MAX);
 
-export const decodeOnce = (bytes: Uint8Array): Decoded => {
-  const cached = decoded.get(bytes);
-  if (cached) return cached;
+export const decodeOnce = memoise((bytes: Uint8Array): Decoded => {
   const result = internCommands(decode(bytes));
   deepFreeze(result);
-  decoded.set(bytes, result);
   return result;
-};
+});
 
 const internCommands = (result: Decoded): Decoded => {
   if (!('message' in result) || result.message.type !== 'replica.prepare') return result;

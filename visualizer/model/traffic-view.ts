@@ -9,6 +9,7 @@
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { RoadRecord, TrafficRecord } from '../../protocol/journal/traffic-lines.ts';
 import { VALUES_PER_VEHICLE } from '../../protocol/journal/traffic-lines.ts';
+import { memoise } from '../../protocol/memoise.ts';
 
 /**
  * Vehicle positions at one point in time, as a flat array with three numbers per vehicle: id, lane
@@ -105,17 +106,12 @@ const findPreviousLanes = (
   return found;
 };
 
-const indexedRoads = new WeakMap<TrafficView['roads'], RoadRecord[]>();
-
 /** Returns the road of each lane, indexed by lane number. */
-const indexRoads = (roads: TrafficView['roads']): RoadRecord[] => {
-  const cached = indexedRoads.get(roads);
-  if (cached) return cached;
+const indexRoads = memoise((roads: TrafficView['roads']): RoadRecord[] => {
   const found: RoadRecord[] = [];
-  indexedRoads.set(roads, found);
   for (const road of roads) for (const lane of road.lanes) found[lane] = road;
   return found;
-};
+});
 
 /** The interpolated position and state of a vehicle, for rendering. */
 export interface VehiclePosition {

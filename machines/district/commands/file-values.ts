@@ -4,6 +4,7 @@ import type { Position } from '../../../protocol/cluster/registers.ts';
 import { VACANT } from '../../../protocol/cluster/roster.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import {
   groupByRegister,
   joinVersions,
@@ -13,14 +14,10 @@ import {
 } from '../registers/register-values.ts';
 import { mergesOf } from './merge-records.ts';
 
-const digests = new WeakMap<Intersection, string>();
-
 /** Caches the digest, because a merge compares every description of the district many times. */
-export const digestDescription = (description: Intersection): string => {
-  const digest = digests.get(description) ?? digestOf(description);
-  digests.set(description, digest);
-  return digest;
-};
+export const digestDescription = memoise((description: Intersection): string =>
+  digestOf(description),
+);
 
 export const toFileValue = (intersection: Intersection, version: Position[] = []): Value => ({
   id: `file ${digestDescription(intersection)}`,

@@ -55,6 +55,7 @@ import { conflictsOf } from '../../../protocol/district/check-intersection.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
 import { maxDriftMs, type Timing } from '../../../protocol/district/timing.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { validateNoChangeover } from './changeovers.ts';
 import type { CommandHandlers } from './command-handler.ts';
 import { computeIntergreenGapMs, computeLongestGapMs } from './lease-gaps.ts';
@@ -127,16 +128,7 @@ export const isEmptyInterval = ({
  * overlap if their signal groups do not conflict, taking into account whether each green is
  * protected or permissive.
  */
-export const createOverlapCheck = (intersection: ConflictSource): OverlapCheck => {
-  const check = overlapChecks.get(intersection) ?? buildOverlapCheck(intersection);
-  overlapChecks.set(intersection, check);
-  return check;
-};
-type ConflictSource = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
-type OverlapCheck = (a: GreenKind, b: GreenKind) => boolean;
-const overlapChecks = new WeakMap<ConflictSource, OverlapCheck>();
-
-const buildOverlapCheck = (intersection: ConflictSource): OverlapCheck => {
+export const createOverlapCheck = memoise((intersection: ConflictSource): OverlapCheck => {
   const table = conflictsOf(intersection);
   const groupIds = new Set(intersection.groups.map(({ id }) => id));
   return (a, b) => {
@@ -148,7 +140,10 @@ const buildOverlapCheck = (intersection: ConflictSource): OverlapCheck => {
         table.allows(a.group, a.permissive, b.group, b.permissive))
     );
   };
-};
+});
+
+type ConflictSource = Pick<Intersection, 'groups' | 'conflicts' | 'yields'>;
+type OverlapCheck = (a: GreenKind, b: GreenKind) => boolean;
 type GreenKind = Pick<Interval, 'group' | 'permissive' | 'byOrder'>;
 
 const validateTimescaleOpening = (state: State, opening: OpenTimescaleCommand): string[] => {

@@ -1,19 +1,15 @@
 /** Looks up an intersection's lanes by id. The index is cached, because every sensor update uses it. */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { HEADWAY_S } from './lane-groups.ts';
 import { FREE_SPEED_SHARE } from './tuning.ts';
 
 type LanesById = ReadonlyMap<string, NonNullable<Intersection['lanes']>[number]>;
 
-const cache = new WeakMap<Pick<Intersection, 'lanes'>, LanesById>();
-
-export const lanesByIdOf = (intersection: Pick<Intersection, 'lanes'>): LanesById => {
-  const cached = cache.get(intersection);
-  if (cached) return cached;
-  const lanes = new Map(intersection.lanes?.map((lane) => [lane.id, lane]));
-  cache.set(intersection, lanes);
-  return lanes;
-};
+export const lanesByIdOf = memoise(
+  (intersection: Pick<Intersection, 'lanes'>): LanesById =>
+    new Map(intersection.lanes?.map((lane) => [lane.id, lane])),
+);
 
 /** Default speed limit (50 km/h), used if the district file specifies none. */
 const DEFAULT_SPEED_MPS = 13.9;

@@ -16,6 +16,7 @@ import {
   intergreenS,
   opposingPairsOf,
 } from '../../../protocol/district/signal-rules.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 
 export interface GroupTiming {
   readonly group: Group;
@@ -58,17 +59,7 @@ export interface TimingTable {
   readonly crossings: readonly GroupPair[];
 }
 
-const cache = new WeakMap<Intersection, TimingTable>();
-
-export const timingTableOf = (intersection: Intersection): TimingTable => {
-  const table = cache.get(intersection) ?? buildTimingTable(intersection);
-  cache.set(intersection, table);
-  return table;
-};
-
-const toMs = (seconds: number): number => Math.round(seconds * 1000);
-
-const buildTimingTable = (intersection: Intersection): TimingTable => {
+export const timingTableOf = memoise((intersection: Intersection): TimingTable => {
   const { groups, yields } = intersection;
   const conflicts = conflictsOf(intersection);
   const isSeparated = createSeparationTest(intersection, conflicts);
@@ -123,7 +114,9 @@ const buildTimingTable = (intersection: Intersection): TimingTable => {
     adjacent: adjacentPairsOf(intersection),
     crossings: yields.filter(([turn, other]) => crossings.has(other) && !crossings.has(turn)),
   };
-};
+});
+
+const toMs = (seconds: number): number => Math.round(seconds * 1000);
 
 /**
  * Returns a test for whether an intergreen separates two signal groups. A file without an

@@ -1,5 +1,6 @@
 /** Tells the turn lanes of an intersection, and the turns that have an arrow or need none. */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { timingTableOf } from './timing-table.ts';
 
 interface TurnIndex {
@@ -10,11 +11,7 @@ interface TurnIndex {
   readonly opposedTurns: ReadonlySet<string>;
 }
 
-const cache = new WeakMap<Intersection, TurnIndex>();
-
-const turnIndexOf = (intersection: Intersection): TurnIndex => {
-  const cached = cache.get(intersection);
-  if (cached) return cached;
+const turnIndexOf = memoise((intersection: Intersection): TurnIndex => {
   const { groups, stages, adaptiveStages = [] } = intersection;
   const movements = groups.flatMap((group) => group.movements ?? []);
   const through = movements.filter(({ direction = 's' }) => direction === 's');
@@ -26,7 +23,7 @@ const turnIndexOf = (intersection: Intersection): TurnIndex => {
     .map(({ id }) => id)
     .filter((id) => stages.some(({ permissive }) => permissive?.includes(id)));
   const opposed = new Set(timingTableOf(intersection).opposing.map(([turn]) => turn));
-  const index = {
+  return {
     turnLanes,
     turnGroups: new Set(
       groups.flatMap(({ id, movements: own = [] }) =>
@@ -37,9 +34,7 @@ const turnIndexOf = (intersection: Intersection): TurnIndex => {
     unopposedTurns: new Set(permissiveTurns.filter((id) => !opposed.has(id))),
     opposedTurns: new Set(permissiveTurns.filter((id) => opposed.has(id))),
   };
-  cache.set(intersection, index);
-  return index;
-};
+});
 
 /** True if the `movements` of a lane are known, and none goes straight on. */
 export const isTurnLane = (intersection: Intersection, lane: string): boolean =>

@@ -3,19 +3,12 @@
  * intergreens and minimum reds. They hold whichever stages the controller chooses.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { type GreenTimes, lampIn, lastGreenOf } from '../intersection-model/green-times.ts';
 import { type GroupTiming, timingTableOf } from '../intersection-model/timing-table.ts';
 
-const cache = new WeakMap<Intersection, ReadonlyMap<string, readonly GroupTiming[]>>();
-
 /** Returns, for each signal group, the groups that must be clear before it can turn green. */
-export const blockingGroupsOf = (intersection: Intersection) => {
-  const blocking = cache.get(intersection) ?? findBlockingGroups(intersection);
-  cache.set(intersection, blocking);
-  return blocking;
-};
-
-const findBlockingGroups = (intersection: Intersection) => {
+export const blockingGroupsOf = memoise((intersection: Intersection) => {
   const { stages, adaptiveStages = [] } = intersection;
   const { groups, conflicts } = timingTableOf(intersection);
   const blocks = (other: GroupTiming, id: string) =>
@@ -26,7 +19,7 @@ const findBlockingGroups = (intersection: Intersection) => {
   return new Map(
     [...groups.keys()].map((id) => [id, [...groups.values()].filter((other) => blocks(other, id))]),
   );
-};
+});
 
 /** The scheduled greens, and the earliest time at which the controller can change them. */
 export interface Outlook {

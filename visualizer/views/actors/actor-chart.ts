@@ -1,4 +1,5 @@
 /** Finds the chart and the name of an actor from the definitions that its program has sent. */
+import { memoise } from '../../../protocol/memoise.ts';
 import type { Actor } from '../../model/actor-log.ts';
 import { type Chart, type ChartState, flattenStates } from '../statecharts/chart.ts';
 import { toFields } from '../statecharts/definition-values.ts';
@@ -82,18 +83,14 @@ const omitStateActions = (state: ChartState): ChartState => ({
   states: state.states.map(omitStateActions),
 });
 
-const chartsWithoutActions = new WeakMap<Chart, Chart>();
-
 /** Returns the same object for the same chart, because layouts are cached by chart. */
-export const omitActions = (chart: Chart): Chart => {
-  const result = chartsWithoutActions.get(chart) ?? {
+export const omitActions = memoise(
+  (chart: Chart): Chart => ({
     ...chart,
     root: omitStateActions(chart.root),
     transitions: chart.transitions.map((one) => ({ ...one, actions: [] })),
-  };
-  chartsWithoutActions.set(chart, result);
-  return result;
-};
+  }),
+);
 
 /** XState generates the id of an invoked actor from its position, such as `0.worker.working`. */
 const GENERATED_ID = /^\d+\./;

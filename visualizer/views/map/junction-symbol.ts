@@ -4,6 +4,7 @@
  * without any green shows a single lamp. Of several junctions, the first is shown.
  */
 import { isGreen, type Lamp, type Lamps } from '../../../protocol/cabinet/lamp.ts';
+import { memoiseLatest } from '../../../protocol/memoise.ts';
 import { type Arm, listSignals } from './arm.ts';
 import { fillArrowhead, tracePoints } from './canvas-paths.ts';
 import { joinPoses, move, reverse, toPose } from './curve.ts';
@@ -55,7 +56,6 @@ export const drawSymbol = (
 };
 
 interface Summary {
-  readonly lamps: Lamps | undefined;
   readonly flows: readonly Flow[];
   /** The lamp that stands for the whole intersection. */
   readonly overall: Lamp | undefined;
@@ -64,11 +64,7 @@ interface Summary {
 }
 
 /** The latest summary of each intersection. Lamps change far less often than the map is drawn. */
-const summaries = new WeakMap<Site, Summary>();
-
-const summaryOf = (site: Site, lamps: Lamps | undefined): Summary => {
-  const cached = summaries.get(site);
-  if (cached && cached.lamps === lamps) return cached;
+const summaryOf = memoiseLatest((site: Site, lamps: Lamps | undefined): Summary => {
   const arms = site.arms.filter(
     ({ junction, lanes }) => lanes.length > 0 && junction === site.arms[0]?.junction,
   );
@@ -80,10 +76,8 @@ const summaryOf = (site: Site, lamps: Lamps | undefined): Summary => {
   const waiting = arms
     .filter((arm) => !flows.some((flow) => flow.arm === arm))
     .map((arm) => ({ arm, lamp: summarise([arm]) }));
-  const summary = { lamps, flows, overall: summarise(arms), waiting };
-  summaries.set(site, summary);
-  return summary;
-};
+  return { flows, overall: summarise(arms), waiting };
+});
 
 interface Flow {
   readonly arm: Arm;

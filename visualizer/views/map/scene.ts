@@ -4,6 +4,7 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
+import { memoise } from '../../../protocol/memoise.ts';
 import { findSurroundings, indexPositions } from '../../../simulation/traffic/approaches.ts';
 import type { Streets } from '../../model/district-view.ts';
 import type { Vector } from '../../model/geometry.ts';
@@ -53,14 +54,8 @@ export interface MapScene {
 /** Spacing of intersections that have the same position, or of a district that has only one. */
 const DEFAULT_BLOCK_LENGTH_M = 300;
 
-const scenes = new WeakMap<Streets, MapScene>();
-
 /** Returns the scene of a district. It is built on first use. */
-export const sceneOf = (streets: Streets): MapScene => {
-  const scene = scenes.get(streets) ?? buildMapScene(streets);
-  scenes.set(streets, scene);
-  return scene;
-};
+export const sceneOf = memoise((streets: Streets): MapScene => buildMapScene(streets));
 
 export const buildMapScene = (source: Streets): MapScene => {
   const layouts = buildSites(source);

@@ -1,4 +1,5 @@
 /** Draws the streets with their lane markings, including those that lead out of the district. */
+import { memoise } from '../../../protocol/memoise.ts';
 import { dot } from '../../../simulation/traffic/approaches.ts';
 import type { Paint } from '../../elements/paint.ts';
 import { direction, type Vector } from '../../model/geometry.ts';
@@ -72,11 +73,7 @@ const sampleLine = (street: Carriageway, across: number, fromT = 0, toT = 1): Ve
   return points;
 };
 
-const outlines = new WeakMap<Carriageway, Path2D>();
-
-const outlineOf = (street: Carriageway): Path2D => {
-  const cached = outlines.get(street);
-  if (cached) return cached;
+const outlineOf = memoise((street: Carriageway): Path2D => {
   // A street continues to the centre of a symbol, so that it leaves no gap beside the disc.
   const [first = [], last = []] = [street.start, street.end].map((one) =>
     one && !one.placed.isDetailed ? [one.placed.centre] : [],
@@ -88,9 +85,8 @@ const outlineOf = (street: Carriageway): Path2D => {
     ...sampleLine(street, -1, 1, 0),
     ...first,
   ]);
-  outlines.set(street, outline);
   return outline;
-};
+});
 
 export const drawStreets = (
   context: CanvasRenderingContext2D,

@@ -4,6 +4,7 @@
  * each one. If a recording has other roads, its lanes are matched by direction.
  */
 import type { RoadRecord } from '../../../protocol/journal/traffic-lines.ts';
+import { memoiseLatest } from '../../../protocol/memoise.ts';
 import { dot } from '../../../simulation/traffic/approaches.ts';
 import type { Lane } from '../../../simulation/traffic/road-network.ts';
 import { buildRoadNetwork } from '../../../simulation/traffic/roads.ts';
@@ -24,24 +25,21 @@ export interface TrafficLane {
   readonly across: number;
 }
 
-const cache = new WeakMap<MapScene, { roads: readonly RoadRecord[]; lanes: TrafficLane[] }>();
-
 /** Returns the lanes, indexed by their numbers in the journal. */
-export const trafficLanesOf = (scene: MapScene, roads: readonly RoadRecord[]): TrafficLane[] => {
-  const cached = cache.get(scene);
-  if (cached?.roads === roads) return cached.lanes;
-  const network = buildRoadNetwork(scene.source);
-  const lanes: TrafficLane[] = [];
-  for (const road of roads) {
-    road.lanes.forEach((index, position) => {
-      const lane = network.lanes[index];
-      const isSameRoad = lane?.road.from === road.from && lane?.road.to === road.to;
-      lanes[index] = matchLane(scene, road, { position, lane: isSameRoad ? lane : undefined });
-    });
-  }
-  cache.set(scene, { roads, lanes });
-  return lanes;
-};
+export const trafficLanesOf = memoiseLatest(
+  (scene: MapScene, roads: readonly RoadRecord[]): TrafficLane[] => {
+    const network = buildRoadNetwork(scene.source);
+    const lanes: TrafficLane[] = [];
+    for (const road of roads) {
+      road.lanes.forEach((index, position) => {
+        const lane = network.lanes[index];
+        const isSameRoad = lane?.road.from === road.from && lane?.road.to === road.to;
+        lanes[index] = matchLane(scene, road, { position, lane: isSameRoad ? lane : undefined });
+      });
+    }
+    return lanes;
+  },
+);
 
 const matchLane = (
   scene: MapScene,

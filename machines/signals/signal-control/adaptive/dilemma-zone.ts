@@ -5,6 +5,7 @@
  */
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { DILEMMA_ZONE } from '../../../../protocol/district/signal-rules.ts';
+import { memoise } from '../../../../protocol/memoise.ts';
 import { type GreenTimes, openGreenOf } from '../../intersection-model/green-times.ts';
 import { HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import { lanesByIdOf } from '../../intersection-model/lane-index.ts';
@@ -13,21 +14,15 @@ import type { TrafficView } from '../planner/planner-input.ts';
 /** The through movements of fast roads. */
 type FastMovements = readonly { readonly lane: string; readonly group: string }[];
 
-const cache = new WeakMap<Intersection, FastMovements>();
-
-const fastMovementsOf = (intersection: Intersection): FastMovements => {
+const fastMovementsOf = memoise((intersection: Intersection): FastMovements => {
   const lanes = lanesByIdOf(intersection);
-  const fast =
-    cache.get(intersection) ??
-    intersection.groups.flatMap(({ id, kind, speedMps, movements = [] }) =>
-      movements
-        .filter(({ direction = 's' }) => kind === 'vehicle' && direction === 's')
-        .filter(({ from }) => (speedMps ?? lanes.get(from)?.speedMps ?? 0) >= DILEMMA_ZONE.fromMps)
-        .map(({ from }) => ({ lane: from, group: id })),
-    );
-  cache.set(intersection, fast);
-  return fast;
-};
+  return intersection.groups.flatMap(({ id, kind, speedMps, movements = [] }) =>
+    movements
+      .filter(({ direction = 's' }) => kind === 'vehicle' && direction === 's')
+      .filter(({ from }) => (speedMps ?? lanes.get(from)?.speedMps ?? 0) >= DILEMMA_ZONE.fromMps)
+      .map(({ from }) => ({ lane: from, group: id })),
+  );
+});
 
 /** The greens before and after a stage change that is decided for `atMs`. */
 interface Ends {

@@ -4,6 +4,7 @@
  */
 import type { Intersection } from '../../../../protocol/district/district.ts';
 import { streetOf } from '../../../../protocol/district/queries.ts';
+import { memoise } from '../../../../protocol/memoise.ts';
 import { VEHICLE_SPACE_M } from '../../intersection-model/tuning.ts';
 import type { TrafficEstimate } from '../../vehicle-detection/lanes/traffic-estimate.ts';
 import { NOT_SERVED } from './stage-table.ts';
@@ -35,17 +36,7 @@ interface Layout {
   readonly exits: ReadonlyMap<string, ReadonlyMap<string, Exit | undefined>>;
 }
 
-const cache = new WeakMap<Intersection, Layout>();
-
-const layoutOf = (intersection: Intersection): Layout => {
-  const cached = cache.get(intersection);
-  if (cached) return cached;
-  const layout = buildLayout(intersection);
-  cache.set(intersection, layout);
-  return layout;
-};
-
-const buildLayout = ({ groups, lanes = [] }: Intersection): Layout => {
+const layoutOf = memoise(({ groups, lanes = [] }: Intersection): Layout => {
   const internal = lanes.filter(({ lengthM }) => lengthM !== undefined);
   const streets = [...new Set(internal.map(({ id }) => streetOf(id)))];
   const links = streets.map((street) => {
@@ -70,7 +61,7 @@ const buildLayout = ({ groups, lanes = [] }: Intersection): Layout => {
     return [id, new Map(movements.map(({ from }) => [from, toExit(from)]))] as const;
   });
   return { links, exits: new Map(exits) };
-};
+});
 
 /** Returns the internal link into which a signal group leads from a lane, if any. */
 export const findExit = (

@@ -15,6 +15,7 @@ import { hasInnerStopLines } from '../../../../protocol/district/inner-stop-line
 import type { IntersectionPlan, Plan } from '../../../../protocol/district/plan.ts';
 import { findShortWindows } from '../../../../protocol/district/plan-windows.ts';
 import { isShared } from '../../../../protocol/district/queries.ts';
+import { memoise, memoiseLatest } from '../../../../protocol/memoise.ts';
 import { allowsStretching } from '../../../district/commands/plan-ids.ts';
 import type { OwnProgram } from '../stages/splits.ts';
 import { compileProgram, ownProgramOf } from './own-program.ts';
@@ -54,15 +55,8 @@ export const assemblePlan = (id: string, timings: readonly SignalTiming[]): Plan
 export const wrapOffsetS = (offsetS: number, cycleS: number): number =>
   roundToMs(mod(offsetS, cycleS)) % cycleS;
 
-const cache = new WeakMap<Intersection, SignalTiming | null>();
-
 /** Returns the existing timing, or null if there is no program with splits that a plan can hold. */
-export const existingTimingOf = (intersection: Intersection): SignalTiming | null => {
-  if (!cache.has(intersection)) cache.set(intersection, convertProgram(intersection));
-  return cache.get(intersection) ?? null;
-};
-
-const convertProgram = (intersection: Intersection): SignalTiming | null => {
+export const existingTimingOf = memoise((intersection: Intersection): SignalTiming | null => {
   const { id, programs: [program] = [] } = intersection;
   if (!program || program.steps.some(({ splitS }) => splitS === undefined)) return null;
   // A plan runs each stage once, so a repeated stage gets the sum of its splits.
@@ -81,7 +75,7 @@ const convertProgram = (intersection: Intersection): SignalTiming | null => {
   const lengthen = (keepsCycle: boolean) =>
     splits.reduce((one) => lengthenShortWindow(intersection, one, { keepsCycle }), existing);
   return [true, false].map(lengthen).find(isValid) ?? null;
-};
+});
 
 /**
  * Adds the time that a green lacks, and takes it from the longest other split if the cycle is to
@@ -159,29 +153,20 @@ const findTiming = (intersection: Intersection, plan: Plan | null): SignalTiming
   return plan && planned ? toTiming(plan, planned) : existingTimingOf(intersection);
 };
 
-const plannedCache = new WeakMap<
-  Intersection,
-  { readonly plan: Plan | null; readonly program: OwnProgram | null }
->();
-
 /**
  * Returns the steps of the green intervals that a plan makes the intersection run, or null for
  * stages.
  */
-export const plannedProgramOf = (
-  intersection: Intersection,
-  plan: Plan | null,
-): OwnProgram | null => {
-  const cached = plannedCache.get(intersection);
-  if (cached?.plan === plan) return cached.program;
-  const timing = findTiming(intersection, plan);
-  const found = timing && findProgram(intersection, timing);
-  const isExisting = found === intersection.programs?.[0];
-  const program =
-    found && (isExisting ? ownProgramOf(intersection) : compileProgram(intersection, found));
-  plannedCache.set(intersection, { plan, program: program ?? null });
-  return program ?? null;
-};
+export const plannedProgramOf = memoiseLatest(
+  (intersection: Intersection, plan: Plan | null): OwnProgram | null => {
+    const timing = findTiming(intersection, plan);
+    const found = timing && findProgram(intersection, timing);
+    const isExisting = found === intersection.programs?.[0];
+    const program =
+      found && (isExisting ? ownProgramOf(intersection) : compileProgram(intersection, found));
+    return program ?? null;
+  },
+);
 
 /** True if the plan leaves the intersection on an existing program that is actuated. */
 export const keepsExistingActuation = (intersection: Intersection, plan: Plan | null): boolean => {

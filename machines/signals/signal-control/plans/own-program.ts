@@ -15,6 +15,7 @@ import type {
   Program,
   Stage,
 } from '../../../../protocol/district/district.ts';
+import { memoise } from '../../../../protocol/memoise.ts';
 import { timingTableOf } from '../../intersection-model/timing-table.ts';
 import type { Edge, OwnProgram, Step } from '../stages/splits.ts';
 
@@ -33,23 +34,13 @@ const MAX_STEP_MS = 120_000;
 export const INTERGREEN_TOLERANCE_MS = 40;
 
 /**
- * Caches each intersection's compiled fixed-time program, so that it is not recompiled for every
- * green. Entries never become stale, because `Intersection` objects are immutable.
- */
-const programCache = new WeakMap<Intersection, OwnProgram | null>();
-
-/**
  * Returns the intersection's fixed-time program if the controller can reproduce its timings
- * exactly, or null otherwise.
+ * exactly, or null otherwise. The program is cached, so that it is not recompiled for every green.
  */
-export const ownProgramOf = (intersection: Intersection): OwnProgram | null => {
-  const cached = programCache.get(intersection);
-  if (cached !== undefined) return cached;
+export const ownProgramOf = memoise((intersection: Intersection): OwnProgram | null => {
   const [program] = intersection.programs ?? [];
-  const compiled = program ? compileProgram(intersection, program) : null;
-  programCache.set(intersection, compiled);
-  return compiled;
-};
+  return program ? compileProgram(intersection, program) : null;
+});
 
 /** A signal state, or `clearing` for red during the signal group's red clearance. */
 type SignalState = Lamp | 'clearing';

@@ -7,6 +7,7 @@
  */
 import type { Intersection, Stage } from '../../../../protocol/district/district.ts';
 import { greenGroupsOf } from '../../../../protocol/district/queries.ts';
+import { memoise } from '../../../../protocol/memoise.ts';
 import {
   type GreenTimes,
   hasGreenAfter,
@@ -85,15 +86,7 @@ export const listStagesAfter = ({ stages }: Intersection, last: Stage): Stage[] 
   return [...stages.slice(first), ...stages.slice(0, first)];
 };
 
-const cache = new WeakMap<Intersection, MinimumCycle>();
-
-export const minimumCycleOf = (intersection: Intersection): MinimumCycle => {
-  const cycle = cache.get(intersection) ?? chooseCycle(intersection);
-  cache.set(intersection, cycle);
-  return cycle;
-};
-
-const chooseCycle = (intersection: Intersection): MinimumCycle => {
+export const minimumCycleOf = memoise((intersection: Intersection): MinimumCycle => {
   const { groups, stages } = intersection;
   const permanent = groups
     .map(({ id }) => id)
@@ -116,7 +109,7 @@ const chooseCycle = (intersection: Intersection): MinimumCycle => {
   };
   const [usual, together] = [measure(false), measure(true)];
   return together.waitMs < usual.waitMs ? together : usual;
-};
+});
 
 /**
  * Gives every change the longest minimum green, intergreen and hold of any group. A crossing that has

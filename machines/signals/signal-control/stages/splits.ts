@@ -10,6 +10,7 @@
 import { mod } from '../../../../protocol/arithmetic.ts';
 import type { Intersection, Stage } from '../../../../protocol/district/district.ts';
 import type { Plan } from '../../../../protocol/district/plan.ts';
+import { memoise } from '../../../../protocol/memoise.ts';
 import type { CycleTime } from '../../../district/time-base/cycle-time.ts';
 import type { GreenLamp } from '../../intersection-model/green-times.ts';
 import {
@@ -100,30 +101,25 @@ export interface Split {
   readonly greenMs?: number;
 }
 
-const programPlans = new WeakMap<Intersection, Plan | null>();
-
 /**
  * Converts the first program of a fixed-time intersection into a plan. Returns null if the
  * program's splits are unknown or a stage occurs more than once.
  */
-export const planFromProgram = (intersection: Intersection): Plan | null => {
-  const plan = programPlans.get(intersection) ?? convertProgram(intersection);
-  programPlans.set(intersection, plan);
-  return plan;
-};
-
-const convertProgram = ({ id, control, programs = [] }: Intersection): Plan | null => {
-  const [program] = programs;
-  if (control !== 'fixed' || !program) return null;
-  const splits = program.steps.flatMap(({ stage, splitS }) =>
-    splitS === undefined ? [] : [{ stage, splitS }],
-  );
-  const hasAllSplits = splits.length === program.steps.length;
-  if (!hasAllSplits || new Set(splits.map(({ stage }) => stage)).size < splits.length) return null;
-  const cycleS = splits.reduce((sum, { splitS }) => sum + splitS, 0);
-  const offsetS = mod(program.offsetS, cycleS);
-  return { id: program.id, cycleS, intersections: [{ id, offsetS, splits }] };
-};
+export const planFromProgram = memoise(
+  ({ id, control, programs = [] }: Intersection): Plan | null => {
+    const [program] = programs;
+    if (control !== 'fixed' || !program) return null;
+    const splits = program.steps.flatMap(({ stage, splitS }) =>
+      splitS === undefined ? [] : [{ stage, splitS }],
+    );
+    const hasAllSplits = splits.length === program.steps.length;
+    if (!hasAllSplits || new Set(splits.map(({ stage }) => stage)).size < splits.length)
+      return null;
+    const cycleS = splits.reduce((sum, { splitS }) => sum + splitS, 0);
+    const offsetS = mod(program.offsetS, cycleS);
+    return { id: program.id, cycleS, intersections: [{ id, offsetS, splits }] };
+  },
+);
 
 export const findPlan = ({ plan, intersection }: Pick<ControllerState, 'plan' | 'intersection'>) =>
   plan?.intersections.find(({ id }) => id === intersection.id);

@@ -4,6 +4,7 @@
  */
 import type { SensorFrame } from '../../../../protocol/cabinet/sensor-readings.ts';
 import type { Intersection } from '../../../../protocol/district/district.ts';
+import { memoise } from '../../../../protocol/memoise.ts';
 import { computeGreenWeights, HEADWAY_S } from '../../intersection-model/lane-groups.ts';
 import { OVERFLOW_FACTOR, STOPPED_MPS, VEHICLE_SPACE_M } from '../../intersection-model/tuning.ts';
 
@@ -26,8 +27,6 @@ export interface ProgramCapacity {
   readonly concurrent: readonly string[];
 }
 
-const cache = new WeakMap<Intersection, readonly ProgramCapacity[]>();
-
 /** Returns the capacities of the vehicle groups that have lanes and are served without a call. */
 export const programCapacitiesOf = (intersection: Intersection): readonly ProgramCapacity[] =>
   allCapacitiesOf(intersection).filter(({ lanes }) => lanes.length > 0);
@@ -38,14 +37,8 @@ export const groupCapacityOf = (
   id: string,
 ): ProgramCapacity | undefined => allCapacitiesOf(intersection).find(({ group }) => group === id);
 
-const allCapacitiesOf = (intersection: Intersection): readonly ProgramCapacity[] => {
-  const capacities = cache.get(intersection) ?? computeCapacities(intersection);
-  cache.set(intersection, capacities);
-  return capacities;
-};
-
 /** Without a program, all stages get the same time. */
-const computeCapacities = (intersection: Intersection): ProgramCapacity[] => {
+const allCapacitiesOf = memoise((intersection: Intersection): ProgramCapacity[] => {
   const { groups, stages, programs, lanes } = intersection;
   const steps =
     programs?.[0]?.steps ?? stages.map(({ id }) => ({ stage: id, greenS: 1, splitS: 1 }));
@@ -78,7 +71,7 @@ const computeCapacities = (intersection: Intersection): ProgramCapacity[] => {
         .map(([id]) => id),
     };
   });
-};
+});
 
 /** True if a vehicle has stopped much farther back than the program serves in one cycle. */
 export const hasOverflowingQueue = (

@@ -1,0 +1,32 @@
+/**
+ * Caches the results of pure functions by the identity of an immutable argument. The cache holds
+ * that argument weakly, so it needs no size limit and no invalidation.
+ */
+
+/** Returns a function that computes its result only once for each argument. */
+export const memoise = <Key extends object, Result>(
+  compute: (key: Key) => Result,
+): ((key: Key) => Result) => {
+  const results = new WeakMap<Key, Result>();
+  return (key) => {
+    const cached = results.get(key);
+    if (cached !== undefined) return cached;
+    const result = compute(key);
+    results.set(key, result);
+    return result;
+  };
+};
+
+/** Like `memoise`, but computes the result again whenever the second argument has changed. */
+export const memoiseLatest = <Key extends object, Input, Result>(
+  compute: (key: Key, input: Input) => Result,
+): ((key: Key, input: Input) => Result) => {
+  const results = new WeakMap<Key, { readonly input: Input; readonly result: Result }>();
+  return (key, input) => {
+    const cached = results.get(key);
+    if (cached && cached.input === input) return cached.result;
+    const result = compute(key, input);
+    results.set(key, { input, result });
+    return result;
+  };
+};
