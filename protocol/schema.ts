@@ -8,6 +8,9 @@ import { Type } from './typebox.ts';
 export type { Static, TProperties, TSchema };
 export { Type };
 
+/** The schema of a count, a term or a log index. */
+export const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
+
 /** Creates the schema of an object with arbitrary keys whose values all match one schema. */
 export const recordOf = <V extends TSchema>(
   value: V,

@@ -109,26 +109,14 @@ const REPORT_WINDOW_MS = 1000;
 export class ReportLimit {
   #sinceMs = Number.NEGATIVE_INFINITY;
   #count = 0;
-  #omitted = 0;
 
   /** Counts one occurrence, and returns true if it may be logged within the per-second limit. */
   isDue(nowMs: number): boolean {
     if (nowMs - this.#sinceMs >= REPORT_WINDOW_MS) {
-      this.#omitted = Math.max(0, this.#count - REPORTS_MAX);
       this.#sinceMs = nowMs;
       this.#count = 0;
     }
     this.#count += 1;
     return this.#count <= REPORTS_MAX;
-  }
-
-  /**
-   * Returns the number of log messages that were suppressed in the previous interval, and resets
-   * that count.
-   */
-  takeOmitted(): number {
-    const omitted = this.#omitted;
-    this.#omitted = 0;
-    return omitted;
   }
 }

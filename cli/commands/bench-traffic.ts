@@ -37,7 +37,6 @@ import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   integerInRange,
   jobsOption,
-  parseRedClearance,
   parseSeconds,
   parseSeedRange,
   type RedClearance,
@@ -51,6 +50,7 @@ import {
   summariseRequestSettings,
   toRequestOptions,
 } from '../options/request-options.ts';
+import { signalTimeOptions, teleportOption } from '../options/sumo-run-options.ts';
 import { warmUpOption } from '../options/warm-up-option.ts';
 import { formatImportSettings, formatTimeSetting } from '../output/drive-text.ts';
 
@@ -145,22 +145,11 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
       .argParser(parseAmber)
       .default({ of: new Map() }, 'from each network'),
   )
-  .option(
-    '--red-clearance <seconds>',
-    'red clearance time, or `network` to keep the times in the SUMO network',
-    parseRedClearance,
-    DRIVE_DEFAULTS.redClearanceS,
-  )
-  .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
+  .addOptions(signalTimeOptions())
   .addOption(asFiledOption())
   .addOption(newPhasingOption())
   .addOption(trustGeometryOption())
-  .option(
-    '--teleport <seconds>',
-    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
-    parseSeconds,
-    DRIVE_DEFAULTS.teleportAfterS,
-  )
+  .addOption(teleportOption())
   .addOption(districtOption())
   .addOption(lightsOption())
   .addOption(scenarioRootOption())

@@ -44,7 +44,6 @@ import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   integerInRange,
   jobsOption,
-  parseRedClearance,
   parseSeconds,
   parseSeedRange,
   scenarioRootOption,
@@ -55,6 +54,7 @@ import {
   priorityOptions,
   toRequestOptions,
 } from '../options/request-options.ts';
+import { signalTimeOptions, teleportOption } from '../options/sumo-run-options.ts';
 import { warmUpOption } from '../options/warm-up-option.ts';
 import { formatComparison } from '../output/comparison-text.ts';
 import {
@@ -128,13 +128,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     'amber time for vehicle signals (default: from the network)',
     parseSeconds,
   )
-  .option(
-    '--red-clearance <seconds>',
-    'red clearance time, or `network` to keep the times in the SUMO network',
-    parseRedClearance,
-    DRIVE_DEFAULTS.redClearanceS,
-  )
-  .option('--min-green <seconds>', 'minimum green time', parseSeconds, DRIVE_DEFAULTS.minGreenS)
+  .addOptions(signalTimeOptions())
   .addOption(asFiledOption())
   .addOption(newPhasingOption())
   .addOption(trustGeometryOption())
@@ -164,12 +158,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     parseSeconds,
   )
   .addOption(warmUpOption())
-  .option(
-    '--teleport <seconds>',
-    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
-    parseSeconds,
-    DRIVE_DEFAULTS.teleportAfterS,
-  )
+  .addOption(teleportOption())
   .addOption(scenarioRootOption())
   .optionsGroup('Faults:')
   .addOption(

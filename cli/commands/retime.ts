@@ -46,6 +46,7 @@ import {
   scenarioRootOption,
 } from '../options/options.ts';
 import { reportOption } from '../options/report-option.ts';
+import { teleportOption } from '../options/sumo-run-options.ts';
 import { synchroOptions } from '../options/synchro-options.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import { printOutput } from '../output/result.ts';
@@ -133,12 +134,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
     'end time, in scenario time (default: the scenario’s end time)',
     parseSeconds,
   )
-  .option(
-    '--teleport <seconds>',
-    'time after which SUMO teleports stuck vehicles; 0 disables teleporting',
-    parseSeconds,
-    DRIVE_DEFAULTS.teleportAfterS,
-  )
+  .addOption(teleportOption())
   .option('--fit-crossings', 'make the splits hold the crossings with push buttons too')
   .option('--break-coordination', 'allow cycles that end the coordination with a neighbour')
   .option('--lead-lag', 'let protected-only left turns lead or lag')

@@ -157,9 +157,6 @@ const readState = (file: string, { scope, fleet }: FileContext): Promise<SavedSt
         fleet.read(name, attributes);
         readStateElement(state, { name, attributes, fail });
       },
-      fail: (message) => {
-        throw new SumoError(message);
-      },
     });
     for await (const chunk of plainText(file)) reader.write(chunk);
     reader.end();
@@ -182,9 +179,6 @@ const readRootElement = async (file: string): Promise<string | undefined> => {
   const reader = createXmlReader({
     open: (name) => {
       root ??= name;
-    },
-    fail: (message) => {
-      throw new SumoError(message);
     },
   });
   for await (const chunk of plainText(file)) {
@@ -296,9 +290,6 @@ const parseSections = async (
       }
       const read = Object.hasOwn(programElements, name) ? programElements[name] : undefined;
       read?.({ programs }, { name, attributes, fail });
-    },
-    fail: (message) => {
-      throw new SumoError(message);
     },
   });
   for await (const chunk of plainText(file)) reader.write(chunk);

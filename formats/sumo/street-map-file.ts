@@ -41,9 +41,6 @@ export const scanStreetMap = async (
       if (name === 'tag') tags.set(k, v);
       else if (name !== 'nd' && name !== 'member') endElement();
     },
-    fail: (message) => {
-      throw new SumoError(message);
-    },
   });
   for await (const chunk of streamNetworkText(file)) {
     reader.write(chunk);

@@ -6,7 +6,7 @@
 import { alarmSchema } from '../../protocol/alarms.ts';
 import { nameSchema } from '../../protocol/cluster/log-commands.ts';
 import { INTERSECTIONS_MAX, idSchema, LINKS_MAX } from '../../protocol/district/district.ts';
-import { extendSchema, type Static, Type } from '../../protocol/schema.ts';
+import { count, extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 
 /**
@@ -19,7 +19,6 @@ export const CHUNK_ROWS_MAX = 20_000;
  */
 export const SUMMARY_ALARMS_MAX = 100;
 
-const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const timestamp = Type.Number({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const ids = Type.Array(idSchema, { maxItems: INTERSECTIONS_MAX });
 /** Maximum length of the text of an event. */

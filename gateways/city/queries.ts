@@ -12,7 +12,7 @@ import { facts } from '../../protocol/cluster/local-events.ts';
 import { nameSchema, type State, stateSchema } from '../../protocol/cluster/log-commands.ts';
 import { type Message, messages } from '../../protocol/cluster/messages.ts';
 import { orderSchema } from '../../protocol/cluster/operator-orders.ts';
-import { extendSchema, type Static, Type } from '../../protocol/schema.ts';
+import { count, extendSchema, type Static, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 
 /** Maximum number of buffered events per response. A client sends another query to get the rest. */
@@ -23,7 +23,6 @@ export const EVENT_BATCH_MAX = 2_000;
  */
 const EVENTS_MAX = 10_000;
 
-const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 /** Schema of a short identifier, such as a gateway name or a random request id. */
 export const tokenSchema = Type.String({ minLength: 1, maxLength: 64 });
 

@@ -1,7 +1,7 @@
 /** The message by which nodes and observers discover each other. */
 
-import { Type } from '../schema.ts';
-import { count, digest } from './event-fields.ts';
+import { count, Type } from '../schema.ts';
+import { digest } from './event-fields.ts';
 import { featuresSchema, nameSchema } from './log-commands.ts';
 import {
   district,

@@ -1,7 +1,7 @@
 /** The messages of Raft, of read leases and of the cluster time. */
 
-import { Type } from '../schema.ts';
-import { command, count, digest, milliseconds, text } from './event-fields.ts';
+import { count, Type } from '../schema.ts';
+import { command, digest, milliseconds, text } from './event-fields.ts';
 import { entrySchema, nameSchema } from './log-commands.ts';
 import {
   lastIndex,

@@ -1,7 +1,7 @@
 /** The messages of the failure detector: heartbeats, and the probes of SWIM. */
 
-import { Type } from '../schema.ts';
-import { count, text } from './event-fields.ts';
+import { count, Type } from '../schema.ts';
+import { text } from './event-fields.ts';
 import { nameSchema } from './log-commands.ts';
 import { type MessageDefinition, optional, required, store, term } from './message-definition.ts';
 

@@ -3,7 +3,6 @@ import { GROUPS_MAX } from '../district/district.ts';
 import { Type } from '../schema.ts';
 import { type Command, commandSchema } from './log-commands.ts';
 
-export const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 export const milliseconds = Type.Number({
   minimum: -Number.MAX_SAFE_INTEGER,
   maximum: Number.MAX_SAFE_INTEGER,

@@ -10,16 +10,8 @@ import { CONTROLS, intersectionSchema } from '../district/district.ts';
 import { configuredPlanSchema, planSchema } from '../district/plan.ts';
 import { timingSchema } from '../district/timing.ts';
 import { terminationSchema } from '../green-reasons.ts';
-import { recordOf, type TProperties, Type } from '../schema.ts';
-import {
-  addressFields,
-  command,
-  count,
-  digest,
-  flowFields,
-  milliseconds,
-  text,
-} from './event-fields.ts';
+import { count, recordOf, type TProperties, Type } from '../schema.ts';
+import { addressFields, command, digest, flowFields, milliseconds, text } from './event-fields.ts';
 import { hashSchema, keyStatusSchema } from './key-records.ts';
 import { nameSchema, stateSchema, voterSchema } from './log-commands.ts';
 import { orderSchema } from './operator-orders.ts';

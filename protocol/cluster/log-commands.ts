@@ -7,7 +7,7 @@ import { GROUPS_MAX, idSchema, intersectionSchema, linkSchema } from '../distric
 import { describeCycle, planSchema } from '../district/plan.ts';
 import { timetableSchema } from '../district/plan-timetable.ts';
 import { timingSchema } from '../district/timing.ts';
-import { type Static, type TSchema, Type } from '../schema.ts';
+import { count, type Static, type TSchema, Type } from '../schema.ts';
 import { auditFields, HISTORY_MAX, historyEntrySchema } from './audit.ts';
 import type { CommandDefinition, OverloadedDefinition } from './command-definition.ts';
 import { freeIntersectionsSchema, planOf } from './free-plans.ts';
@@ -61,8 +61,6 @@ export const nameSchema = Type.String({
   // the object's prototype.
   pattern: '^(?!__proto__$)',
 });
-
-const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 
 const digest = Type.String({ pattern: '^[0-9a-f]{16}$' });
 

@@ -1,8 +1,7 @@
 /** The messages by which one cluster merges into another. */
 
-import { Type } from '../schema.ts';
+import { count, Type } from '../schema.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
-import { count } from './event-fields.ts';
 import {
   commandRecordSchema,
   MEMBERS_MAX,

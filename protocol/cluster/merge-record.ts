@@ -5,7 +5,7 @@
  * A record is a `merge.record` entry, or a `merge.step` (`./preempt-clear.ts`).
  */
 import { GROUPS_MAX, idSchema, intersectionSchema } from '../district/district.ts';
-import { type Static, Type } from '../schema.ts';
+import { count, type Static, Type } from '../schema.ts';
 import { HISTORY_MAX, historyEntrySchema } from './audit.ts';
 
 /** The subject of the alarm `mergeConflict`, which `greenwave acknowledge` takes. */
@@ -13,7 +13,6 @@ export const MERGE_SUBJECT = 'merge';
 /** Number of other clusters that the replicated state remembers. */
 export const CLUSTERS_MAX = 64;
 
-const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const name = Type.String({ minLength: 1, maxLength: 64, pattern: '^(?!__proto__$)' });
 const group = Type.String({
   minLength: 1,

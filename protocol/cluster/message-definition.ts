@@ -4,8 +4,8 @@
  * of the protocol reference.
  */
 
-import { type TSchema, Type } from '../schema.ts';
-import { addressFields, count } from './event-fields.ts';
+import { count, type TSchema, Type } from '../schema.ts';
+import { addressFields } from './event-fields.ts';
 import { nameSchema } from './log-commands.ts';
 
 export interface MessageDefinition {

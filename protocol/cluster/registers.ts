@@ -5,9 +5,8 @@
  */
 
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
-import { type Static, Type } from '../schema.ts';
+import { count, type Static, Type } from '../schema.ts';
 
-const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const id = Type.String({ maxLength: 128 });
 
 export const originSchema = Type.Object(

@@ -5,9 +5,8 @@
  * leader. `machines/district/commands/right-of-way.ts` contains the rules for granting leases.
  */
 import { idSchema, STAGES_MAX } from '../district/district.ts';
-import { type Static, Type } from '../schema.ts';
+import { count, type Static, Type } from '../schema.ts';
 
-const count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER });
 const timestamp = Type.Number({
   description:
     'Timestamp in milliseconds, measured on the clock of the leader of a given Raft term.',

@@ -1,9 +1,9 @@
 /** The messages about traffic: calls, demand, arrivals and the control status. */
 
 import { GROUPS_MAX } from '../district/district.ts';
-import { Type } from '../schema.ts';
+import { count, Type } from '../schema.ts';
 import { CALLS_MAX, callKindSchema } from './calls.ts';
-import { count, entityId, flowFields, milliseconds, text } from './event-fields.ts';
+import { entityId, flowFields, milliseconds, text } from './event-fields.ts';
 import { nameSchema } from './log-commands.ts';
 import { type MessageDefinition, optional, reply, required } from './message-definition.ts';
 

@@ -7,11 +7,11 @@ import { GROUPS_MAX } from '../district/district.ts';
 import { scheduleStatusSchema } from '../district/schedule-status.ts';
 import { quorumStatusSchema } from '../quorum-status.ts';
 import { retimingExclusionsSchema } from '../retiming-exclusion.ts';
-import { recordOf, Type } from '../schema.ts';
+import { count, recordOf, Type } from '../schema.ts';
 import { groupForecastSchema } from '../signal-forecast.ts';
 import { CALLS_MAX, callStatusSchema } from './calls.ts';
 import { CHUNK_CHARS_MAX, SNAPSHOT_CHARS_MAX } from './consensus-messages.ts';
-import { count, entityId, milliseconds } from './event-fields.ts';
+import { entityId, milliseconds } from './event-fields.ts';
 import { descriptionStatusSchema } from './intersection-change.ts';
 import { nameSchema } from './log-commands.ts';
 import {

@@ -70,14 +70,11 @@ export const generateNodeCounts = (seed: number, nodes: number): NodesPerInterse
  * Generates a district, given the number of nodes at each intersection. At every third
  * intersection, the node for the north approach also controls a pedestrian crossing.
  */
-export const createSharedDistrict = (
-  nodeCounts: readonly NodesPerIntersection[],
-  name = 'shared',
-): District => {
+export const createSharedDistrict = (nodeCounts: readonly NodesPerIntersection[]): District => {
   const count = nodeCounts.length;
   const label = (index: number) => String(index + 1).padStart(String(count).length, '0');
   return {
-    name,
+    name: 'shared',
     expect: nodeCounts.reduce<number>((sum, nodeCount) => sum + nodeCount, 0),
     intersections: nodeCounts.map((nodeCount, index) =>
       createSharedCrossroads(label(index), index, nodeCount),

@@ -24,15 +24,12 @@ export interface StopLineGreens {
  * Returns the time intervals in which a vehicle can leave the first stop line and arrive on green
  * at all the others.
  */
-export const computeBands = (
-  stopLines: readonly StopLineGreens[],
-  widthMsMin = BAND_MS_MIN,
-): TimeRange[] => {
+export const computeBands = (stopLines: readonly StopLineGreens[]): TimeRange[] => {
   const [first, ...others] = stopLines.map(({ greens, travelMs }) =>
     greens.map(({ fromMs, toMs }) => ({ fromMs: fromMs - travelMs, toMs: toMs - travelMs })),
   );
   const common = others.reduce(intersectSpans, first ?? []);
-  return common.filter(({ fromMs, toMs }) => toMs - fromMs >= widthMsMin);
+  return common.filter(({ fromMs, toMs }) => toMs - fromMs >= BAND_MS_MIN);
 };
 
 const intersectSpans = (spans: readonly TimeRange[], others: readonly TimeRange[]): TimeRange[] =>

@@ -8,12 +8,9 @@ import { appendTo } from '../../protocol/collections.ts';
 import type { Group, Intersection, Link } from '../../protocol/district/district.ts';
 import {
   computeLaneRank,
-  distinctDirections,
-  dot,
   findApproaches,
   findSurroundings,
   indexPositions,
-  SAME_STREET_COSINE,
   type Vector,
 } from './approaches.ts';
 
@@ -42,8 +39,6 @@ export interface IntersectionLayout {
   readonly id: string;
   readonly at: Vector;
   readonly heads: readonly Head[];
-  /** Directions of the streets that do not lead to another intersection of the district. */
-  readonly stubs: readonly Vector[];
 }
 
 export const layOutIntersections = (
@@ -53,19 +48,11 @@ export const layOutIntersections = (
   const positions = indexPositions(intersections);
   return intersections.map((intersection) => {
     const surroundings = findSurroundings(intersection, links, positions);
-    const { centre, streets } = surroundings;
     const entries = intersection.groups.map((group) => ({
       group,
       approaches: findApproaches(group, surroundings),
     }));
-    const heads = layOutHeads(entries);
-    const approached = heads
-      .filter(({ hasUnknownApproach }) => !hasUnknownApproach)
-      .map(({ towards }) => towards);
-    const stubs = distinctDirections(approached).filter(
-      (towards) => !streets.some((street) => dot(street, towards) > SAME_STREET_COSINE),
-    );
-    return { id: intersection.id, at: centre, heads, stubs };
+    return { id: intersection.id, at: surroundings.centre, heads: layOutHeads(entries) };
   });
 };
 

@@ -65,9 +65,6 @@ export const readSumoConfig = (text: string, environment: Environment = {}): Sum
       if (target === INSTRUCTION_TARGET) countedHour = parseHourInstruction(body, fail);
       if (target === STREET_INSTRUCTION_TARGET) streetFile = parseStreetInstruction(body, fail);
     },
-    fail: (message) => {
-      throw new SumoError(message);
-    },
   });
   reader.write(text);
   reader.end();

@@ -61,9 +61,6 @@ export async function* convertToCsv(
       if (row && isInnermost) rows.push(row);
       isInnermost = false;
     },
-    fail: (message) => {
-      throw new SumoError(message);
-    },
   });
   for await (const chunk of xml) reader.write(chunk);
   reader.end();

@@ -4,6 +4,7 @@
  * attributes and the length of values.
  */
 import sax from 'sax';
+import { SumoError } from './error.ts';
 
 /** Maximum nesting depth. SUMO's own files are four levels deep. */
 export const DEPTH_MAX = 64;
@@ -36,8 +37,8 @@ export interface XmlHandler {
   readonly content?: (name: string, text: string) => void;
   /** Called for each processing instruction, with its target and the text after it. */
   readonly instruction?: (target: string, body: string, fail: (message: string) => never) => void;
-  /** Reports a parse error by throwing an error type that the caller chooses. */
-  readonly fail: (message: string) => never;
+  /** Reports a parse error by throwing an error type that the caller chooses. Default: `SumoError`. */
+  readonly fail?: (message: string) => never;
 }
 
 export interface XmlReader {
@@ -46,8 +47,13 @@ export interface XmlReader {
   end(): void;
 }
 
+const throwSumoError = (message: string): never => {
+  throw new SumoError(message);
+};
+
 /** Creates a streaming XML parser whose errors include the line number. */
-export const createXmlReader = ({ open, content, instruction, fail }: XmlHandler): XmlReader => {
+export const createXmlReader = (handler: XmlHandler): XmlReader => {
+  const { open, content, instruction, fail = throwSumoError } = handler;
   const parser = sax.parser(true);
   const openElements: string[] = [];
   let isEnding = false;

@@ -105,13 +105,12 @@ export class NetworkError extends Error {
 
 /**
  * Parses a network from text chunks. Rejects with `NetworkError` and never returns a partial
- * network. `check` is called first for every element.
+ * network.
  */
 export const readSumoNetwork = async (
   chunks: AsyncIterable<string> | Iterable<string>,
-  check?: XmlHandler['open'],
 ): Promise<SumoNetwork> => {
-  const reader = createNetworkReader(check);
+  const reader = createNetworkReader();
   for await (const chunk of chunks) reader.write(chunk);
   return reader.end();
 };

@@ -7,7 +7,6 @@
  * those that end their trip or turn off before the stop line.
  */
 
-import { SumoError } from '../../../formats/sumo/io/error.ts';
 import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
 import type { ApproachZone } from '../../../formats/sumo/network/approach-zones.ts';
 import { escapeXml } from '../../../formats/sumo/programs/program-file.ts';
@@ -108,9 +107,6 @@ const readMeasurements = async (
       totals.lossS += read('timeLoss');
       for (const key of ['departed', 'entered', 'arrived', 'left'] as const)
         totals[key] += read(key);
-    },
-    fail: (message) => {
-      throw new SumoError(message);
     },
   });
   for await (const chunk of chunks) reader.write(chunk);

@@ -7,7 +7,6 @@
  * wherever they stand. SUMO's route output would give the same times, but a scenario may need that
  * output itself, and it omits the vehicles that could not enter.
  */
-import { SumoError } from '../../../formats/sumo/io/error.ts';
 import type { StreetRecord } from '../../../formats/sumo/io/street-record.ts';
 import { parseSumoTime } from '../../../formats/sumo/io/time.ts';
 import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
@@ -60,9 +59,6 @@ export const readPassages = async (chunks: AsyncIterable<string>): Promise<Passa
       const edge = id.slice(LOOP_PREFIX.length).replace(/_\d+$/, '');
       const own = passages.get(vehID) ?? new Map<string, number>();
       if (!own.has(edge)) passages.set(vehID, own.set(edge, parseSumoTime(time)));
-    },
-    fail: (message) => {
-      throw new SumoError(message);
     },
   });
   for await (const chunk of chunks) reader.write(chunk);

@@ -6,7 +6,6 @@
  */
 
 import { Fleet } from '../../../formats/sumo/fleet.ts';
-import { SumoError } from '../../../formats/sumo/io/error.ts';
 import { parseSumoTime } from '../../../formats/sumo/io/time.ts';
 import { createXmlReader, type XmlReader } from '../../../formats/sumo/io/xml.ts';
 import type {
@@ -48,9 +47,6 @@ type Attributes = Record<string, string | undefined>;
 const createReader = (open: (name: string, attributes: Attributes) => void): XmlReader =>
   createXmlReader({
     open,
-    fail: (message) => {
-      throw new SumoError(message);
-    },
   });
 
 /**

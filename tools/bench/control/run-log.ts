@@ -2,7 +2,6 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { Element } from '../../../formats/sumo/io/element.ts';
-import { SumoError } from '../../../formats/sumo/io/error.ts';
 import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
 import { groupBy } from '../../../protocol/collections.ts';
 
@@ -63,9 +62,6 @@ const listElements = (xml: string) => {
   const reader = createXmlReader({
     open: (name, attributes) => {
       elements.push({ name, attributes });
-    },
-    fail: (message) => {
-      throw new SumoError(message);
     },
   });
   reader.write(xml);

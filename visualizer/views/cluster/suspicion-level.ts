@@ -7,10 +7,10 @@ import {
   computeIntervalStats,
   phiAfter,
 } from '../../../machines/cluster/membership/phi-accrual.ts';
-import { intervalStatsOf } from '../../../machines/cluster/membership/suspicion.ts';
 import { appendTo } from '../../../protocol/collections.ts';
 import { quantile } from '../../../protocol/quantile.ts';
 import { type DistrictView, leaderOf } from '../../model/district-view.ts';
+import { computePhiAt } from '../../model/heartbeat-phi.ts';
 import type { History } from '../../model/history.ts';
 
 /** Limits on how far back the journal is scanned for heartbeats, in time and in lines. */
@@ -71,12 +71,7 @@ export const computeLeaderSuspicions = ({
   }
   const levels = new Map<string, number>();
   for (const [node, times] of arrivals) {
-    const intervalsMs = times
-      .slice(1)
-      .map((at, k) => at - (times[k] ?? at))
-      .filter((ms) => ms < timing.heartbeatTimeoutMs);
-    const stats = intervalStatsOf(timing, { intervalsMs, expectedIntervalMs: timing.beatMs });
-    levels.set(node, Math.max(0, phiAfter(nowMs - (times.at(-1) ?? nowMs), stats)));
+    levels.set(node, computePhiAt(nowMs, times, timing));
   }
   return levels;
 };

@@ -2,9 +2,8 @@
  * Repeats a node's failure detection from the heartbeats in its journal. Whether a peer is suspected
  * is the node's own verdict.
  */
-import { phiAfter } from '../../../machines/cluster/membership/phi-accrual.ts';
-import { intervalStatsOf } from '../../../machines/cluster/membership/suspicion.ts';
 import type { DistrictView } from '../../model/district-view.ts';
+import { computePhiAt } from '../../model/heartbeat-phi.ts';
 import type { History } from '../../model/history.ts';
 
 /** Limits on how far back the journal is scanned for heartbeats, in time and in lines. */
@@ -42,14 +41,7 @@ export const listPeerSuspicions = (
     );
   const computePhi = (peer: string): number | undefined => {
     const times = heartbeats.filter((line) => line.peer === peer).map((line) => line.t);
-    const lastAt = times.at(-1);
-    if (lastAt === undefined) return undefined;
-    const intervalsMs = times
-      .slice(1)
-      .map((at, k) => at - (times[k] ?? at))
-      .filter((ms) => ms < timing.heartbeatTimeoutMs);
-    const stats = intervalStatsOf(timing, { intervalsMs, expectedIntervalMs: timing.beatMs });
-    return Math.max(0, phiAfter(nowMs - lastAt, stats));
+    return times.length === 0 ? undefined : computePhiAt(nowMs, times, timing);
   };
   const own = district.nodes.get(node);
   const members = [...(own?.view.values() ?? [])].map(

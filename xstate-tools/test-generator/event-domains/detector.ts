@@ -5,10 +5,10 @@
 import type { Context, EventDomain } from '../event-domain.ts';
 import { messageFrom, receive, self, voters, wait } from './shared-values.ts';
 
-const joinedEvent = (peer: string, peerIncarnation = 1) => ({
+const joinedEvent = (peer: string) => ({
   type: 'membership.joined',
   peer,
-  peerIncarnation,
+  peerIncarnation: 1,
   store: `s${peer}`,
   host: '127.0.0.1',
   port: 6000,
