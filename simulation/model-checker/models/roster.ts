@@ -46,7 +46,7 @@ const base: State = {
     ...voter,
     links: [],
     ...(voter.node === agreed.node && { intersection: agreed }),
-    ...(voter.node === STORELESS && { features: [VOLATILE_STORE] }),
+    features: [...NODE_FEATURES, ...(voter.node === STORELESS ? [VOLATILE_STORE] : [])],
   })),
   orders: [{ intersection: 'x', order: 'dark' }],
   plan: {
