@@ -3,18 +3,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
+import { CABINET_FEATURES } from '../../protocol/cluster/command-definition.ts';
 import { REQUIRED_FEATURES } from '../../protocol/cluster/required-features.ts';
 import { PREVIOUS_RELEASE } from '../../tools/releases/previous-release.ts';
 import { ROOT } from '../source-text.ts';
 
 const readPage = (name: string) => readFileSync(join(ROOT, 'docs/reference', name), 'utf8');
 
-test('the page names the previous release, and every optional feature', () => {
+test('the page names the previous release, and every feature that depends on the cabinet', () => {
   const page = readPage('compatibility.md');
   expect(page).toContain(PREVIOUS_RELEASE.version);
-  const unnamed = NODE_FEATURES.filter((feature) => !page.includes(`\`${feature}\``));
-  expect(REQUIRED_FEATURES).toEqual(expect.arrayContaining(unnamed));
+  for (const feature of Object.keys(CABINET_FEATURES)) expect(page).toContain(`\`${feature}\``);
 });
 
 test('the protocol page lists the required features', () => {
