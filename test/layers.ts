@@ -74,10 +74,9 @@ export const CLUSTER_MACHINES = [
   'machines/cluster/keys/keys.ts',
 ];
 
-/** These files declare all events, log commands, features and permissions, also about traffic. */
+/** These files declare all events, log commands and permissions, also about traffic. */
 export const EVENT_SCHEMAS = [
   'protocol/cluster/event.ts',
-  'protocol/cluster/features.ts',
   'protocol/cluster/key-records.ts',
   'protocol/cluster/log-commands.ts',
   'protocol/cluster/membership-messages.ts',
