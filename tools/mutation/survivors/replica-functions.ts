@@ -90,7 +90,6 @@ export const replicaFunctions = {
     'buildResend: min without Math.max(0, commit - index)',
     'buildResend: max without 0',
     'buildResend: max without commit - index',
-    'buildResend: never committed.some(({ command }) => needsRe…',
     'buildResend: without { hasMore: true }',
     'handleFollowerHeartbeat: never index < sent',
     'handleFollowerHeartbeat: without index > 0',
@@ -128,7 +127,7 @@ export const replicaFunctions = {
   'No test case truncates the log while a write is in flight, or fails a step of a state transfer.':
     [
       'writeFrom: min without write.index',
-      'appendStep: never draft.obstacle !== undefined',
+      'appendCommand: never draft.obstacle !== undefined',
       'receivePart: without draft.obstacle !== undefined',
     ],
 };
