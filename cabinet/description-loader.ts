@@ -15,6 +15,8 @@ import type { Driver } from './driver.ts';
 export interface DescriptionSource {
   /** Returns the description under which a green was last shown, even before a restart. */
   last(): Intersection | undefined;
+  /** Returns a hazard for which these lamps may no longer run the last description. */
+  readonly findHazard?: (description: Intersection) => string | undefined;
   /** Persists a description as the last one. Must not block. */
   remember(intersection: Intersection): void;
   /** Reads the description from the district file. Absent if the driver has no file. */
@@ -28,13 +30,17 @@ export const loadDescription = async (
   digest: string,
 ): Promise<string | undefined> => {
   let found = [driver.intersection, source?.last()].find((one) => one && digestOf(one) === digest);
+  const hazard = found && found !== driver.intersection ? source?.findHazard?.(found) : undefined;
+  if (hazard !== undefined) found = undefined;
   try {
     found ??= await source?.readFile?.();
   } catch (error) {
     return `its district file cannot be used: ${(error as Error).message}`;
   }
   if (!found || digestOf(found) !== digest) {
-    return 'copy the district file that the district has agreed on to its host';
+    return hazard === undefined
+      ? 'copy the district file that the district has agreed on to its host'
+      : `approve the corrected file, because the agreed description has a hazard: ${hazard}`;
   }
   if (!hasSameNodes(found, driver.intersection) || !hasSameWiring(found, driver.intersection)) {
     return 'the signal groups or their wiring differ, so restart the lamp driver';

@@ -5,7 +5,11 @@
  * reading is disconnected.
  */
 import { createServer, type Server, type Socket } from 'node:net';
-import { DRIVER_COMMANDS, DRIVER_FEATURES } from '../protocol/cabinet/driver-features.ts';
+import {
+  DRIVER_COMMANDS,
+  DRIVER_FEATURES,
+  REAL_LAMPS,
+} from '../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { LampsClear } from '../protocol/cabinet/lamp-driver-lines.ts';
 import {
@@ -39,6 +43,7 @@ import { describeFallbackStart } from './fallback-report.ts';
 import { type AnyHardware, describeMissingBulbs } from './hardware/hardware.ts';
 import { type HardwareLock, lockHardware } from './hardware/hardware-lock.ts';
 import { LampOutput } from './hardware/lamp-output.ts';
+import { isReal } from './hardware/simulated-hardware.ts';
 import { CabinetError } from './host/address.ts';
 import type { DriverClock } from './host/driver-timer.ts';
 import { readSocketLines } from './host/lines.ts';
@@ -159,6 +164,8 @@ class CabinetServer implements Cabinet {
   readonly #options: CabinetOptions;
   readonly #clients = new Set<ConnectedClient>();
   readonly #outputs = new Map<string, LampOutput>();
+  /** The intersections whose lamps are real. */
+  readonly #real = new Set<string>();
   readonly #descriptions = new Map<string, DescriptionSource>();
   /** The intersections whose district file is being read. At most one read runs for each. */
   readonly #loading = new Set<string>();
@@ -207,6 +214,7 @@ class CabinetServer implements Cabinet {
       if (!hardware) continue;
       const missing = describeMissingBulbs(intersection.groups, hardware);
       if (missing !== undefined) throw new CabinetError(`${id}: ${missing}`);
+      if (isReal(hardware)) this.#real.add(id);
       this.#files.push(...(hardware.files ?? []));
       const onFault = (reason: string, lamps: Lamps = {}) => {
         // Check for conflicting lamps first, so that a conflict is recorded as the cause of the
@@ -387,7 +395,11 @@ class CabinetServer implements Cabinet {
 
   #listFeatures(intersection: string): string[] {
     const hasFile = this.#descriptions.get(intersection)?.readFile !== undefined;
-    return [...DRIVER_FEATURES, ...DRIVER_COMMANDS.filter((name) => name !== 'reload' || hasFile)];
+    return [
+      ...DRIVER_FEATURES,
+      ...DRIVER_COMMANDS.filter((name) => name !== 'reload' || hasFile),
+      ...(this.#real.has(intersection) ? [REAL_LAMPS] : []),
+    ];
   }
 
   async #handleLoad(client: ConnectedClient, line: LampsLoad, driver: Driver): Promise<void> {

@@ -214,6 +214,18 @@ export const alarmTable = {
     action:
       '[Upgrade](../operate/installation.md#upgrade) the driver, or find out why it [rejects](#rejected-commands) the cycle.',
   },
+  hazardUnaccepted: {
+    severity: 'urgent',
+    subject: 'none',
+    lifetime: 'process',
+    owner: 'host',
+    causes: [],
+    rsmp: 'A0004',
+    alert: 'GreenwaveHazardUnaccepted',
+    text: 'has real lamps and a hazard that its file does not accept',
+    meaning: 'The lamps are real, and the district file has a hazard that nobody has accepted.',
+    action: '[Correct or accept it](../operate/intersections.md#accept-a-hazard).',
+  },
   keyFileUnusable: {
     severity: 'urgent',
     subject: 'none',

@@ -13,7 +13,8 @@ interface WatchOptions {
   readonly node: string;
   /** The district with which the node started. */
   readonly district: District;
-  readonly onChange: (district: District) => void;
+  /** `whole` is the new file, also with the settings that a running node keeps. */
+  readonly onChange: (district: District, whole: District) => void;
   readonly onError: (message: string) => void;
 }
 
@@ -66,5 +67,8 @@ const reload = (file: string, { node, district, onChange, onError }: WatchOption
   }
   const { intersections, links, borders = [], plans, timetable } = next;
   const { timetable: _, ...settings } = district;
-  onChange({ ...settings, intersections, links, borders, plans, ...(timetable && { timetable }) });
+  onChange(
+    { ...settings, intersections, links, borders, plans, ...(timetable && { timetable }) },
+    next,
+  );
 };

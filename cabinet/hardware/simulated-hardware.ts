@@ -7,4 +7,5 @@ export const markSimulated = <H extends object>(hardware: H): H => {
   return hardware;
 };
 
-export const isSimulated = (hardware: object): boolean => simulated.has(hardware);
+export const isReal = (hardware: object | undefined): boolean =>
+  hardware !== undefined && !simulated.has(hardware);

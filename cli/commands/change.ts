@@ -4,8 +4,8 @@
  */
 
 import { createFlashOrderCommand } from '../../protocol/cluster/alarm-advice.ts';
-import { describeUnreviewed, isUnreviewed } from '../../protocol/district/review-mark.ts';
-import { readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { findChangeRefusal } from '../../runtime/files/district-check.ts';
+import { readDistrictFile, shippedDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { changeIntersection, proposeChange } from '../../runtime/operator/intersection-change.ts';
@@ -39,7 +39,8 @@ export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
       'First copy the new district file to the hosts of the intersection. The command shows the ' +
         'differences from the description that the district has agreed on, and commits the new ' +
         'one. Each cabinet then ends its greens and shows all-red for the longer of the old and ' +
-        'the new clearance. It is safe to run the command again.',
+        'the new clearance. It is safe to run the command again. The command refuses an ' +
+        'unreviewed intersection, and a hazard that the file does not accept.',
       'Changed signal groups or wiring need a flash or dark order, and a restart of the lamp ' +
         'driver. The file may also name other nodes: those that it omits are retired. See ' +
         'docs/operate/intersections.md.',
@@ -60,18 +61,21 @@ export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
   })
   .action(async (id: string, given: string | undefined, options: Options) => {
     const file = given ?? shippedDistrict;
-    const district = readDistrict(file);
+    const { district, list } = readDistrictFile(file);
     const [next] = selectIntersections(file, district, [id]);
     if (!next) throw new OperatorError(`${file} has no intersection ${id}`);
     const { dryRun, confirm } = options;
-    if (!dryRun && isUnreviewed(next, district)) throw new OperatorError(describeUnreviewed(next));
+    const refusal = findChangeRefusal(next, { district, list });
+    if (!dryRun && refusal !== undefined) throw new OperatorError(refusal);
     if (dryRun) {
       const { result, finish } = await readDistrictState(
         district,
         { ...options, file },
         (session) => proposeChange(session.state(), next),
       );
-      return finish(0, result, formatChangeProposal(result));
+      const text = formatChangeProposal(result);
+      if (refusal === undefined) return finish(0, result, text);
+      return finish(0, { ...result, refusal }, `${text}\nthe change would be refused: ${refusal}`);
     }
     const { result, finish } = await runInDistrict(district, options, {
       file,

@@ -10,6 +10,9 @@ import pc from 'picocolors';
 import { computeMaxShutdownMs } from '../../cabinet/rules/timing-rules.ts';
 import { eventLogFolder, recordLamps } from '../../gateways/event-recorder/cabinet-recorders.ts';
 import { crashFolder, handleCrashes } from '../../runtime/crash-report.ts';
+import { listObjections } from '../../runtime/files/district-check.ts';
+import { readDistrictFile } from '../../runtime/files/district-file.ts';
+import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { makeFolder } from '../../runtime/files/system-errors.ts';
 import {
@@ -19,7 +22,7 @@ import {
   openLog,
   printError,
 } from '../../runtime/io/live-output.ts';
-import { onLampStopSignal } from '../../runtime/io/process-io.ts';
+import { createPrinter, onLampStopSignal } from '../../runtime/io/process-io.ts';
 import {
   type DriverFiles,
   type DriverStartUp,
@@ -59,6 +62,7 @@ const NO_PRIORITY_WARNING =
 
 interface Options extends TimingWarningOptions {
   readonly driver: LampsKind;
+  readonly check?: true;
   readonly socket?: string;
   readonly linger?: number;
   readonly latch?: string;
@@ -78,6 +82,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       .argParser(parseLampsKind)
       .default({ kind: 'terminal' }, 'terminal'),
   )
+  .option('--check', 'only check whether real lamps may run the file; starts no driver')
   .option(
     '--socket <path>',
     'Unix socket to listen on (requires a single intersection)',
@@ -117,6 +122,10 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
         'clearance. Set the timeout with `TimeoutStopSec` in systemd, `stop_grace_period` ' +
         'or `docker stop --time` in Docker (10 seconds by default), or ' +
         '`terminationGracePeriodSeconds` in Kubernetes (30 seconds by default).',
+      'With `--driver files:DIR`, the driver refuses an unreviewed intersection, and an unlisted ' +
+        'conflict or a yellow trap that the file does not accept. It also refuses a short amber, ' +
+        'a short pedestrian clearance or a signal group without conflicts, unless the file ' +
+        'accepts it or this cabinet already runs it. `--check` lists all of these.',
       'If the district file or the key file cannot be used, a driver that has driven these pins ' +
         'before shows the fault display and reports the cause. It refuses greens and `clear`, and ' +
         'resumes by itself once the file is corrected.',
@@ -137,14 +146,22 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
         run: 'greenwave lamps districts/arterial.json a3 --driver files:lamps',
         isEndless: true,
       },
+      {
+        does: 'Check a file before an installation or an upgrade',
+        run: 'greenwave lamps districts/arterial.json --check',
+        prints: 'real lamps may run a1, a2, a3, a4, a5, a6',
+      },
     ],
     exits: {
-      0: 'stopped by a signal, or the --linger time expired',
+      0: 'stopped by a signal, the --linger time expired, or --check found nothing',
+      2: 'invalid arguments or input file, or real lamps may not run the file',
       4: 'the lamp driver crashed; the error message contains the path of the crash report',
     },
   })
   .action(async (file: string, ids: string[], options: Options) => {
     const { json, driver, latch, keyFile } = options;
+    if (options.check && json) throw new OperatorError('--check prints no journal; omit --json');
+    if (options.check) return checkFile(file, ids);
     if (driver.kind === 'files') assertCanDrivePins();
     const files: DriverFiles = {
       file,
@@ -197,6 +214,15 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     }
     await flushOutput();
   });
+
+const checkFile = (file: string, ids: readonly string[]): void => {
+  const read = readDistrictFile(file);
+  const intersections = selectIntersections(file, read.district, ids);
+  const objections = intersections.flatMap((one) => listObjections(one, read));
+  if (objections.length > 0)
+    throw new OperatorError([`${file} is not ready for real lamps`, ...objections].join('\n'));
+  createPrinter()(`real lamps may run ${intersections.map(({ id }) => id).join(', ')}`);
+};
 
 /** Resolves to undefined if a signal has stopped the process meanwhile. */
 const prepareWhenPinsAreReady = (files: DriverFiles, stop: AbortController) => {

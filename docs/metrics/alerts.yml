@@ -56,6 +56,12 @@ groups:
         annotations:
           summary: "Node {{ $labels.node }} could not start again with its key file"
           action: "Install the correct key file, with mode 600, before the next power cut"
+      - alert: GreenwaveHazardUnaccepted
+        expr: max without (acknowledged) (greenwave_alarm{alarm="hazardUnaccepted"} or greenwave_alarm_ended{alarm="hazardUnaccepted"}) == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "Node {{ $labels.node }} has real lamps, and its district file has a hazard that nobody has accepted"
+          action: "Correct or accept what this command lists: greenwave lamps FILE --check"
       - alert: GreenwaveMergeIncomplete
         expr: max without (acknowledged) (greenwave_alarm{alarm=~"mergeBlocked|mergeConflict"} or greenwave_alarm_ended{alarm=~"mergeBlocked|mergeConflict"}) == 1
         labels: { severity: critical }

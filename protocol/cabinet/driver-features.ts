@@ -33,6 +33,9 @@ export type DriverFeature = (typeof DRIVER_FEATURES)[number];
  */
 export const DRIVER_COMMANDS = ['flash', 'reload', 'fallback', 'handover', 'keys'] as const;
 
+/** A driver announces this with its features if it switches real lamps. */
+export const REAL_LAMPS = 'realLamps';
+
 /** Explains that a driver cannot carry out a flash or dark override. */
 export const describeOldDriver = (intersection: string): string =>
   `the lamp driver of ${intersection} is too old to flash or go dark on command; upgrade it`;

@@ -19,6 +19,7 @@ import {
   recoverGeometry,
 } from './movement-geometry.ts';
 import { streetOf } from './queries.ts';
+import type { GroupPair } from './signal-rules.ts';
 import type { TimingWarning } from './timing-warning.ts';
 
 /** Separates the approach of an arm from its exit on the circle. */
@@ -26,29 +27,33 @@ const LANE_OFFSET_DEG = 0.25;
 
 const toKey = (pair: readonly string[]): string => pair.toSorted().join(' ');
 
-export const findConflictWarnings = (intersection: NumberedIntersection): TimingWarning[] => {
+export const findConflictWarnings = (intersection: NumberedIntersection): TimingWarning[] =>
+  findUnlistedConflicts(intersection).map(({ pair, reason }) => ({
+    code: 'unlistedConflict',
+    path: ['conflicts'],
+    message: `${reason}, but the pair is in neither conflicts nor yields; add ${JSON.stringify(pair)} to conflicts`,
+  }));
+
+/** Returns each unlisted pair whose movements meet, and where they do. */
+export const findUnlistedConflicts = (
+  intersection: NumberedIntersection,
+): { pair: GroupPair; reason: string }[] => {
   const { groups, conflicts, yields, yieldsByLaw = [] } = intersection;
   const listed = new Set([...conflicts, ...yields, ...yieldsByLaw].map(toKey));
   const unlisted = groups.flatMap((a, k) =>
     groups.slice(k + 1).flatMap((b) => (listed.has(toKey([a.id, b.id])) ? [] : [[a, b] as const])),
   );
   const geometry = recoverGeometry(intersection);
-  const findWarnings = (side: DrivingSide) =>
+  const findPairs = (side: DrivingSide) =>
     unlisted.flatMap(([a, b]) =>
       describeMeetings([a, b], geometry, side)
         .slice(0, 1)
-        .map(
-          (reason): TimingWarning => ({
-            code: 'unlistedConflict',
-            path: ['conflicts'],
-            message: `${reason}, but the pair is in neither conflicts nor yields; add ${JSON.stringify([a.id, b.id])} to conflicts`,
-          }),
-        ),
+        .map((reason) => ({ pair: [a.id, b.id] as const, reason })),
     );
   const side = intersection.drivingSide ?? inferSide(geometry.routes);
-  if (side) return findWarnings(side);
+  if (side) return findPairs(side);
   // If the side is unknown, the one that explains more of the file is taken.
-  const [right, left] = [findWarnings('right'), findWarnings('left')];
+  const [right, left] = [findPairs('right'), findPairs('left')];
   return left.length < right.length ? left : right;
 };
 

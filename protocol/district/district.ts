@@ -631,6 +631,20 @@ export const numberedGroupSchema = extendSchema(
     preemptNumber: numberField(
       'Number of the preemption or emergency route that this signal group serves. Default: the signal group’s number.',
     ),
+    acceptedAmberS: Type.Optional(
+      seconds('Accepts a short amber for real lamps, as long as `amberS` has this very value'),
+    ),
+    acceptedClearanceS: Type.Optional(
+      seconds(
+        'Accepts a short pedestrian clearance for real lamps, as long as the clearance and the shortest buffer add up to this very value',
+      ),
+    ),
+    acceptsNoConflict: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, real lamps may run the signal group although it conflicts with no traffic.',
+      }),
+    ),
   },
   { additionalProperties: false, title: 'Signal group' },
 );
@@ -663,12 +677,12 @@ export const numberedIntersectionSchema = extendSchema(
       Type.Array(pair('turn', 'other'), {
         maxItems: PAIRS_MAX,
         description:
-          'Pairs of signal groups whose movements meet, but in which a turn on a circular green yields by the rules of the road. Nothing is enforced for them; they are only not reported as unlisted conflicts.',
+          'Pairs of signal groups whose movements meet, but in which a turn on a circular green yields by the rules of the road. Nothing is enforced for them, and real lamps may show both green.',
       }),
     ),
     statutoryAmberS: Type.Optional(
       seconds(
-        'Amber that the law prescribes at any speed, as in the United Kingdom. Used only to accept such an amber without a warning',
+        'Amber that the law prescribes at any speed, as in the United Kingdom. Used only to accept such an amber, for real lamps and without a warning',
       ),
     ),
     groups: Type.Array(numberedGroupSchema, { minItems: 1, maxItems: GROUPS_MAX }),

@@ -24,6 +24,9 @@ const LABELS = [
   'drivingSide',
   'statutoryAmberS',
   'yieldsByLaw',
+  'acceptedAmberS',
+  'acceptedClearanceS',
+  'acceptsNoConflict',
 ] as const;
 type Label = (typeof LABELS)[number];
 
@@ -55,6 +58,22 @@ export const stripIntersectionLabels = (source: NumberedIntersection): Intersect
   };
   return source.unreviewed ? withReviewMark(intersection) : intersection;
 };
+
+const labelsOf = (item: object = {}) =>
+  Object.fromEntries(Object.entries(item).filter(([key]) => LABELS.some((label) => label === key)));
+
+/** Gives a description, which may be an earlier one, the labels of the intersection in a file. */
+export const restoreLabels = (
+  description: Intersection,
+  configured: NumberedIntersection | undefined,
+): NumberedIntersection => ({
+  ...labelsOf(configured),
+  ...description,
+  groups: description.groups.map((group) => ({
+    ...labelsOf(configured?.groups.find(({ id }) => id === group.id)),
+    ...group,
+  })),
+});
 
 export const stripPlanLabels = (source: NumberedPlan): ConfiguredPlan => withoutLabels(source);
 

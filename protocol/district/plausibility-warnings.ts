@@ -9,17 +9,23 @@ import type { TimingWarning } from './timing-warning.ts';
 type Field = 'minGreenS' | 'amberS' | 'permissiveAmberS' | 'redAmberS' | 'speedMps';
 type Range = readonly [field: Field, min: number, max: number];
 
-const listRanges = ({ kind, crossingLengthM }: Group): Range[] => {
+/** Returns the shortest plausible amber. A crossing with a length is also compared with the walking time. */
+export const minAmberSOf = ({ kind, crossingLengthM }: Group): number => {
+  if (kind === 'pedestrian') return crossingLengthM ? 1 : 3;
+  return kind === 'vehicle' ? 3 : 2;
+};
+
+const listRanges = (group: Group): Range[] => {
+  const { kind, crossingLengthM } = group;
   if (kind === 'pedestrian') {
-    // With a length, the clearance is also compared with the walking time.
     return [
       ['minGreenS', 4, 60],
-      ['amberS', crossingLengthM ? 1 : 3, Math.max(60, crossingLengthM ?? 0)],
+      ['amberS', minAmberSOf(group), Math.max(60, crossingLengthM ?? 0)],
     ];
   }
   return [
     ['minGreenS', 2, 60],
-    ['amberS', kind === 'vehicle' ? 3 : 2, 8],
+    ['amberS', minAmberSOf(group), 8],
     ['permissiveAmberS', 3, 8],
     ['redAmberS', 1, 4],
     ['speedMps', 2, 36],
@@ -40,7 +46,7 @@ export const findPlausibilityWarnings = (intersection: Intersection): TimingWarn
   });
 
 /** A vehicle group needs no conflict if its movements are checked, or no stage keeps it apart. */
-const lacksConflicts = (
+export const lacksConflicts = (
   { groups, conflicts, yields, stages }: Intersection,
   group: Group,
 ): boolean => {

@@ -1,6 +1,6 @@
 /**
- * Finds signal timing that is valid but doubtful. Warnings never prevent a file from running,
- * because the right values depend on national rules, and existing files must still run.
+ * Finds signal timing that is valid but doubtful. A warning does not stop a simulation. `hazards.ts`
+ * decides which of these findings a file must accept before real lamps run it.
  */
 
 import { formatSeconds } from '../time-span.ts';
@@ -96,18 +96,27 @@ export const findMainStreetWarnings = (
     : [];
 };
 
-const findCrossingWarnings = (
+/** Returns the conflicting traffic that may start first after a walk, and its intergreen. */
+export const findFirstOpponent = (
+  intersection: Intersection,
+  crossing: Group,
+): { starting: string; seconds: number } | undefined => {
+  const { groups, conflicts, yields } = intersection;
+  const pairs = [...conflicts, ...yields].filter((pair) => pair.includes(crossing.id));
+  const opponents = new Set(pairs.flat());
+  return groups
+    .filter((group) => group.kind !== 'pedestrian' && opponents.has(group.id))
+    .map((group) => ({ starting: group.id, seconds: intergreenS(intersection, crossing, group) }))
+    .sort((a, b) => a.seconds - b.seconds)[0];
+};
+
+export const findCrossingWarnings = (
   intersection: Intersection,
   crossing: Group,
   g: number,
 ): TimingWarning[] => {
-  const { groups, conflicts, yields } = intersection;
   const { id, amberS, crossingLengthM = 0 } = crossing;
-  const opponents = new Set([...conflicts, ...yields].filter((pair) => pair.includes(id)).flat());
-  const [first] = groups
-    .filter((group) => group.kind !== 'pedestrian' && opponents.has(group.id))
-    .map((group) => ({ starting: group.id, seconds: intergreenS(intersection, crossing, group) }))
-    .sort((a, b) => a.seconds - b.seconds);
+  const first = findFirstOpponent(intersection, crossing);
   if (!first) return [];
   const warnings: TimingWarning[] = [];
   const bufferS = first.seconds - amberS;
@@ -130,7 +139,7 @@ const findCrossingWarnings = (
   return warnings;
 };
 
-const findAmberWarnings = (
+export const findAmberWarnings = (
   intersection: NumberedIntersection,
   group: Group,
   g: number,

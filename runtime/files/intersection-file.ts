@@ -5,6 +5,7 @@
 import { statSync } from 'node:fs';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { findHazards, stopsSignals } from '../../protocol/district/hazards.ts';
 import { describeUnreviewed, isUnreviewed } from '../../protocol/district/review-mark.ts';
 import { parseFile } from './district-file.ts';
 import { OperatorError } from './operator-error.ts';
@@ -24,9 +25,13 @@ export const readIntersection = (file: string, id: string): Intersection => {
     ...(timing !== undefined && { timing }),
   });
   const intersection = 'district' in result ? result.district.intersections[0] : undefined;
-  if (intersection && isUnreviewed(intersection))
-    throw new OperatorError(describeUnreviewed(intersection));
-  if (intersection) return intersection;
-  const [problem] = 'problems' in result ? result.problems : [];
-  throw new OperatorError(`${file}: ${id} is invalid: ${problem?.message}`);
+  if (!('district' in result) || !intersection) {
+    const [problem] = 'problems' in result ? result.problems : [];
+    throw new OperatorError(`${file}: ${id} is invalid: ${problem?.message}`);
+  }
+  if (isUnreviewed(intersection)) throw new OperatorError(describeUnreviewed(intersection));
+  // `greenwave change` of 0.10.0 commits a description with a hazard.
+  const hazard = findHazards(intersection, result.district).find(stopsSignals);
+  if (hazard) throw new OperatorError(`${file}: at ${id}, ${hazard.message}`);
+  return intersection;
 };

@@ -11,6 +11,7 @@ import { isSupervised } from '../io/supervision.ts';
 import { lampsAt } from '../lamp-driver/lamp-driver-client.ts';
 import { canRunCutOff, withLateAddress } from '../late-address.ts';
 import { sensorsAt } from '../sockets/sensor-socket.ts';
+import { HazardAlarm } from './hazard-alarm.ts';
 import type { Host, IncarnationIo } from './node-host.ts';
 import type { RunNodeOptions } from './run-node-options.ts';
 
@@ -19,6 +20,7 @@ export class CabinetIo {
   district: District;
   /** True while the node cannot start, because the host lacks its address. */
   awaitsAddress = false;
+  readonly hazards: HazardAlarm;
   readonly #host: Host;
   readonly #options: RunNodeOptions;
   readonly #intersection: Intersection;
@@ -29,6 +31,7 @@ export class CabinetIo {
     const { district, id } = options;
     const { report } = host.reporter;
     this.district = district;
+    this.hazards = new HazardAlarm(id, district, host.reporter);
     this.#host = host;
     this.#options = options;
     this.#intersection = intersection;
@@ -67,9 +70,13 @@ export class CabinetIo {
     return {
       district: this.district,
       transport: through?.(transport) ?? transport,
-      lamps:
+      lamps: this.hazards.observe(
         lamps ??
-        lampsAt({ door: { path: cabinetSocket(district, this.#intersection.id) }, now: clock.now }),
+          lampsAt({
+            door: { path: cabinetSocket(district, this.#intersection.id) },
+            now: clock.now,
+          }),
+      ),
       sensors: this.#sensors,
     };
   }

@@ -80,8 +80,9 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
   const unwatchFile = watchDistrictFile(options.file, {
     node: id,
     district,
-    onChange: (changed) => {
+    onChange: (changed, whole) => {
       io.district = changed;
+      io.hazards.updateFile(whole);
       reporter.setAlarm('descriptionDiffers', undefined);
       getNode().description?.updateFile(changed);
     },

@@ -4,22 +4,27 @@
  * description.
  *
  * The copy is in `latch.descriptions/`, which lies beside the `--latch` directory, or inside it if
- * that is a mount point.
+ * that is a mount point. Simulated lamps have a copy of their own, so that real lamps never load a
+ * description from a trial, and a trial does not count as an installation.
  */
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { DescriptionSource } from '../../cabinet/description-loader.ts';
 import { digestOf } from '../../protocol/digest.ts';
 import { type Intersection, intersectionSchema } from '../../protocol/district/district.ts';
+import { findHazards, stopsSignals } from '../../protocol/district/hazards.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { checkWritableFolder } from '../files/system-errors.ts';
 import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
 
-interface DescriptionOptions {
+export interface DescriptionOptions {
   /** The directory of the latch files. */
   readonly folder: string;
   /** The path of the district file, if the driver was started from one. */
   readonly file: string | undefined;
+  /** The district of that file, if the lamps are real. */
+  readonly realIn: District | undefined;
   readonly report: (message: string) => void;
 }
 
@@ -41,15 +46,28 @@ const isOnOtherDeviceThanParent = (folder: string): boolean =>
 export const locateDescription = (latchFolder: string, id: string, extension = '.description') =>
   join(locateDescriptions(latchFolder), encodeURIComponent(id) + extension);
 
-/** True if a driver has stored exactly this description. Blocks, so call it only at start-up. */
-export const isStoredByDriver = (current: Intersection, latchFolder: string): boolean => {
+/** Returns the file in which a driver of simulated lamps stores its description. */
+export const locateSimulated = (latchFolder: string, id: string): string =>
+  locateDescription(latchFolder, id, '.simulated');
+
+const readStored = (path: string): Intersection | undefined => {
   try {
-    const text = readFileSync(locateDescription(latchFolder, current.id), 'utf8');
-    return digestOf(JSON.parse(text)) === digestOf(current);
+    return parseDescription(readFileSync(path, 'utf8'));
   } catch {
-    return false;
+    return undefined;
   }
 };
+
+/** Returns the description that real lamps ran last. Blocks, so call it only at start-up. */
+export const readInstalled = (latchFolder: string, id: string): Intersection | undefined =>
+  readStored(locateDescription(latchFolder, id));
+
+/** True if a driver has stored exactly this description. Blocks, so call it only at start-up. */
+export const isStoredByDriver = (current: Intersection, latchFolder: string): boolean =>
+  [
+    readInstalled(latchFolder, current.id),
+    readStored(locateSimulated(latchFolder, current.id)),
+  ].some((stored) => stored && digestOf(stored) === digestOf(current));
 
 interface StoredDescriptions extends DescriptionSource {
   /** Reads the last description. An unusable one is only reported. */
@@ -58,14 +76,18 @@ interface StoredDescriptions extends DescriptionSource {
 
 export const createDescriptions = (
   current: Intersection,
-  { folder, file, report }: DescriptionOptions,
+  { folder, file, realIn, report }: DescriptionOptions,
 ): StoredDescriptions => {
   const { id } = current;
-  const path = locateDescription(folder, id);
+  const installed = locateDescription(folder, id);
+  const path = realIn ? installed : locateSimulated(folder, id);
+  // In 0.10.0, simulated lamps used the same file as real ones.
+  const read = async () =>
+    (await readLast(path, current)) ?? (realIn ? undefined : readLast(installed, current));
   let last: Intersection | undefined;
   const source: StoredDescriptions = {
     load: async () => {
-      last = await readLast(path, current).catch(({ message }: Error) => {
+      last = await read().catch(({ message }: Error) => {
         report(
           `the last description of ${id} is unknown, so only the file’s clearances apply: ${message}`,
         );
@@ -76,6 +98,9 @@ export const createDescriptions = (
       if (!last) source.remember(current);
     },
     last: () => last,
+    ...(realIn && {
+      findHazard: (description) => findHazards(description, realIn).find(stopsSignals)?.message,
+    }),
     remember: (intersection) => {
       if (last && digestOf(last) === digestOf(intersection)) return;
       last = intersection;
@@ -96,7 +121,12 @@ const readLast = async (path: string, current: Intersection): Promise<Intersecti
   const text = await readAtStartUp({ kind: 'read', file: path });
   if (text === undefined) return undefined;
   if (text === JSON.stringify(current)) return current;
-  const value: unknown = text.startsWith('{') ? JSON.parse(text) : undefined;
-  if (intersectionValidator.isValid(value)) return value as Intersection;
+  const description = parseDescription(text);
+  if (description) return description;
   throw new Error(`${path} is not a description`);
+};
+
+const parseDescription = (text: string): Intersection | undefined => {
+  const value: unknown = text.startsWith('{') ? JSON.parse(text) : undefined;
+  return intersectionValidator.isValid(value) ? (value as Intersection) : undefined;
 };

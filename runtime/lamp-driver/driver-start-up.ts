@@ -12,7 +12,6 @@ import {
   fileHardware,
   findUnreadyPins,
 } from '../../cabinet/hardware/file-hardware.ts';
-import { assertReviewed } from '../../cabinet/hardware/review-gate.ts';
 import { CabinetError } from '../../cabinet/host/address.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
@@ -25,6 +24,7 @@ import { latchFolder, stateFolder } from '../files/state-folder.ts';
 import { submitWithTimeout } from '../io/disk.ts';
 import { readKeyring } from '../keys/keyring.ts';
 import { isStoredByDriver, locateDescription, locateDescriptions } from './driver-descriptions.ts';
+import { assertAccepted } from './real-lamps-gate.ts';
 
 /** Interval at which a blocked driver checks whether its files have changed. */
 const POLL_INTERVAL_MS = 2_000;
@@ -74,20 +74,30 @@ const readDriverFiles = async (files: DriverFiles): Promise<DriverStartUp> => {
   );
   const intersections = selectIntersections(file, read.district, ids);
   if (files.keyFile !== undefined) readKeyring(read.district.name, files.keyFile);
-  if (pins !== undefined) for (const one of intersections) assertWired(pins, one, read.district);
+  if (pins !== undefined) {
+    const gate = { ...read, latch: latch ?? latchFolder(read.district) };
+    for (const one of intersections) {
+      withOperatorErrors(() => assertAccepted(one, gate));
+      assertWired(pins, one);
+    }
+  }
   return { ...read, intersections };
 };
 
 const isWired = (pins: string, intersection: Intersection): boolean =>
   existsSync(bulbDirectoryOf(pins, intersection));
 
-const assertWired = (pins: string, intersection: Intersection, district: District): void => {
-  try {
-    assertReviewed(intersection, district);
+const assertWired = (pins: string, intersection: Intersection): void =>
+  withOperatorErrors(() => {
     const problem = findUnreadyPins(pins, intersection);
     if (problem !== undefined)
       throw new UnreadyPinsError(problem, () => findUnreadyPins(pins, intersection) === undefined);
     if (isWired(pins, intersection)) fileHardware(pins, intersection);
+  });
+
+const withOperatorErrors = (check: () => void): void => {
+  try {
+    check();
   } catch (error) {
     throw error instanceof CabinetError ? new OperatorError(error.message) : error;
   }
@@ -165,7 +175,7 @@ const readStart = (path: string, pins: string, latch: string | undefined) => {
   const { district } = result;
   const [intersection] = district.intersections;
   if (!intersection || !isWired(pins, intersection)) return undefined;
-  assertWired(pins, intersection, district);
+  assertWired(pins, intersection);
   return { district, intersection, storedMs: statSync(path).mtimeMs };
 };
 

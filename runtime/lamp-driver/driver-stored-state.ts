@@ -9,20 +9,15 @@ import type { Latch, StartUpRead } from '../../cabinet/latch.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { createDiskLatch } from '../io/disk.ts';
 import { retryUntilAvailable } from '../start-up-retry.ts';
-import { createDescriptions } from './driver-descriptions.ts';
+import { createDescriptions, type DescriptionOptions } from './driver-descriptions.ts';
 import type { DriverKeyring } from './driver-keys.ts';
 
 /** How long the start of a driver waits for the disk. A later answer still counts. */
 const READ_WAIT_MS = 4_000;
 const LATE_CAUSE = `the disk or the I/O process has not answered within ${READ_WAIT_MS / 1000} s`;
 
-interface StoredStateOptions {
-  /** The directory of the latch files. */
-  readonly folder: string;
-  /** The path of the district file, if the driver was started from one. */
-  readonly file: string | undefined;
+interface StoredStateOptions extends DescriptionOptions {
   readonly keys: DriverKeyring | undefined;
-  readonly report: (message: string) => void;
   /** Receives the failures that do not keep the driver from showing green. */
   readonly reportFileError: (message: string) => void;
   /** Ends the retries. */
@@ -38,9 +33,9 @@ export class DriverStoredState implements StartUpRead {
   #listener = () => {};
 
   constructor(intersection: Intersection, options: StoredStateOptions) {
-    const { folder, file, keys, reportFileError: report } = options;
+    const { folder, keys, reportFileError: report } = options;
     const latch = createDiskLatch(latchFile(folder, intersection.id));
-    const descriptions = createDescriptions(intersection, { folder, file, report });
+    const descriptions = createDescriptions(intersection, { ...options, report });
     this.latch = latch;
     this.descriptions = descriptions;
     this.#options = options;

@@ -7,7 +7,7 @@
 import type { Driver } from '../../cabinet/driver.ts';
 import type { ExtraBulb } from '../../cabinet/hardware/bulbs.ts';
 import type { Hardware } from '../../cabinet/hardware/hardware.ts';
-import { requireReview } from '../../cabinet/hardware/review-gate.ts';
+import { isReal } from '../../cabinet/hardware/simulated-hardware.ts';
 import { CabinetError, cabinetSocket, createSocketDirectory } from '../../cabinet/host/address.ts';
 import type { DriverClock } from '../../cabinet/host/driver-timer.ts';
 import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
@@ -27,6 +27,7 @@ import { readKeyring, watchKeyFile } from '../keys/keyring.ts';
 import { hostUptimeMs, watchSuspension } from '../suspend-detector.ts';
 import { DriverKeyring } from './driver-keys.ts';
 import { DriverStoredState } from './driver-stored-state.ts';
+import { assertAccepted } from './real-lamps-gate.ts';
 
 /**
  * The lamp state of an intersection, as reported by its lamp driver. `t` is in milliseconds since
@@ -110,7 +111,8 @@ export interface RunningLamps {
  * @param options The district, its hardware and the callbacks.
  * @returns A handle for stopping or latching the drivers.
  * @throws `OperatorError` if a socket, the hardware or the key file cannot be used, for example
- * because another driver already serves one of the intersections.
+ * because another driver already serves one of the intersections. Also if the hardware is real, and
+ * the intersection is unreviewed or has a hazard that the district does not accept.
  * @example
  * ```ts
  * const lamps = await runLamps({
@@ -243,6 +245,10 @@ const openAll = async (
   const [safeShown, safeReport] = [deferErrors(shown), deferErrors(report)];
   const latchError = checkWritableFolder(latch);
   for (const target of intersections) {
+    const hardware = hardwareOf?.(target);
+    // A blocked driver shows no green, so it can show the fault display of any description.
+    if (isReal(hardware) && options.blocked === undefined)
+      assertAccepted(target, { district, latch });
     if (latchError !== undefined) {
       const message = `the latch cannot be persisted: ${latchError}`;
       report({ kind: 'error', intersection: target.id, message });
@@ -264,6 +270,7 @@ const openAll = async (
     const stored = new DriverStoredState(target, {
       folder: latch,
       file: options.file,
+      realIn: isReal(hardware) ? district : undefined,
       keys,
       report: (message) => safeReport({ kind: 'error', intersection: target.id, message }),
       reportFileError,
@@ -282,7 +289,7 @@ const openAll = async (
         latchOf: () => stored.read().then(() => stored.latch),
         descriptionsOf: () => stored.descriptions,
         startUpReadOf: () => stored,
-        ...(hardwareOf && { hardwareOf: requireReview(hardwareOf, district) }),
+        hardwareOf: () => hardware,
         ...(options.loaded && { onLoaded: deferErrors(options.loaded) }),
         show: (intersection, line) => safeShown({ intersection, ...line }),
         report: (value) => safeReport({ intersection: target.id, ...value }),

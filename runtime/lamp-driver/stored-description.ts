@@ -10,7 +10,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { readExistingStore } from '../store/existing-store.ts';
-import { locateDescription } from './driver-descriptions.ts';
+import { locateDescription, locateSimulated } from './driver-descriptions.ts';
 
 interface StoredNode {
   readonly district: District;
@@ -53,8 +53,9 @@ export const isStoredByNode = async (node: StoredNode): Promise<boolean> => {
 export const seedSimulatedDriver = async (node: StoredNode, latchFolder: string): Promise<void> => {
   const configured = intersectionOf(node.district, node.id);
   if (!configured) return;
-  const path = locateDescription(latchFolder, configured.id);
-  const stored = existsSync(path) ? undefined : await readStored(node, configured);
+  const path = locateSimulated(latchFolder, configured.id);
+  const hasOwn = existsSync(path) || existsSync(locateDescription(latchFolder, configured.id));
+  const stored = hasOwn ? undefined : await readStored(node, configured);
   // The driver reports an unusable directory when it starts.
   if (stored) await writeLatch(path, JSON.stringify(stored)).catch(() => {});
 };

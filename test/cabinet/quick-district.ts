@@ -1,10 +1,12 @@
 /** A district with sub-second signal timings, for tests that run in real time. */
+
 import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import type { DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { removeFolder } from '../remove-folder.ts';
+import { acceptAllTimes } from './accepted-times.ts';
 import { crossing, sharedCrossing } from './crossing.ts';
 
 const quick = (intersection: Intersection): Intersection => ({
@@ -41,7 +43,7 @@ export const quickDistrictFile = (folder: string): string => {
     intersections: [quickCrossing(), { ...quickSharedCrossing(), id: 'second', nodes: others }],
   };
   const file = join(folder, 'district.json');
-  writeFileSync(file, JSON.stringify(district));
+  writeFileSync(file, JSON.stringify(acceptAllTimes(district)));
   return file;
 };
 

@@ -1,7 +1,9 @@
 /** Changes an intersection with real processes and keys, as `docs/operate/intersections.md` says. */
+
 import { renameSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Intersection } from '../../protocol/district/district.ts';
+import { acceptTimes } from '../cabinet/accepted-times.ts';
 import {
   findViolations,
   judgeChangeover,
@@ -43,7 +45,7 @@ test('an amber and then a signal group change in a running district', async () =
     const plans = [{ id: 'usual', cycleS: 12, intersections: [{ id: 'x1', offsetS: 0, splits }] }];
     const file = {
       ...crossroads(1, discoveryPort(0), 'changing'),
-      intersections: [intersection],
+      intersections: [acceptTimes(intersection)],
       plans,
     };
     renameSync(sandbox.file('town.json.new', file), sandbox.path('town.json'));

@@ -2,10 +2,12 @@
  * After an uncaught error, a process leaves its lamps in a safe state, writes a crash report and
  * exits with code 4. `greenwave up` restarts a node that crashed, but not a node that was killed.
  */
+
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { createSafetyChecker } from '../../protocol/cabinet/lamp-safety-checker.ts';
+import { acceptAllTimes } from '../cabinet/accepted-times.ts';
 import { crossroads } from './crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
@@ -45,7 +47,7 @@ const isGreen = (run: Process) =>
 /** Sets up a single intersection with its own key and its own data directories. */
 const setUpIntersection = async (portIndex: number) => {
   const district = crossroads(1, discoveryPort(portIndex), `crash-${portIndex}`);
-  const file = sandbox.file('district.json', district);
+  const file = sandbox.file('district.json', acceptAllTimes(district));
   const [key, crashes] = [sandbox.path('town.key'), ['--crashes', sandbox.path('crashes')]];
   expect(await sandbox.start('key', key).ended()).toBe(0);
   const node = (failure?: FailureOptions) =>

@@ -3,10 +3,12 @@
  * operator sees when a bulb's sensed state differs from its commanded state, with and without a
  * running driver.
  */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import type { DistrictFile } from '../../protocol/district/district.ts';
+import { acceptTimes } from '../cabinet/accepted-times.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
@@ -27,7 +29,7 @@ const set = (name: string, isOn: boolean) =>
 const start = () => {
   const district: DistrictFile = {
     name: 'lamps',
-    intersections: [quickCrossing()],
+    intersections: [acceptTimes(quickCrossing())],
     discovery: { port: discoveryPort(12) },
   };
   const file = sandbox.file('district.json', district);

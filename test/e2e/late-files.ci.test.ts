@@ -1,4 +1,5 @@
 /** Tests a cabinet whose pins, latch, I/O process or key records are late or unreadable at a start. */
+
 import {
   cpSync,
   mkdirSync,
@@ -10,8 +11,10 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import type { Intersection } from '../../protocol/district/district.ts';
 import { readKeyring } from '../../runtime/keys/keyring.ts';
 import { recordFolder } from '../../runtime/keys/registry-file.ts';
+import { acceptTimes } from '../cabinet/accepted-times.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
 import { TestRoot } from '../runtime/keys/test-root.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
@@ -30,9 +33,13 @@ afterEach(async () => {
   await sandbox.clear();
 });
 
-const writeDistrict = (intersection: unknown) => {
+const writeDistrict = (intersection: Intersection) => {
   const discovery = { port: discoveryPort(0) };
-  sandbox.file('town.json', { name: 'late', discovery, intersections: [intersection] });
+  sandbox.file('town.json', {
+    name: 'late',
+    discovery,
+    intersections: [acceptTimes(intersection)],
+  });
 };
 const start = (...args: string[]) => sandbox.start(...args, '--key-file', keyFile, '--json');
 const startLamps = () => start('lamps', 'town.json', '--driver', 'files:pins', '--latch', 'latch');

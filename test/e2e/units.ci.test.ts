@@ -17,6 +17,7 @@ import { defaultDatabase } from '../../gateways/ntcip/virtual-controller/databas
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { describeController } from '../../tools/ntcip/virtual-cabinet.ts';
+import { acceptTimes } from '../cabinet/accepted-times.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
 import { blocksOf } from '../docs/blocks.ts';
 import { isReleased } from '../gateways/ntcip/cabinet-setup.ts';
@@ -121,7 +122,7 @@ describe.skipIf(isSkipped('processes under the filters of the systemd units', mi
     const prepare = async () => {
       const district: DistrictFile = {
         name: 'units',
-        intersections: [quickCrossing()],
+        intersections: [acceptTimes(quickCrossing())],
         discovery: { port: discoveryPort(14) },
       };
       const file = sandbox.file('town.json', district);

@@ -1,6 +1,8 @@
 /** Tests a cabinet whose key file or district file has become unusable. */
+
 import { chmodSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { acceptTimes } from '../cabinet/accepted-times.ts';
 import { quickCrossing } from '../cabinet/quick-district.ts';
 import { discoveryPort, type Process, Sandbox } from './processes.ts';
 
@@ -17,7 +19,7 @@ const writeDistrict = (intersection = quickCrossing()) =>
     name: 'unusable-files',
     expect: 1,
     discovery: { port: discoveryPort(0) },
-    intersections: [intersection],
+    intersections: [acceptTimes(intersection)],
   });
 
 const startLamps = (...more: string[]) =>

@@ -14,7 +14,9 @@ test.runIf(hasPreviousRelease()).for<[Release, Release]>([
   const { expect, onTestFinished } = context;
   const district = new MixedDistrict(discoveryPort(nodes === 'current' ? 0 : 1));
   onTestFinished(() => district.sandbox.clear());
-  district.sandbox.file('town.json', { ...district.file, timing: relaxedTiming });
+  // 0.10.0 knows no other field that accepts the short amber.
+  const intersections = district.file.intersections.map((one) => ({ ...one, statutoryAmberS: 1 }));
+  district.sandbox.file('town.json', { ...district.file, intersections, timing: relaxedTiming });
   await district.createKeys(nodes);
   for (const host of HOSTS) district.startDriver(host, nodes);
   await Promise.all(HOSTS.map((host) => district.startNode(host, nodes)));

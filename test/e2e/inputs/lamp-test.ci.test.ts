@@ -1,14 +1,16 @@
 /** Tests `greenwave lamp-test` as a process, on bulb files. */
+
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { fileHardware } from '../../../cabinet/hardware/file-hardware.ts';
+import { acceptTimes } from '../../cabinet/accepted-times.ts';
 import { quickCrossing } from '../../cabinet/quick-district.ts';
 import { Sandbox } from '../processes.ts';
 
 let sandbox: Sandbox;
 beforeEach(() => {
   sandbox = new Sandbox();
-  sandbox.file('town.json', { name: 'lamp-test', intersections: [quickCrossing()] });
+  sandbox.file('town.json', { name: 'lamp-test', intersections: [acceptTimes(quickCrossing())] });
   fileHardware(sandbox.path('bulbs'), quickCrossing());
 });
 afterEach(() => sandbox.clear());

@@ -2,12 +2,14 @@
  * A district of real processes that goes through years of maintenance in minutes. n1 runs x1, and n2
  * and n3 share x2. Only n3 is ever restarted, so all other processes keep whatever they leak.
  */
+
 import { mkdirSync, rmSync } from 'node:fs';
 import { expect, vi } from 'vitest';
 import type { State } from '../../../protocol/cluster/log-commands.ts';
 import { digestOf } from '../../../protocol/digest.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
 import { type Observer, withObserver } from '../../../runtime/operator/observer.ts';
+import { acceptTimes } from '../../cabinet/accepted-times.ts';
 import { crossroad, crossroads, relaxedTiming } from '../crossroads.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
 
@@ -152,7 +154,7 @@ export class ServicedDistrict {
       expect: 3,
       timing: { ...relaxedTiming, announceMs },
       intersections: [
-        { ...x1, groups: x1.groups.map((group) => ({ ...group, maxGreenS })) },
+        acceptTimes({ ...x1, groups: x1.groups.map((group) => ({ ...group, maxGreenS })) }),
         { ...x2, nodes: { NS: 'n2', EW: 'n3' } },
       ],
     });

@@ -2,6 +2,7 @@
  * Tests `greenwave metrics` with a real district. It reports the status of nodes and lamp drivers
  * to permitted clients. Slow, paused or killed readers affect neither nodes nor lamp drivers.
  */
+
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest';
 import { cabinetSocket, statusSocket } from '../../../cabinet/host/address.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { readDistrict } from '../../../runtime/files/district-file.ts';
+import { acceptAllTimes } from '../../cabinet/accepted-times.ts';
 import { promtool, runPromtool } from '../../gateways/prometheus/prometheus-tools.ts';
 import { crossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
@@ -173,7 +175,7 @@ test('prom-client is imported lazily on request, so nodes never load it', () => 
 
 test('a lamp fault raises an alarm that stays active until an operator clears the latch', async () => {
   const district = crossroads(1, discoveryPort(8));
-  const file = sandbox.file('fault.json', district);
+  const file = sandbox.file('fault.json', acceptAllTimes(district));
   const latch = ['--latch', sandbox.path('latches')];
   const lamps = sandbox.start(
     'lamps',

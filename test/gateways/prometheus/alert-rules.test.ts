@@ -98,6 +98,7 @@ const faultSeries: Readonly<Record<string, readonly string[]>> = {
   CommandUnverified: [`greenwave_alarm{${node}, alarm="commandRefused"}`],
   RevokedKey: [`greenwave_alarm{${node}, alarm="revokedKey"}`],
   KeyFileUnusable: [`greenwave_alarm{${node}, alarm="keyFileUnusable"}`],
+  HazardUnaccepted: [`greenwave_alarm{${node}, alarm="hazardUnaccepted"}`],
   DescriptionDiffers: [`greenwave_alarm{${node}, alarm="descriptionDiffers"}`],
   PlanUnusable: [`greenwave_alarm{${node}, alarm="planUnusable"}`],
   DriverTooOld: [`greenwave_alarm{${node}, alarm="driverTooOld"}`],

@@ -1,0 +1,184 @@
+/**
+ * The hazards that a district file must accept one by one before real lamps run it. This is the one
+ * rule for lamp drivers, `greenwave change` and the alarm `hazardUnaccepted`.
+ *
+ * An acceptance names the very pair or value, so it lapses when that changes. The fields that accept
+ * a value are not part of the description (`numbers.ts`), so adding one changes no digest. The rule
+ * is never applied to the replicated log, whose old entries must keep their effect.
+ */
+import type { Problem } from '../assert.ts';
+import { findUnlistedConflicts } from './conflict-warnings.ts';
+import type { Intersection, NumberedIntersection } from './district.ts';
+import { angleDeg, inferSide, recoverGeometry } from './movement-geometry.ts';
+import { findUnstatedNearSidePairs } from './near-side-turns.ts';
+import { restoreLabels } from './numbers.ts';
+import type { Plan } from './plan.ts';
+import { resolvePlanStages } from './plan-windows.ts';
+import { lacksConflicts, minAmberSOf } from './plausibility-warnings.ts';
+import type { District } from './resolved-district.ts';
+import {
+  acceptedTrapsOf,
+  findCycleGreenTraps,
+  findStageTraps,
+  type GroupPair,
+  hasPair,
+  opposingPairsOf,
+} from './signal-rules.ts';
+import { findAmberWarnings, findCrossingWarnings, findFirstOpponent } from './timing-warnings.ts';
+
+/** A hazard that the file does not accept. The path is relative to the intersection. */
+export interface Hazard extends Problem {
+  readonly code: 'conflict' | 'yellowTrap' | 'shortAmber' | 'shortClearance' | 'noConflict';
+  /** The pair, or the signal group and its value, that the file would have to accept. */
+  readonly subject: readonly (string | number)[];
+}
+
+/** The parts of a district that hold the acceptances and the other stage orders of a description. */
+export type HazardContext = Partial<Pick<District, 'numbered' | 'plans'>>;
+
+/** Two approaches are opposite if their bearings differ by more than this. */
+const ONCOMING_DEG = 135;
+
+/** Returns the hazards of a valid description that the district's file does not accept. */
+export const findHazards = (description: Intersection, district: HazardContext): Hazard[] => {
+  const configured = district.numbered?.intersections.find(({ id }) => id === description.id);
+  const intersection = restoreLabels(description, configured);
+  return [
+    ...findConflicts(intersection),
+    ...findYellowTraps(intersection, district.plans ?? []),
+    ...intersection.groups.flatMap((group, g) => [
+      ...(group.kind === 'pedestrian' ? findShortClearance : findShortAmber)(
+        intersection,
+        group,
+        g,
+      ),
+      ...findUnprotectedGroup(intersection, group, g),
+    ]),
+  ];
+};
+
+/** True if the hazard stops even a cabinet that already runs it. */
+export const stopsSignals = ({ code }: Hazard): boolean =>
+  code === 'conflict' || code === 'yellowTrap';
+
+/**
+ * Returns the hazards for which a driver of real lamps refuses a description.
+ *
+ * The short times and missing conflicts that these lamps already run only raise an alarm, because
+ * flashing signals would be the greater hazard.
+ *
+ * @param readInstalled - Returns the description that the lamps ran last. It is called only if that
+ * matters, because a driver must also start while its disk does not respond.
+ */
+export const findRefusedHazards = (
+  description: Intersection,
+  district: HazardContext,
+  readInstalled: () => Intersection | undefined,
+): Hazard[] => {
+  const hazards = findHazards(description, district);
+  const installed = hazards.every(stopsSignals) ? undefined : readInstalled();
+  const toKey = ({ code, subject }: Hazard) => [code, ...subject].join(' ');
+  const known = new Set(installed ? findHazards(installed, district).map(toKey) : []);
+  return hazards.filter((hazard) => stopsSignals(hazard) || !known.has(toKey(hazard)));
+};
+
+type NumberedGroup = NumberedIntersection['groups'][number];
+type GroupCheck = (intersection: NumberedIntersection, group: NumberedGroup, g: number) => Hazard[];
+
+const findConflicts = (intersection: NumberedIntersection): Hazard[] =>
+  findUnlistedConflicts(intersection).map(({ pair, reason }) => ({
+    code: 'conflict',
+    subject: pair,
+    path: ['conflicts'],
+    message: `${reason}; add ${JSON.stringify(pair)} to conflicts, or to yieldsByLaw if one gives way by the rules of the road`,
+  }));
+
+/** Finds the traps that the controller runs as configured, although `yellowTraps` lacks them. */
+const findYellowTraps = (intersection: NumberedIntersection, plans: readonly Plan[]): Hazard[] => {
+  const { id, opposing, stages, programs } = intersection;
+  const timetable = programs?.[0]?.timetable;
+  const planOrders = plans
+    .flatMap((plan) => plan.intersections.filter((planned) => planned.id === id))
+    .map((planned) => resolvePlanStages(intersection, planned) ?? []);
+  const isTrapped = (pair: GroupPair) =>
+    [stages, ...planOrders].some((order) => findStageTraps([pair], order).length > 0) ||
+    (timetable !== undefined && findCycleGreenTraps([pair], timetable).length > 0);
+  const trapped = [
+    ...(opposing
+      ? findOmittedPairs(intersection).filter(isTrapped)
+      : acceptedTrapsOf(intersection)),
+    ...findUnstatedNearSidePairs(intersection).filter(isTrapped),
+  ];
+  return trapped
+    .filter(([turn, oncoming], k) => !hasPair(trapped.slice(0, k), turn, oncoming))
+    .map(([turn, oncoming]) => ({
+      code: 'yellowTrap',
+      subject: [turn, oncoming],
+      path: [opposing ? 'opposing' : 'yields'],
+      message: `the permissive green of ${turn} ends while the oncoming ${oncoming} stays green (yellow trap); list ${JSON.stringify([turn, oncoming])} in yields and opposing, and also in yellowTraps to accept the trap`,
+    }));
+};
+
+/** Returns the pairs that `opposing` omits, although the movements show a turn across oncoming traffic. */
+const findOmittedPairs = (intersection: NumberedIntersection): GroupPair[] => {
+  const { groups, yields, opposing = [] } = intersection;
+  const { routes } = recoverGeometry(intersection);
+  const throughs = routes.filter(({ direction }) => direction === 's');
+  const side = intersection.drivingSide ?? inferSide(routes) ?? 'right';
+  const turns = routes.filter(
+    ({ direction }) => direction?.toLowerCase() === (side === 'right' ? 'l' : 'r'),
+  );
+  const isOncoming = ([turn, oncoming]: GroupPair) =>
+    turns.some(
+      (own) =>
+        own.group.id === turn &&
+        throughs.some(
+          ({ group, junction, entryDeg }) =>
+            group.id === oncoming &&
+            junction === own.junction &&
+            angleDeg(entryDeg, own.entryDeg) > ONCOMING_DEG,
+        ),
+    );
+  return opposingPairsOf({ groups, yields }).filter(
+    (pair) => !hasPair(opposing, ...pair) && isOncoming(pair),
+  );
+};
+
+const findShortAmber: GroupCheck = (intersection, group, g) => {
+  const { id, amberS, acceptedAmberS } = group;
+  if (amberS === acceptedAmberS || amberS === intersection.statutoryAmberS) return [];
+  const cause =
+    findAmberWarnings(intersection, group, g)[0]?.message ?? describeBelowMinimum(group, 'amber');
+  if (cause === undefined) return [];
+  const message = `${cause}, or accept it with "acceptedAmberS": ${amberS}`;
+  return [{ code: 'shortAmber', subject: [id, amberS], path: ['groups', g, 'amberS'], message }];
+};
+
+const findShortClearance: GroupCheck = (intersection, group, g) => {
+  const { id, amberS, redClearanceS, acceptedClearanceS } = group;
+  const exactS = findFirstOpponent(intersection, group)?.seconds ?? amberS + redClearanceS;
+  const clearanceS = Math.round(exactS * 1000) / 1000;
+  if (clearanceS === acceptedClearanceS) return [];
+  const cause =
+    findCrossingWarnings(intersection, group, g).find(
+      ({ code }) => code === 'shortPedestrianClearance',
+    )?.message ?? describeBelowMinimum(group, 'clearance');
+  if (cause === undefined) return [];
+  const message = `${cause}, or accept it with "acceptedClearanceS": ${clearanceS}`;
+  const path = ['groups', g, 'amberS'];
+  return [{ code: 'shortClearance', subject: [id, clearanceS], path, message }];
+};
+
+const describeBelowMinimum = (group: NumberedGroup, interval: string): string | undefined => {
+  const minS = minAmberSOf(group);
+  return group.amberS < minS
+    ? `${group.id} has ${group.amberS} s of ${interval}, but needs at least ${minS} s; lengthen the ${interval}`
+    : undefined;
+};
+
+const findUnprotectedGroup: GroupCheck = (intersection, group, g) => {
+  const isListEmpty = intersection.conflicts.length === 0 && intersection.groups.length > 1;
+  if (group.acceptsNoConflict || !(isListEmpty || lacksConflicts(intersection, group))) return [];
+  const message = `${group.id} conflicts with no traffic; list the signal groups that cross it in conflicts, or accept it with "acceptsNoConflict": true`;
+  return [{ code: 'noConflict', subject: [group.id], path: ['groups', g], message }];
+};

@@ -1,0 +1,16 @@
+/** Lets real lamps and `greenwave change` take the short times of tests that run in real time. */
+import type { DistrictFile, NumberedIntersection } from '../../protocol/district/district.ts';
+
+export const acceptTimes = (intersection: NumberedIntersection): NumberedIntersection => ({
+  ...intersection,
+  groups: intersection.groups.map((group) =>
+    group.kind === 'pedestrian'
+      ? { ...group, acceptedClearanceS: group.amberS + group.redClearanceS }
+      : { ...group, acceptedAmberS: group.amberS },
+  ),
+});
+
+export const acceptAllTimes = (district: DistrictFile): DistrictFile => ({
+  ...district,
+  intersections: district.intersections.map(acceptTimes),
+});
