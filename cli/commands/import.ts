@@ -27,7 +27,6 @@ import {
   type DrivingSide,
   INTERSECTIONS_MAX,
 } from '../../protocol/district/district.ts';
-import { findSharedGreens } from '../../protocol/district/turn-warnings.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { formatDistrict, formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import {
@@ -123,6 +122,9 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
     notes: [
       'The summary and all warnings are written to standard error. The count of warnings and ' +
         '`--json` include every timing warning, unless `--timing-warnings` is `none`.',
+      'Every intersection is marked as unreviewed. The file runs in simulations and studies, but ' +
+        'drivers of real lamps refuse it until an engineer has deleted the mark. The summary lists ' +
+        'what to review at each intersection.',
       '`--street`, `--signals`, `--time-zone` and `--timetable` apply to Synchro files. A plan is ' +
         'named after its file. With any of these options, a file named `UTDF.csv`, or named like ' +
         'another file, gives its plan the name of its directory.',
@@ -177,23 +179,10 @@ export const runImport = async (
     ...(output !== '-' && !needsSplit && { list }),
   });
   for (const warning of warnings) writer.writeMessage(`${warning}\n`);
-  const marked = district.intersections.filter(hasUnknownHead).length;
-  if (marked > 0 && !json) {
-    writer.writeMessage(
-      `note: ${marked} of the intersections are marked as unreviewed, because the file does not ` +
-        'name the heads of protected-permissive turns; check each "head" and the warnings, then ' +
-        'delete the mark\n',
-    );
-  }
   if (json) writer.writeResult(`${JSON.stringify(summariseImport(result, timingWarnings))}\n`);
   else writer.writeMessage(formatImport(result, output, timingWarnings));
   if (needsSplit && !json) writer.writeMessage(formatSplitHint(output));
 };
-
-const hasUnknownHead = (intersection: ImportResult['district']['intersections'][number]): boolean =>
-  intersection.unreviewed === true &&
-  (intersection.groups.some(({ head }) => head === 'fiveSection') ||
-    findSharedGreens(intersection).length > 0);
 
 const withSkipWarning = (imported: ImportResult, file: string): ImportResult => {
   const added = warnAboutSkippedPhases(imported.district, basename(file)).map(toImportWarning);

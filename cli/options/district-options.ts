@@ -64,7 +64,7 @@ export const trustGeometryOption = (): Option =>
   new Option(
     '--trust-geometry',
     'let the geometry replace the conflicts and intergreens that the import only assumes between ' +
-      'the junctions of one traffic light; lists each change, and marks the intersection as unreviewed',
+      'the junctions of one traffic light; lists each change',
   );
 
 const isGiven = (command: Command, name: string): boolean =>

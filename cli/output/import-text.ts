@@ -4,6 +4,7 @@ import type { ImportResult } from '../../formats/import/import-result.ts';
 import { formatProblemPath } from '../../protocol/assert.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { markFreeIntersections, type Plan, summariseCycle } from '../../protocol/district/plan.ts';
+import { listReviewPoints } from '../../protocol/district/review-points.ts';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
 import { columnsOf } from '../../runtime/io/fitted-text.ts';
 import { AUTOMATIC_PLAN, formatTimetableRows } from '../../runtime/operator/timetable-rows.ts';
@@ -50,6 +51,7 @@ export const summariseImport = (
     links,
     plans,
     detectorLengths,
+    review: listReviews(district),
     warnings: [
       ...warnings.map(({ location, message }) => ({ place: location, message })),
       ...timingWarnings.map(({ intersection, code, path, message }) => ({
@@ -61,6 +63,12 @@ export const summariseImport = (
     ],
   };
 };
+
+const listReviews = (district: DistrictFile) =>
+  district.intersections.map((one) => ({
+    intersection: one.id,
+    points: listReviewPoints(one, district),
+  }));
 
 const describeTiming = (existing: Plan, { intersections }: DistrictFile) => {
   const plan = markFreeIntersections(existing, intersections);
@@ -80,7 +88,7 @@ export const formatImport = (
   output: string,
   timingWarnings: readonly LocatedTimingWarning[],
 ): string => {
-  const { name, intersections, links, warnings } = summariseImport(result);
+  const { name, intersections, links, warnings, review } = summariseImport(result);
   const columns = ['groups', 'stages', 'programs', 'conflicts', 'yields', 'merges'] as const;
   const head = ['intersection', 'node', ...columns];
   const rows: TableRow[] = [];
@@ -95,6 +103,13 @@ export const formatImport = (
   );
   notes.push(formatDetectorLengths(result));
   notes.push(...formatPlans(result.district).map((line) => `${line}\n`));
+  notes.push(
+    'note: real lamps refuse the file until an engineer has reviewed it and deleted each "unreviewed": true\n',
+    ...review
+      .slice(0, ROWS_SHOWN_MAX)
+      .map(({ intersection, points }) => `review ${intersection}: ${points.join('; ')}\n`),
+    hidden > 0 ? `--json lists what to review at the other ${hidden}\n` : '',
+  );
   const counts = [
     pluralise(intersections.length, 'intersection'),
     pluralise(links, 'link'),

@@ -7,6 +7,7 @@ import { formatProblemPath } from '../../protocol/assert.ts';
 import { checkCity } from '../../protocol/district/check-city.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { type DistrictFile, INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
+import { markUnreviewed } from '../../protocol/district/review-mark.ts';
 import { formatLines } from '../../protocol/list-text.ts';
 import { unreadableFileError } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
@@ -32,7 +33,8 @@ export interface ImportWarning {
 export interface ImportResult {
   /**
    * The validated content of a district file. If it has more intersections than one district
-   * allows, it describes a city, which `greenwave split` divides into districts.
+   * allows, it describes a city, which `greenwave split` divides into districts. Every intersection
+   * is marked as `unreviewed`.
    */
   readonly district: DistrictFile;
   /** One warning for each part of the input that the import changed or omitted. */
@@ -54,7 +56,10 @@ export const toImportWarning = ({ place, message, code }: Warning): ImportWarnin
   ...(code !== undefined && { code }),
 });
 
-/** Validates the district imported from `file`. Throws an `OperatorError` that lists the problems. */
+/**
+ * Validates the district imported from `file`, and marks it as unreviewed. Throws an `OperatorError`
+ * that lists the problems.
+ */
 export const validateImport = (
   file: string,
   { district, warnings, detectorLengths }: ImportedDistrict,
@@ -67,7 +72,7 @@ export const validateImport = (
     throw new OperatorError(`the district imported from ${file} is invalid:${formatLines(list)}`);
   }
   return {
-    district,
+    district: markUnreviewed(district),
     warnings: warnings.map(toImportWarning),
     ...(detectorLengths && { detectorLengths }),
   };

@@ -664,7 +664,7 @@ export const numberedIntersectionSchema = extendSchema(
     unreviewed: Type.Optional(
       Type.Boolean({
         description:
-          'If true, drivers of real lamps refuse the intersection. `greenwave new` sets this mark, and a traffic engineer removes it after checking the conflicts and times.',
+          'If true, drivers of real lamps refuse the intersection. Every command that generates an intersection sets this mark, and a traffic engineer removes it after checking the conflicts and times.',
       }),
     ),
     drivingSide: Type.Optional(

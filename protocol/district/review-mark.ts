@@ -5,12 +5,21 @@
  * Removing the mark must not change the digest of the intersection. The description therefore
  * carries it under a symbol, which survives object spread but is neither serialised nor sent.
  */
-import type { Intersection, Numbered } from './district.ts';
+import type { DistrictFile, Intersection, Numbered } from './district.ts';
 
 const UNREVIEWED = Symbol.for('greenwave.unreviewed');
 
 export const withReviewMark = (intersection: Intersection): Intersection =>
   Object.assign({ [UNREVIEWED]: true }, intersection);
+
+/** Marks every intersection of a generated district file. The mark is its first field. */
+export const markUnreviewed = (file: DistrictFile): DistrictFile => ({
+  ...file,
+  intersections: file.intersections.map(({ unreviewed: _, ...intersection }) => ({
+    unreviewed: true,
+    ...intersection,
+  })),
+});
 
 const hasMark = (item: object): boolean =>
   UNREVIEWED in item || ('unreviewed' in item && item.unreviewed !== false);

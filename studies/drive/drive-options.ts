@@ -64,8 +64,7 @@ export interface DriveOptions extends RequestOptions {
   readonly allowNewPhasing?: boolean | undefined;
   /**
    * Lets the geometry replace the conflicts and intergreens that the import only assumes between
-   * the junctions of one traffic light. Each change is a warning, and marks its intersection as
-   * `unreviewed`. Default: false.
+   * the junctions of one traffic light. Each change is a warning. Default: false.
    */
   readonly trustGeometry?: boolean | undefined;
   /**

@@ -10,9 +10,8 @@ const signal = readFileSync(
   'utf8',
 );
 
-test('a protected-permitted turn gets a five-section head, both ambers and the review mark', () => {
-  const { intersection, group } = importNode(signal, '7');
-  expect(intersection?.unreviewed).toBe(true);
+test('a protected-permitted turn gets a five-section head and both ambers', () => {
+  const { group } = importNode(signal, '7');
   expect(group('W-l')).toMatchObject({ head: 'fiveSection', amberS: 3, permissiveAmberS: 4.5 });
 });
 

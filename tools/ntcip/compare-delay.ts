@@ -34,7 +34,12 @@ const { only, controls, seeds, minutes } = command.opts<{
   minutes: number;
 }>();
 const [utdf = ''] = command.args;
-const { district } = await importSynchro(utdf);
+const { district: imported } = await importSynchro(utdf);
+// The gateway trusts the opposing pairs only of a reviewed file.
+const district = {
+  ...imported,
+  intersections: imported.intersections.map(({ unreviewed: _, ...reviewed }) => reviewed),
+};
 const candidates = readUtdfControllers(readFileSync(utdf, 'utf8'))
   .filter(({ phases, movements }) => phases.length === 8 && movements.some((m) => m.volumePerHour))
   .map(({ id }) => id);

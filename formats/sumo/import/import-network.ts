@@ -11,7 +11,6 @@ import {
   INTERSECTIONS_MAX,
   intersectionSchema,
 } from '../../../protocol/district/district.ts';
-import { findSharedGreens } from '../../../protocol/district/turn-warnings.ts';
 import { schemaCheck } from '../../../protocol/schema-check.ts';
 import {
   buildImportedDistrict,
@@ -141,11 +140,7 @@ export const importNetwork = (network: SumoNetwork, options: ImportOptions): Imp
     relaxations.push(
       ...changes.map((change) => ({ place: light.id, message: `--trust-geometry: ${change}` })),
     );
-    // SUMO does not say which head tells a turn's protected green from its permissive green.
-    const isHeadUnknown = options.isNumbered && findSharedGreens(description).length > 0;
-    return [
-      { ...((isHeadUnknown || changes.length > 0) && { unreviewed: true }), ...intersection },
-    ];
+    return [intersection];
   });
   if (intersections.length === 0) throw new NetworkError(formatNoLightError(skipped));
   warnings.push(...skipped);

@@ -61,21 +61,28 @@ const copyMap = async (from: string, to: string): Promise<SideTags> => {
   }
 };
 
-/** States the side at every intersection, or marks them all as unreviewed if it is in doubt. */
+const GUESSED_TIMES = {
+  place: 'map',
+  message:
+    'has no signal timing, so all programs, ambers and red clearances are guesses of netconvert; ' +
+    'replace them with the values from the field',
+};
+
+/** States the side at every intersection, and warns of what the map leaves open. */
 export const applySide = (
   { district, warnings }: ImportedDistrict,
   { side, doubt }: SideDecision,
 ): ImportedDistrict => {
   const intersections = district.intersections.map((intersection) => ({
-    ...(doubt !== undefined && { unreviewed: true }),
     drivingSide: side,
     ...intersection,
   }));
   const message =
-    `${doubt}. The wrong side mirrors the conflicts, so all intersections are marked as ` +
-    'unreviewed; check the side, which --driving-side left or right sets';
+    `${doubt}. The wrong side mirrors the conflicts; ` +
+    'check the side, which --driving-side left or right sets';
+  const doubts = doubt === undefined ? [] : [{ place: 'map', message }];
   return {
     district: { ...district, intersections },
-    warnings: doubt === undefined ? warnings : [{ place: 'map', message }, ...warnings],
+    warnings: [...doubts, GUESSED_TIMES, ...warnings],
   };
 };

@@ -115,7 +115,7 @@ export const applyGeometry = (
   const hasNewStages = JSON.stringify(adaptiveStages) !== JSON.stringify(originalStages);
   // A run prints only the first messages.
   const changes = [
-    'the intersection is marked as unreviewed; have an engineer check the following changes, then delete the mark',
+    'have an engineer check the following changes, which the district file does not record',
     ...(tied.length > 0
       ? [
           `pedestrianPriority is set, because these crossings keep their long intergreens, and do not rest in walk: ${tied.join(', ')}`,

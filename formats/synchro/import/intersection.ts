@@ -82,8 +82,6 @@ export const convertController = (
   const maxWaitS = Math.max(...timings.map((timing) => estimateLongestWaitS(timing, lamps)));
   const description: Description = {
     id,
-    // UTDF does not say whether a turn has a five-section head or a flashing yellow arrow.
-    ...(rules.groups.some(({ head }) => head === 'fiveSection') && { unreviewed: true }),
     ...(control && { control }),
     ...addFlashFields(UNITED_STATES_FLASH, rules),
     ...findStageAfterFlash(main, lamps),

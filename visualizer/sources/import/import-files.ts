@@ -15,6 +15,7 @@ import { readTables, SynchroError } from '../../../formats/synchro/utdf/tables.t
 import { formatProblemPath, type Problem } from '../../../protocol/assert.ts';
 import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { markUnreviewed } from '../../../protocol/district/review-mark.ts';
 import { findTimeZoneWarnings } from '../../../protocol/district/time-zone.ts';
 import { findTimingWarnings } from '../../../protocol/district/timing-warnings.ts';
 import { decodeText, EncodingError, InputDecoder } from '../../../protocol/input-text.ts';
@@ -126,7 +127,7 @@ const toDraft = (format: Draft['format'], { district, warnings }: ImportedDistri
     place: describe(place),
     message,
   }));
-  return { format, content: district, importWarnings };
+  return { format, content: markUnreviewed(district), importWarnings };
 };
 
 async function* streamFileText(file: File): AsyncGenerator<string> {

@@ -84,9 +84,10 @@ test.runIf(isInstalled).each([
     });
     const isAssumed = name === 'no tag';
     expect(/right-hand traffic is assumed/.test(warnings[0]?.message ?? '')).toBe(isAssumed);
+    expect(warnings.map(({ message }) => message).join()).toContain('guesses of netconvert');
     const [far, near] = side === 'left' ? ['r', 'l'] : ['l', 'r'];
     for (const { groups, opposing = [], ...rest } of district.intersections) {
-      expect([rest.drivingSide, rest.unreviewed === true]).toEqual([side, isAssumed]);
+      expect([rest.drivingSide, rest.unreviewed === true]).toEqual([side, true]);
       const turns = groups
         .filter(({ id }) => opposing.some(([turn]) => turn === id))
         .map(({ movements = [] }) => movements.map(({ direction }) => direction));

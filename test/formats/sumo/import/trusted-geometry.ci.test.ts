@@ -83,10 +83,8 @@ describe('a two-way street', () => {
     ];
     expect(original.light.conflicts).toHaveLength(7);
     expect(original.intergreenS(0, 4)).toBe(40);
-    expect(original.light).not.toHaveProperty('unreviewed');
     expect(trusted.light).toEqual({
       ...original.light,
-      unreviewed: true,
       conflicts: toIds(inJunctions),
       intergreensS: {},
       adaptiveStages: expect.arrayContaining([
@@ -98,7 +96,7 @@ describe('a two-way street', () => {
   test('has a message for each change', async () => {
     const { changes, idOf } = await importTrusted(xml);
     expect(changes).toEqual([
-      expect.stringContaining('marked as unreviewed'),
+      expect.stringContaining('have an engineer check'),
       expect.stringContaining(`${idOf(0)} no longer conflicts with ${idOf(4)},`),
       expect.stringContaining(`${idOf(1)} no longer conflicts with ${idOf(3)}, ${idOf(4)},`),
       expect.stringContaining('adaptiveStages'),
