@@ -61,10 +61,9 @@ export const createInUseError = (
 ): CabinetError => {
   const location = pid === undefined ? at : `process ${pid}, ${at}`;
   const kill = process.platform === 'win32' ? 'taskkill /f /pid' : 'kill';
-  const remedy = pid === undefined ? '' : `, or stop it now with: ${kill} ${pid}`;
+  const remedy = pid === undefined ? '' : `, for example with: ${kill} ${pid}`;
   return new CabinetError(
-    `another lamp driver serves ${served} (${location}). Stop one of the two; ` +
-      `the driver of a killed node exits automatically within about a minute${remedy}`,
+    `another lamp driver serves ${served} (${location}). Stop one of the two${remedy}`,
   );
 };
 

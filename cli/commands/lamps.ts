@@ -126,6 +126,8 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
         'conflict or a yellow trap that the file does not accept. It also refuses a short amber, ' +
         'a short pedestrian clearance or a signal group without conflicts, unless the file ' +
         'accepts it or this cabinet already runs it. `--check` lists all of these.',
+      'Simulated lamps (`terminal` and `memory`) stop when a driver of real lamps starts for the ' +
+        'same intersection. From then on, they run on this host only with `--socket`.',
       'If the district file or the key file cannot be used, a driver that has driven these pins ' +
         'before shows the fault display and reports the cause. It refuses greens and `clear`, and ' +
         'resumes by itself once the file is corrected.',
@@ -142,9 +144,9 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
         isEndless: true,
       },
       {
-        does: 'Write the lamp states to files',
-        run: 'greenwave lamps districts/arterial.json a3 --driver files:lamps',
-        isEndless: true,
+        does: 'Switch the pins of a cabinet',
+        run: 'greenwave lamps town.json x1 --driver files:/var/lib/greenwave/bulbs',
+        needs: 'wired bulbs',
       },
       {
         does: 'Check a file before an installation or an upgrade',
@@ -153,7 +155,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
       },
     ],
     exits: {
-      0: 'stopped by a signal, the --linger time expired, or --check found nothing',
+      0: 'stopped by a signal or by a driver of real lamps, the --linger time expired, or --check found nothing',
       2: 'invalid arguments or input file, or real lamps may not run the file',
       4: 'the lamp driver crashed; the error message contains the path of the crash report',
     },
@@ -204,9 +206,14 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
     );
     let stopped: Promise<void> | undefined;
     for (let current: DriverStartUp | undefined = startUp; current; current = await prepare()) {
-      running = await startDrivers(current, { files, options, journal });
+      running = await startDrivers(current, {
+        files,
+        options,
+        journal,
+        replaced: () => stop.abort(),
+      });
       const isNeeded = () => running?.isNeeded() === true;
-      stopped ??= untilStopped({ isNeeded }, options.linger).then(() => stop.abort());
+      stopped ??= untilStopped({ isNeeded }, options.linger, stop.signal).then(() => stop.abort());
       if (!json) print(pc.dim(describeStart(current)));
       await (current.waitForChange?.(stop.signal) ?? stopped);
       await running.end();
@@ -245,12 +252,13 @@ interface StartOptions {
   readonly files: DriverFiles;
   readonly options: Options;
   readonly journal: ReturnType<typeof writeToBoth>;
+  readonly replaced: () => void;
 }
 
 /** Starts the lamp drivers with their event logs. */
 const startDrivers = async (
   { district, intersections, list, fileProblem, blocked }: DriverStartUp,
-  { files, options, journal }: StartOptions,
+  { files, options, journal, replaced }: StartOptions,
 ): Promise<RunningLamps> => {
   const { driver, socket, latch, keyFile, timingWarnings: detail } = options;
   const isSelected = ({ id }: { id: string }) => intersections.some((one) => one.id === id);
@@ -283,6 +291,7 @@ const startDrivers = async (
     ...(socket !== undefined && { socket }),
     ...(latch !== undefined && { latch }),
     ...(blocked === undefined ? keyFile !== undefined && { keyFile } : { blocked }),
+    replaced,
     loaded: (intersection) => {
       eventLog.redescribe(intersection);
       void rememberStart(files, district, intersection);

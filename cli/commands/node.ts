@@ -106,7 +106,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     '--lamps <socket>',
     'Unix socket of the lamp driver; `own` waits for a driver that you start yourself on the ' +
       'intersection’s default socket (default: connect to the default socket, and start a ' +
-      'driver if none is running)',
+      'simulated one if none is running and this host has never driven real lamps of the intersection)',
     parseSocketPath,
   )
   .addOption(
@@ -260,14 +260,21 @@ const runUntilStopped = async (
       ...NO_TIMING_WARNINGS,
     ],
     sharesJournal: options.json === true,
+    onWait: (reason) => logError(`the node waits for its lamp driver: ${reason}`),
     onStart: () => {
       printText(pc.dim(`starting a lamp driver for ${intersection.id}`));
       return seedSimulatedDriver({ district, id, data: options.data }, latchFolder(district));
     },
   });
   hasStartedDriver = lamps.child !== undefined;
-  const onLamps = ({ type: _, ...line }: LampsShowing) =>
-    journal({ ...line, node: id, kind: 'lamps' });
+  let isExternal = lamps.isExternal;
+  // A driver of real lamps may replace the one that this node has started.
+  lamps.child?.once('exit', () => {
+    isExternal = true;
+  });
+  const onLamps = ({ type: _, ...line }: LampsShowing) => {
+    if (isExternal) journal({ ...line, node: id, kind: 'lamps' });
+  };
   const { clock, through } = openFaultChannel(id);
   if (!(await waitForRelease(exitCode))) return;
   const { data } = options;
@@ -294,7 +301,7 @@ const runUntilStopped = async (
     lamps: lampsAt({
       door: { path: lamps.path },
       now: clock.now,
-      ...(lamps.isExternal && { shown: onLamps }),
+      shown: onLamps,
     }),
     journal,
     expectSensors: options.expectSensors === true,

@@ -15,10 +15,11 @@ import type { RunningLamps } from './run-lamp-driver.ts';
  */
 const LINGER_POLL_INTERVAL_MS = 250;
 
-/** Resolves on a stop signal, or when the lamp driver has been idle for `lingerS` seconds. */
+/** Resolves on a stop signal, on abort, or when the lamp driver has been idle for `lingerS` seconds. */
 export const untilStopped = (
   lamps: Pick<RunningLamps, 'isNeeded'>,
   lingerS: number | undefined,
+  signal: AbortSignal,
 ): Promise<void> =>
   new Promise((resolve) => {
     let lastNeededMs = hostClock.now();
@@ -33,4 +34,6 @@ export const untilStopped = (
     const pollTimer =
       lingerS === undefined ? undefined : setInterval(poll, LINGER_POLL_INTERVAL_MS);
     onLampStopSignal(end);
+    signal.addEventListener('abort', end);
+    if (signal.aborted) end();
   });

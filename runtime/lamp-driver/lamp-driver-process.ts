@@ -6,6 +6,7 @@ import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { STOP_CHANNEL } from '../io/child-processes.ts';
 import { startGreenwave } from '../io/process-io.ts';
+import { describeRealLamps, findRealLampsRecords } from './real-lamps-record.ts';
 
 /**
  * How long a lamp driver keeps running after the node that started it has exited. This gives the
@@ -42,11 +43,13 @@ export interface LampDriverOptions {
   readonly sharesJournal: boolean;
   /** Called before a new driver is started. */
   readonly onStart: () => Promise<void>;
+  /** Called with the reason if the node has to wait for the driver of real lamps instead. */
+  readonly onWait: (reason: string) => void;
 }
 
 /**
- * Returns the lamp driver to use. Starts one only if `socket` is undefined and no driver is
- * running.
+ * Returns the lamp driver to use. Starts one, with simulated lamps, only if `socket` is undefined, no
+ * driver is running, and this host has never driven real lamps of the intersection.
  */
 export const findOrStartLampDriver = async ({
   file,
@@ -56,6 +59,7 @@ export const findOrStartLampDriver = async ({
   driverArguments,
   sharesJournal,
   onStart,
+  onWait,
 }: LampDriverOptions): Promise<LampDriver> => {
   const path = cabinetSocket(district, intersection.id);
   if (socket === 'own') return { path, isExternal: true };
@@ -64,6 +68,11 @@ export const findOrStartLampDriver = async ({
   // exit.
   const isRunning = (await isListening(path)) && !(await queryDriverProcess(path))?.isEnding;
   if (isRunning) return { path, isExternal: true };
+  const records = await findRealLampsRecords(district, intersection.id);
+  if (records.length > 0) {
+    onWait(describeRealLamps(intersection.id, records));
+    return { path, isExternal: true };
+  }
   const json = sharesJournal ? ['--json'] : [];
   const lingerS = district.fallbackCycle ? FALLBACK_LINGER_S : LINGER_S;
   await onStart();

@@ -28,6 +28,7 @@ import { hostUptimeMs, watchSuspension } from '../suspend-detector.ts';
 import { DriverKeyring } from './driver-keys.ts';
 import { DriverStoredState } from './driver-stored-state.ts';
 import { assertAccepted } from './real-lamps-gate.ts';
+import { assertNoRealLamps, claimForRealLamps, waitForRealLamps } from './real-lamps-record.ts';
 
 /**
  * The lamp state of an intersection, as reported by its lamp driver. `t` is in milliseconds since
@@ -74,6 +75,11 @@ export interface LampsOptions {
   readonly blocked?: string;
   /** Called when a driver has changed over to another description of its intersection. */
   readonly loaded?: (intersection: Intersection) => void;
+  /**
+   * Called when drivers of simulated lamps begin to stop by themselves, because a driver of real
+   * lamps needs the default socket of one of their intersections.
+   */
+  readonly replaced?: () => void;
   /** Called whenever the lamps of an intersection change. */
   readonly shown?: (shown: Shown) => void;
   /**
@@ -112,7 +118,8 @@ export interface RunningLamps {
  * @returns A handle for stopping or latching the drivers.
  * @throws `OperatorError` if a socket, the hardware or the key file cannot be used, for example
  * because another driver already serves one of the intersections. Also if the hardware is real, and
- * the intersection is unreviewed or has a hazard that the district does not accept.
+ * the intersection is unreviewed or has a hazard that the district does not accept, or if it is
+ * simulated, and this host has driven real lamps on the same default socket.
  * @example
  * ```ts
  * const lamps = await runLamps({
@@ -130,6 +137,7 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
   openIo('ignore');
   const { operators, unwatch } = watchOperatorKeys(options);
   const keyrings: DriverKeyring[] = [];
+  const simulated: string[] = [];
   const lateness = new TimerLag();
   const retries = new AbortController();
   const onSuspended = (byMs: number) => {
@@ -156,7 +164,14 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
   try {
     const clock = { ...hostClock, now, read: hostClock.now };
     const { signal } = retries;
-    await openAll(cabinets, clock, { ...options, operators, keyrings, lateness, signal });
+    await openAll(cabinets, clock, {
+      ...options,
+      operators,
+      keyrings,
+      simulated,
+      lateness,
+      signal,
+    });
   } catch (error) {
     await stopDrivers();
     await close();
@@ -170,6 +185,13 @@ export const runLamps = async (options: LampsOptions): Promise<RunningLamps> => 
     await waitForDiskIdle();
   };
   let ended: Promise<void> | undefined;
+  void waitForRealLamps(options.district, simulated, retries.signal).then((intersection) => {
+    if (intersection === undefined) return;
+    ended ??= end();
+    const message = 'the simulated lamps stop, because a driver of real lamps has started';
+    options.report({ kind: 'error', intersection, message });
+    options.replaced?.();
+  });
   return {
     isNeeded: () =>
       cabinets.some((cabinet) => cabinet.countRegisteredNodes() > 0) ||
@@ -221,6 +243,8 @@ interface OpenOptions extends LampsOptions {
   readonly operators: Keyring | undefined;
   /** Collects the keys of the drivers, which must be closed with them. */
   readonly keyrings: DriverKeyring[];
+  /** Collects the intersections that have simulated lamps on their default socket. */
+  readonly simulated: string[];
   readonly lateness: TimerLag;
   /** Ends the attempts to read the stored state. */
   readonly signal: AbortSignal;
@@ -254,7 +278,14 @@ const openAll = async (
       report({ kind: 'error', intersection: target.id, message });
     }
     const path = socket ?? cabinetSocket(district, target.id);
-    if (socket === undefined) createSocketDirectory(path);
+    if (socket === undefined) {
+      createSocketDirectory(path);
+      if (isReal(hardware)) await claimForRealLamps(district, target.id, path);
+      else {
+        await assertNoRealLamps(district, target.id);
+        options.simulated.push(target.id);
+      }
+    }
     const reportFileError = (message: string) => {
       // An unusable directory has already been reported.
       if (latchError === undefined) safeReport({ kind: 'error', intersection: target.id, message });

@@ -52,7 +52,7 @@ const start = (args: readonly string[], environment: NodeJS.ProcessEnv = {}) => 
     process.execPath,
     [join(folder, 'run-lamps.js'), ...args, '--timing-warnings', 'none'],
     {
-      env: { ...process.env, ...environment },
+      env: { ...process.env, XDG_STATE_HOME: temporaryFolder(), ...environment },
     },
   );
   let out = '';

@@ -391,8 +391,8 @@ test('a second driver on the same socket is rejected', async () => {
   await expect(openAt(address)).rejects.toThrow(
     new CabinetError(
       `another lamp driver serves crossing (process ${process.pid}, ${address.path}). ` +
-        'Stop one of the two; the driver of a killed node exits automatically within about a minute, ' +
-        `or stop it now with: ${process.platform === 'win32' ? 'taskkill /f /pid' : 'kill'} ${process.pid}`,
+        'Stop one of the two, ' +
+        `for example with: ${process.platform === 'win32' ? 'taskkill /f /pid' : 'kill'} ${process.pid}`,
     ),
   );
 });

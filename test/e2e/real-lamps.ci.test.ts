@@ -1,0 +1,57 @@
+/** Tests that a driver of simulated lamps never takes the place of a real one. */
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { acceptAllTimes } from '../cabinet/accepted-times.ts';
+import { crossroads } from './crossroads.ts';
+import { discoveryPort, type Process, Sandbox } from './processes.ts';
+
+let sandbox: Sandbox;
+beforeEach(() => {
+  sandbox = new Sandbox();
+  sandbox.file('town.json', { ...acceptAllTimes(crossroads(1, discoveryPort(0))), expect: 1 });
+});
+afterEach(() => sandbox.clear());
+
+const start = (words: string) => sandbox.start(...words.split(' '));
+const startReal = () => start('lamps town.json --driver files:pins --latch latch --json');
+const startNode = () => start('node town.json n1 --data store --json');
+const listShown = ({ lines }: Process) =>
+  lines.flatMap((line) => (line.kind === 'lamps' ? Object.values(line.lamps) : []));
+const waitForLamp = (child: Process, lamp: string) =>
+  child.until(lamp, () => listShown(child).some((one) => one === lamp), 60_000);
+const LINUX = { tags: 'linux' };
+
+const driveOnce = async () => {
+  const driver = startReal();
+  await waitForLamp(driver, 'red');
+  driver.signal('SIGTERM');
+  await driver.ended();
+};
+
+test(
+  'a node that starts first waits for the real lamps, and no order is shown meanwhile',
+  LINUX,
+  async () => {
+    await driveOnce();
+    const node = startNode();
+    await node.fact('enrolment.enrolled');
+    expect(node.stdout).toContain('x1 has real lamps on this host');
+    const order = start('order x1 dark town.json');
+    expect(await order.ended(90_000)).toBe(1);
+    expect(order.stdout).not.toContain('shown after');
+    expect(listShown(node)).toEqual([]);
+    await waitForLamp(startReal(), 'dark');
+  },
+);
+
+test('simulated lamps give way to the first driver of real ones', LINUX, async () => {
+  await waitForLamp(startNode(), 'green');
+  await waitForLamp(startReal(), 'green');
+});
+
+test('where real lamps have run, simulated ones need another socket', LINUX, async () => {
+  await driveOnce();
+  const refused = start('lamps town.json --driver memory');
+  expect(await refused.ended()).toBe(2);
+  expect(refused.stderr).toMatch(/x1 has real lamps.*delete .*x1\.real/s);
+  await waitForLamp(start('lamps town.json --driver memory --socket trial.sock --json'), 'red');
+});
