@@ -32,9 +32,7 @@ export const buildFlashPatterns = (intersection: Intersection): Record<FlashPatt
   return {
     red,
     dark: build(() => 'dark'),
-    amber: groups.some(({ flash }) => flash !== undefined)
-      ? buildStated(({ flash }) => flash)
-      : build(({ kind }) => (kind === 'pedestrian' ? 'dark' : 'amber')),
+    amber: buildStated(({ flash }) => flash),
     fault: buildFault(({ faultDisplay, flash }) => faultDisplay ?? flash),
     latch: buildFault(({ latchDisplay }) => latchDisplay),
   };

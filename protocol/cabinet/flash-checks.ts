@@ -25,17 +25,15 @@ export class FlashChecks {
   readonly #sequence: NonNullable<Intersection['flashSequence']>;
   readonly #histories: readonly GroupHistory[];
   readonly #hasOneDriver: boolean;
-  readonly #isFlashStated: boolean;
 
   constructor(
-    { groups, nodes = {} }: Intersection,
+    { nodes = {} }: Intersection,
     sequence: NonNullable<Intersection['flashSequence']>,
     histories: readonly GroupHistory[],
   ) {
     this.#sequence = sequence;
     this.#histories = histories;
     this.#hasOneDriver = new Set(Object.values(nodes)).size <= 1;
-    this.#isFlashStated = groups.some(({ flash }) => flash !== undefined);
   }
 
   /** True if the group changes to the exit amber. An observer may start during that amber. */
@@ -82,12 +80,7 @@ export class FlashChecks {
 
   #needsAmber({ group, lamp }: GroupHistory): boolean {
     if (group.kind === 'pedestrian') return false;
-    return lamp === 'flashingAmber' || (lamp === 'dark' && this.#orderedDisplayOf(group) !== 'red');
-  }
-
-  #orderedDisplayOf({ kind, flash = 'red' }: Group): Group['flash'] {
-    if (this.#isFlashStated) return flash;
-    return kind === 'pedestrian' ? 'dark' : 'amber';
+    return lamp === 'flashingAmber' || (lamp === 'dark' && (group.flash ?? 'red') !== 'red');
   }
 
   /** Flashing red is also the display of a hardware watchdog, and dark that of a dark order. */
@@ -95,12 +88,12 @@ export class FlashChecks {
     const groups = this.#histories.map(({ group }) => group);
     if (!this.#hasOneDriver) {
       return groups.every(
-        (group) => lamps[group.id] !== 'flashingAmber' || this.#orderedDisplayOf(group) === 'amber',
+        (group) => lamps[group.id] !== 'flashingAmber' || group.flash === 'amber',
       );
     }
     if (!Object.values(lamps).some(isFlashingOrDark)) return true;
     const displays: ((group: Group) => Group['flash'])[] = [
-      (group) => this.#orderedDisplayOf(group),
+      ({ flash }) => flash,
       ({ faultDisplay, flash }) => faultDisplay ?? flash,
       ({ latchDisplay }) => latchDisplay,
       () => 'red',

@@ -296,7 +296,7 @@ export const flashSchema = Type.Object(
     }),
     lamps: Type.Enum(['amber', 'dark', 'red'], {
       description:
-        '`red`: flashing red, shown until the other cabinets of a shared intersection have left normal operation. `amber`: yellow flash. In yellow flash, each signal group shows the lamp state configured in its `flash` field. If no signal group has a `flash` field, vehicle signals flash amber and pedestrian signals are dark.',
+        '`red`: flashing red, shown until the other cabinets of a shared intersection have left normal operation. `amber`: yellow flash. In yellow flash, each signal group shows the lamp state configured in its `flash` field. Without that field, it flashes red.',
     }),
     untilMs: Type.Number({
       description:

@@ -5,8 +5,7 @@
  * bugs.
  *
  * Dark and flashing red conflict with nothing. Two signal groups may both flash amber if one yields
- * to the other. Where no group states its `flash`, all may do so under an operator override,
- * provided that no steady signal lets traffic proceed: the traffic signs then apply.
+ * to the other.
  * `flash-checks.ts` has the stated displays and sequences. A transition to dark or flashing that
  * omits or shortens an amber is reported as unsafe. A lamp driver makes this transition deliberately
  * when it latches after a fault, but the fault itself was unsafe.
@@ -240,18 +239,12 @@ const checkObservation = (
     recordTransition(history, lamp, atMs);
     history.isExitAmber = isExitAmber;
   }
-  const doSignsApply =
-    observation.byOrder === true &&
-    [...histories.values()].every(
-      (one) => one.group.flash === undefined && (isCautious(one) || !admitsTraffic(one.lamp)),
-    );
   for (const conflictPair of conflictPairs) {
     const { pair } = conflictPair;
     if (!pair.some((history) => started.has(history))) continue;
     if (keepsPriority(conflictPair, started)) continue;
-    const conflict = doSignsApply ? undefined : checkConflict(conflictPair);
     const violation =
-      conflict ??
+      checkConflict(conflictPair) ??
       checkIntergreen(conflictPair, started, atMs) ??
       checkProtectionLoss(conflictPair, started, atMs) ??
       checkRedClearance(conflictPair, started, atMs);

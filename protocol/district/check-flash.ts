@@ -1,12 +1,7 @@
 /** Validates the displays for flash, faults and a latch, and warns about doubtful ones. */
 import type { Problem } from '../assert.ts';
 import type { Group, Intersection } from './district.ts';
-import {
-  DISPLAY_FIELDS,
-  type DisplayField,
-  listFlashConflicts,
-  orderedFlashOf,
-} from './flash-displays.ts';
+import { DISPLAY_FIELDS, type DisplayField, listFlashConflicts } from './flash-displays.ts';
 import { isShared } from './queries.ts';
 import { hasPair } from './signal-rules.ts';
 import type { TimingWarning } from './timing-warning.ts';
@@ -41,21 +36,9 @@ const checkAmbers = (intersection: Intersection, field: DisplayField): Problem[]
   });
 };
 
-/** Returns at most one warning of each kind for a valid intersection. */
-export const findFlashWarnings = (intersection: Intersection): TimingWarning[] => [
-  ...findConflictingFlash(intersection),
-  ...(isShared(intersection) ? findIgnoredDisplay(intersection) : []),
-];
-
-const findConflictingFlash = (intersection: Intersection): TimingWarning[] => {
-  const lamps = orderedFlashOf(intersection);
-  const pair = listFlashConflicts(intersection).find((ids) =>
-    ids.every((id) => lamps[id] === 'flashingAmber'),
-  );
-  if (!pair) return [];
-  const message = `a flash order shows amber to conflicting groups, such as ${pair.join(' and ')}; set flash on each signal group`;
-  return [{ code: 'conflictingFlash', path: ['groups'], message }];
-};
+/** Returns at most one warning for a valid intersection. */
+export const findFlashWarnings = (intersection: Intersection): TimingWarning[] =>
+  isShared(intersection) ? findIgnoredDisplay(intersection) : [];
 
 const findIgnoredDisplay = ({ groups }: Intersection): TimingWarning[] =>
   groups

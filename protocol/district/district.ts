@@ -239,7 +239,7 @@ export const groupSchema = Type.Object(
       }),
     ),
     flash: display(
-      'Display during a flash order: flashing red, flashing amber or dark. Default: red. If no signal group has this field, an order flashes all vehicle signals amber.',
+      'Display during a flash order: flashing red, flashing amber or dark. Default: red.',
     ),
     faultDisplay: display(
       'Display while the lamp driver has no commands. A shared intersection always flashes red. Default: `flash`, or else red.',

@@ -223,12 +223,11 @@ const checkMutualClearance = ({ intersection, greensOf, toleranceMs }: Observati
       .map(({ fromMs }) => `no clearance: ${first.id} to ${second.id} at ${formatTime(fromMs)}`);
   });
 
-/** Where a file states its flash, conflicting groups flash amber together only if one yields. */
+/** Conflicting groups flash amber together only if one yields. */
 const checkFlashingAmber = (
-  { groups, conflicts, yields, flashYields = [] }: Intersection,
+  { conflicts, yields, flashYields = [] }: Intersection,
   changes: readonly LampChange[],
 ): string[] => {
-  if (groups.every(({ flash }) => flash === undefined)) return [];
   const allowed = [...yields, ...flashYields];
   return conflicts
     .filter(([a, b]) => !hasPair(allowed, a, b) && !hasPair(allowed, b, a))

@@ -5,7 +5,6 @@ import { type CompactTimeline, crossing, setUpDriver, sharedCrossing } from './c
 
 const green: CompactTimeline = ['red', 6, 'green', 16, 'amber', 19, 'red', 21];
 
-/** Removes all `flash` settings, as in countries where every vehicle signal flashes amber. */
 const withoutFlashSettings = (intersection = crossing()): Intersection => ({
   ...intersection,
   groups: intersection.groups.map(({ flash: _, ...group }) =>
@@ -13,19 +12,29 @@ const withoutFlashSettings = (intersection = crossing()): Intersection => ({
   ),
 });
 
+/** Tells the display of an override from that of a fault. */
+const withRedFaults = (): Intersection => ({
+  ...crossing(),
+  groups: crossing().groups.map((group) => ({ ...group, faultDisplay: 'red' })),
+});
+
 describe('a flash override', () => {
   test('a flash override starts after the current green has completed its minimum time, amber and red clearance', () => {
-    const { clock, send, order, history, checker } = setUpDriver({
-      intersection: withoutFlashSettings(),
-    });
+    const { clock, send, order, history, checker } = setUpDriver();
     send({ north: green });
     clock.run(7_000);
     expect(order('amber', 100)).toBeUndefined();
     clock.run(60_000);
     expect(history('north')).toBe('red 0, green 6, amber 11, red 14, flashingAmber 16');
-    expect(history('east')).toBe('red 0, flashingAmber 16');
-    expect(history('left')).toBe('red 0, dark 16');
+    expect(history('east')).toBe('red 0, flashingRed 16');
     expect(checker.verdict().unsafe).toEqual([]);
+  });
+
+  test('without a stated display, a flash override flashes every group red', () => {
+    const { clock, order, driver } = setUpDriver({ intersection: withoutFlashSettings() });
+    order('amber', 100);
+    clock.run(60_000);
+    expect(new Set(Object.values(driver.lamps()))).toEqual(new Set(['flashingRed']));
   });
 
   test('shows the `flash` setting of each group', () => {
@@ -38,7 +47,7 @@ describe('a flash override', () => {
 
   test('the next lamp sequence ends a flash override, and begins after the start-up all-red interval', () => {
     const { clock, send, order, history, checker } = setUpDriver({
-      intersection: withoutFlashSettings(),
+      intersection: withRedFaults(),
     });
     order('amber', 100);
     clock.run(50_000);
@@ -49,7 +58,7 @@ describe('a flash override', () => {
   });
 
   test('lasts until its expiry time without the node, and is extended by the next command', () => {
-    const { clock, order, history } = setUpDriver({ intersection: withoutFlashSettings() });
+    const { clock, order, history } = setUpDriver({ intersection: withRedFaults() });
     order('dark', 60);
     clock.run(50_000);
     order('dark', 90);
@@ -58,7 +67,7 @@ describe('a flash override', () => {
   });
 
   test('is superseded by a latch', () => {
-    const { driver, clock, order, history } = setUpDriver({ intersection: withoutFlashSettings() });
+    const { driver, clock, order, history } = setUpDriver({ intersection: withRedFaults() });
     order('amber', 100);
     clock.run(20_000);
     driver.fail('a bulb is stuck');
@@ -67,7 +76,7 @@ describe('a flash override', () => {
   });
 
   test('is discarded after a host suspension, because it may have expired', () => {
-    const { driver, clock, order, history } = setUpDriver({ intersection: withoutFlashSettings() });
+    const { driver, clock, order, history } = setUpDriver({ intersection: withRedFaults() });
     order('amber', 100);
     clock.run(20_000);
     driver.handleSuspension(600_000);
@@ -98,9 +107,9 @@ describe('a flash override', () => {
   });
 });
 
-test('without an override, flashing amber on conflicting groups is a violation', () => {
+test('even under an override, flashing amber on conflicting groups is a violation', () => {
   const { driver, checker } = setUpDriver({ intersection: withoutFlashSettings() });
   const lamps = { ...driver.lamps(), north: 'flashingAmber', east: 'flashingAmber' } as const;
-  checker.see({ t: 9_000, intersection: 'crossing', lamps });
+  checker.see({ t: 9_000, intersection: 'crossing', lamps, byOrder: true });
   expect(checker.verdict().unsafe).toHaveLength(1);
 });

@@ -30,14 +30,22 @@ test.each(CONTROLS)('the bulbs keep to the file under %s control', async (contro
   expect(ambers).toBeGreaterThan(10);
 });
 
-test.each([
-  ['head', 'has a green arrow against'],
-  ['flash', 'both flash amber'],
-])('the judge finds the fault of an import without %s', async (field, message) => {
+test('the judge finds the fault of an import without heads', async () => {
   const { violations } = await judge(signal, (one) =>
-    JSON.parse(JSON.stringify(one, (key, value) => (key === field ? undefined : value))),
+    JSON.parse(JSON.stringify(one, (key, value) => (key === 'head' ? undefined : value))),
   );
-  expect(violations.join()).toContain(message);
+  expect(violations.join()).toContain('has a green arrow against');
+});
+
+test('the judge finds crossing roads that both flash amber', async () => {
+  const { violations } = await judge(signal, (one) => ({
+    ...one,
+    flashYields: one.conflicts,
+    groups: one.groups.map((group) =>
+      group.kind === 'pedestrian' ? group : { ...group, flash: 'amber' },
+    ),
+  }));
+  expect(violations.join()).toContain('both flash amber');
 });
 
 test('the judge finds a short permissive amber on a head that is not shared', async () => {

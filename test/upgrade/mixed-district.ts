@@ -2,6 +2,7 @@
 import { rmSync } from 'node:fs';
 import type { Lamp } from '../../protocol/cabinet/lamp.ts';
 import type { DistrictStatus } from '../../runtime/operator/district-status.ts';
+import { withAmberFlash } from '../cabinet/amber-flash.ts';
 import { crossroads } from '../e2e/crossroads.ts';
 import { launchOptionsOf, type Release } from '../e2e/previous-release.ts';
 import { type Process, Sandbox } from '../e2e/processes.ts';
@@ -23,7 +24,9 @@ export class MixedDistrict {
 
   constructor(port: number, keys: KeyKind = 'shared') {
     this.#keys = keys;
-    this.file = { ...crossroads(HOSTS.length, port, `upgrade-${port}`), expect: HOSTS.length };
+    // Without a stated display, 0.10.0 flashes amber to both roads.
+    const town = withAmberFlash(crossroads(HOSTS.length, port, `upgrade-${port}`));
+    this.file = { ...town, expect: HOSTS.length };
     this.sandbox.file('town.json', this.file);
   }
 

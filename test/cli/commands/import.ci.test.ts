@@ -57,7 +57,7 @@ describe('greenwave import', () => {
     expect(stderr).toContain(
       'warning: west program night phase 0 (GGgrGGG): gives green to conflicting links',
     );
-    expect(stderr).toContain(`pair: 2 intersections, 2 links, 4 warnings, written to ${output}`);
+    expect(stderr).toContain(`pair: 2 intersections, 2 links, 3 warnings, written to ${output}`);
   });
 
   test('extends the pedestrian clearance to the crossing time, unless --as-filed is given', async () => {
@@ -125,7 +125,6 @@ describe('greenwave import', () => {
         { place: 'west program night phase 0 (GGgrGGG)' },
         { place: 'west', code: 'sharedGreen', path: 'intersections[0].groups[1]' },
         { code: 'sharedGreen' },
-        { code: 'conflictingFlash' },
       ],
     });
   });

@@ -2,10 +2,12 @@
  * Tests the RSMP gateway between a supervisor and a district of real processes. The supervisor's
  * commands are executed, and a malicious supervisor does not affect the lamps.
  */
+
 import { chmodSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
+import { withAmberFlash } from '../../cabinet/amber-flash.ts';
 import { crossroads } from '../crossroads.ts';
 import { type RunningDistrict, startDistrict } from '../district.ts';
 import { discoveryPort, type Process, Sandbox } from '../processes.ts';
@@ -17,7 +19,10 @@ const sandbox = new Sandbox();
 let run: RunningDistrict;
 let codes: string;
 beforeAll(async () => {
-  run = await startDistrict(sandbox, crossroads(2, discoveryPort(18), 'controlled'));
+  run = await startDistrict(
+    sandbox,
+    withAmberFlash(crossroads(2, discoveryPort(18), 'controlled')),
+  );
   codes = sandbox.file('codes.json', { 1: 'one', 2: 'two' });
   chmodSync(codes, 0o600);
 });
@@ -63,7 +68,7 @@ test('a supervisor reads the signal group status and commands yellow flash', asy
   expect(room.stdout).not.toContain('two');
   await waitForOutput(room, /S0011 .*status True/);
   const shown = () => Object.values(lampsAt('x1').at(-1)?.lamps ?? {});
-  await run.lamps.until('flashing', () => shown().every((lamp) => lamp === 'flashingAmber'));
+  await run.lamps.until('flashing', () => shown().includes('flashingAmber'));
   expect(Object.values(lampsAt('x2').at(-1)?.lamps ?? {})).not.toContain('flashingAmber');
   expectSafeLamps();
 });

@@ -122,7 +122,6 @@ test('a file of an earlier release is warned of its traps, late walks and unenfo
     'lateWalk programs[0].timetable.greens.walk',
     'unstatedOpposing yields',
     'unstatedLeadingInterval groups[3]',
-    'conflictingFlash groups',
   ]);
 });
 

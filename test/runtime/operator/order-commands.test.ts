@@ -85,11 +85,11 @@ describe('whether the lamps follow an order', () => {
   };
 
   test.each([
+    // A driver of 0.10.0 flashes amber if the file states no display.
     ['flash', ['flashingAmber', 'flashingAmber'], true],
     ['flash', ['flashingAmber', 'flashingRed'], false],
     ['flash', ['flashingAmber', 'red'], false],
-    // If all signal groups flash red, the cause is a fault and not an operator override.
-    ['flash', ['flashingRed', 'flashingRed'], false],
+    ['flash', ['flashingRed', 'flashingRed'], true],
     ['dark', ['dark', 'dark'], true],
     ['dark', ['dark', 'amber'], false],
     ['normal', ['flashingAmber', 'dark'], false],

@@ -2,9 +2,11 @@
  * Tests operator overrides (flashing amber, dark, hold a stage) in simulated districts during
  * leader failures, partitions, power cuts and preemption.
  */
+
 import { expect, test } from 'vitest';
 import type { Lamp } from '../../../protocol/cabinet/lamp.ts';
 import type { Command } from '../../../protocol/cluster/log-commands.ts';
+import type { District } from '../../../protocol/district/resolved-district.ts';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import {
   createSharedDistrict,
@@ -12,16 +14,15 @@ import {
 } from '../../../simulation/district/shared-district.ts';
 import { createSimulation, type Simulation } from '../../../simulation/district/simulation.ts';
 import { leaderOf } from '../../../simulation/scenarios/workload.ts';
+import { withAmberFlash } from '../../cabinet/amber-flash.ts';
 import { LIT_MS } from '../scenarios/shared-scenarios.ts';
-
-type District = Parameters<typeof createSimulation>[0]['district'];
 
 /** Starts a simulation that records the current lamps of each intersection. */
 const startSimulation = (district: District, seed: number) => {
   const lamps = new Map<string, Readonly<Record<string, Lamp>>>();
   const city = createSimulation({
     seed,
-    district,
+    district: withAmberFlash(district),
     shown: ({ intersection, lamps: all }) => lamps.set(intersection, all),
   });
   city.start();
@@ -41,8 +42,7 @@ const flash = (intersection: string, rest: { untilMs?: number } = {}): Command =
   ...rest,
 });
 
-/** Pedestrian signals are dark while the vehicle signals flash amber. */
-const FLASHING = /^(dark )?flashingAmber$/;
+const FLASHING = /^flashingAmber flashingRed$/;
 const SIGNALS = /^(amber )?(green )?red$/;
 
 test('a flash override survives a leader failure, a preemption and a partition, and expires on time', async () => {

@@ -1,5 +1,5 @@
 /**
- * Runs seeded simulations with heavy faults in which operators issue overrides: flashing amber,
+ * Runs seeded simulations with heavy faults in which operators issue overrides: flash,
  * dark lamps and held stages. Commands time out, nodes stop and clocks go wrong.
  */
 import { expect, test } from 'vitest';
@@ -26,6 +26,6 @@ test.each([true, false])(
         if (count > 0) occurred.add(name);
     }
     expect([...occurred].sort()).toEqual(['committed', 'expired', 'refused', 'unknown']);
-    expect([...shown]).toEqual(expect.arrayContaining(['flashingAmber', 'dark']));
+    expect([...shown]).toEqual(expect.arrayContaining(['flashingRed', 'dark']));
   },
 );

@@ -15,7 +15,11 @@ test.each<[string, Sabotage, SiteName, RegExp]>([
   ],
   [
     'both ends of a shuttle flash amber',
-    edit('cabinet/rules/flash-patterns.ts', 'flash !== undefined', 'false'),
+    edit(
+      'cabinet/rules/flash-patterns.ts',
+      'buildStated(({ flash }) => flash)',
+      "build(() => 'amber')",
+    ),
     'shuttle',
     /conflicting flash|latched.*flashingAmber/,
   ],

@@ -280,7 +280,7 @@ test('without a lamp driver’s journal, lamps are inferred from the stage of th
     mode: 'flash',
   });
   expect(resolveLamps(flashing, first!)).toEqual({
-    lamps: { NS: 'flashingAmber', EW: 'flashingAmber', walk: 'dark' },
+    lamps: { NS: 'flashingRed', EW: 'flashingRed', walk: 'flashingRed' },
     isInferred: true,
   });
   applyLine(district, {
