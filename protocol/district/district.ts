@@ -356,7 +356,7 @@ export const cycleGreensSchema = Type.Object(
     }),
     greens: recordOf(Type.Array(greenSchema, { minItems: 1, maxItems: GREENS_MAX }), {
       description:
-        'The green intervals of each signal group. Two adjacent intervals form one continuous green that is partly protected and partly permissive. A signal group without intervals stays red.',
+        'The green intervals of each signal group. Two adjacent intervals form one continuous green that is partly protected and partly permissive. A crossing without intervals holds the parallel green if it is called or on recall. Any other signal group without intervals gets green only at the waiting limit.',
     }),
   },
   {

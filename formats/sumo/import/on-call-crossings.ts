@@ -41,7 +41,7 @@ export const addOnCallCrossings = (
     if (!stages.some(({ green }) => green.includes(id)))
       return `has no stage for crossing ${id}; check the phases in its parameter`;
     return timetable && !timetable.greens[id]
-      ? `has no room for crossing ${id} in its program, so it stays red under fixed-time control`
+      ? `has no room for crossing ${id} in its program, so fixed-time control leaves its cycle to serve a call`
       : [];
   });
   return { description, messages: [...warnAboutScatteredPhases(original), ...messages] };

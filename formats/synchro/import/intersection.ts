@@ -111,7 +111,7 @@ export const convertController = (
     problem === undefined &&
       omitted.length > 0 &&
       `the splits are too short for ${omitted.map((group) => group.id).join(', ')}, ` +
-        'which will stay red under fixed-time control',
+        'so fixed-time control leaves its cycle to serve them',
     ...(rules.yellowTraps ?? []).map(
       ([turn, oncoming]) =>
         `the file has a yellow trap: the permitted turn ${turn} ends while ${oncoming} stays green`,

@@ -1,7 +1,7 @@
 /**
  * Lengthens splits that are too short for a vehicle signal group's minimum green and change
  * interval. Synchro allows such splits, but a controller never cuts a minimum green. Crossings are
- * left alone, because a crossing that is longer than its split runs on call.
+ * left alone, because the controller holds the green for a crossing that is longer than its split.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { sumSplits, wrapToCycle } from '../utdf/cycle-time.ts';

@@ -3,6 +3,7 @@
  * sensors and with every signal group on recall, and records one cycle of the steady state. The cycle
  * therefore obeys the same timing rules as normal operation, and has the same force-off points.
  */
+
 import { isGreen } from '../../../protocol/cabinet/lamp.ts';
 import type {
   FallbackCycle,
@@ -33,6 +34,7 @@ import {
   plannedProgramOf,
   type SignalTiming,
 } from '../signal-control/plans/existing-timing.ts';
+import { listOmittedCrossings } from '../signal-control/plans/omitted-crossings.ts';
 import { ownProgramOf } from '../signal-control/plans/own-program.ts';
 import { decideNext, firstGreen } from '../signal-control/plans/stage-choice.ts';
 import { type ControllerState, cycleMsOf, findPlan } from '../signal-control/stages/splits.ts';
@@ -107,7 +109,10 @@ const listSources = (intersection: Intersection, plan: Plan | null): Source[] =>
   const existing = existingTimingOf(intersection);
   return [
     ...(planned && !plannedProgram ? listStretched(planned) : []),
-    ...(program ? [{ plan: null, program }] : []),
+    // A held green leaves the program's cycle, and the fallback cycle serves every crossing.
+    ...(program && listOmittedCrossings(intersection, program).length === 0
+      ? [{ plan: null, program }]
+      : []),
     ...(existing ? listStretched(existing) : []),
     { plan: null },
   ];

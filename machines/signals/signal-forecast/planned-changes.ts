@@ -6,6 +6,7 @@
  * and latest times over all simulations.
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { listCallableGroups } from '../signal-control/plans/omitted-crossings.ts';
 import { GREEN_DELAY_MS_MAX } from '../signal-control/stages/clearance-hold.ts';
 import { activePreemption, type Call } from '../signal-control/stages/preemption-calls.ts';
 import { splitsOf } from '../signal-control/stages/splits.ts';
@@ -64,9 +65,7 @@ export const simulatePlan = (input: ForecastInput, at: number, cycles: number) =
   // The controller never postpones a green for vehicles inside the intersection while it follows
   // the exact timings of a fixed-time program.
   const delayMs = expected && !program ? GREEN_DELAY_MS_MAX : 0;
-  const recalled = intersection.groups.flatMap(({ id, onCall }) =>
-    onCall && !program ? [id] : [],
-  );
+  const recalled = listCallableGroups(intersection, program);
   const extremes = () => [
     ...(isPreempted
       ? [

@@ -8,12 +8,14 @@
  * time. Its bounds come from what has been sent to the lamp driver and from the timing rules
  * (`rule-bounds.ts`), and the simulation gives only the likely time.
  */
+
 import type { StateForecast } from '../../../protocol/cabinet/state-forecast.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { lampIn } from '../intersection-model/green-times.ts';
 import { findContinuingGroups } from '../intersection-model/stage-sequence.ts';
 import { timingTableOf } from '../intersection-model/timing-table.ts';
 import { isSensorDriven } from '../signal-control/adaptive/sensor-control.ts';
+import { listCallableGroups } from '../signal-control/plans/omitted-crossings.ts';
 import { activePreemption, activePriority } from '../signal-control/stages/preemption-calls.ts';
 import type { Change, ForecastInput } from './forecast-types.ts';
 import {
@@ -44,7 +46,7 @@ export const forecastStates = (input: ForecastInput, at: number): StateForecast 
   const boundByRules = createRuleBounds(input, last, at);
   const isFixed = intersection.control === 'fixed' && !preemption;
   // Calls can combine into a longer cycle than either none or all of them do.
-  const hasCalls = !input.program && intersection.groups.some(({ onCall }) => onCall);
+  const hasCalls = listCallableGroups(intersection, input.program).length > 0;
   const isPredictable = isFixed && !hasCalls;
   const rollouts = preemption ? [] : simulateSteps(input, at, isPredictable);
   const callMs = findScheduledPreemptionMs(calls, at);

@@ -72,11 +72,13 @@ describe('warnings', () => {
     const result = keep(withPushButtons(street(1, 'DontWalk,1,,11,,30,,11,,30')));
     const item = 'Signal 1 (Avenue 1 / Main Street): phases 4, 8: 35 s instead of 42.5 s';
     for (const text of [render(result), formatUtdfRetiming(result, [])]) {
-      expect(text).not.toMatch(/stay red|fixed-time|-ped\b/);
+      expect(text).not.toMatch(/fixed-time|-ped\b/);
       expect(text.split('42.5 s')).toHaveLength(2);
       expect(text).toContain(item);
     }
-    expect(result.districtWarnings).toMatchObject([{ message: expect.stringMatching(/stay red/) }]);
+    expect(result.districtWarnings).toMatchObject([
+      { message: expect.stringMatching(/leaves its cycle/) },
+    ]);
   });
 
   test('a short split of a pretimed crossing is named once, as a limit that is not met', () => {

@@ -31,6 +31,7 @@ import {
   TIMER_MARGIN_MS,
 } from '../stages/splits.ts';
 import { changeStage, type StartedGreen, startStage } from '../stages/stage-change.ts';
+import { addOmittedCrossings } from './omitted-crossings.ts';
 import { INTERGREEN_TOLERANCE_MS, isSameStage } from './own-program.ts';
 
 /** Longest first green after flash, which must also fit into one lamp sequence. */
@@ -104,6 +105,8 @@ export interface ProgramRun {
   /** The current green, or null if the next green starts from all-red at `fromMs`. */
   readonly current: Green | null;
   readonly fromMs: number;
+  /** The crossings that have a call. Default: none. */
+  readonly walks?: readonly string[];
 }
 
 /**
@@ -125,6 +128,8 @@ export const nextProgramGreen = (run: ProgramRun): Green => {
     isSameStage((steps[last] as Step).stage, current.stage) &&
     isShowing(current, current.stage);
   const syncFlag = offsetMs === null && ({ isUnsynchronised: true } as const);
+  const withWalks = addOmittedCrossings({ ...run, walks: run.walks ?? [] }, index);
+  if (withWalks) return { ...jumpToStep(run, index, withWalks), ...syncFlag };
   if (!followsProgram) return { ...jumpToStep(run, index), ...syncFlag };
   const beginMs = current.untilMs + computeDelayMs(run.intersection, current, step.edges);
   const fromMs = beginMs + step.changeMs;
@@ -154,8 +159,12 @@ export const startProgramAt = (run: ProgramRun, stage: Stage): Green | null => {
   return green.untilMs - green.fromMs > MAX_DWELL_MS ? jumpToStep(run, index) : green;
 };
 
-const jumpToStep = (run: ProgramRun, index: number): Green => {
-  const green = enterStep(run, run.program.steps[index] as Step);
+const jumpToStep = (
+  run: ProgramRun,
+  index: number,
+  stage = (run.program.steps[index] as Step).stage,
+): Green => {
+  const green = enterStep(run, { stage });
   const { fromMs } = green;
   const untilMs = fromMs + stepLengthMs(run, { index, fromMs, startsAllGreens: true });
   return { ...green, untilMs, step: index };
@@ -164,7 +173,7 @@ const jumpToStep = (run: ProgramRun, index: number): Green => {
 /** Times the change to a program interval from a green that is not the preceding interval. */
 const enterStep = (
   { intersection, current, fromMs }: ProgramRun,
-  { stage }: Step,
+  { stage }: Pick<Step, 'stage'>,
 ): StartedGreen => {
   const change = (from: Green) =>
     changeStage(intersection, from, stage, {

@@ -209,9 +209,9 @@ const keepWaitingLimit = (state: ControllerState, planned: Green, at: number): G
  */
 const nextGreenInSequence = (controller: ControllerState, fromMs: number): Green => {
   const state = advanceCycleTime(controller, fromMs);
-  const { intersection, current, program, offsetMs } = state;
+  const { intersection, current, program, offsetMs, walks } = state;
   if (program) {
-    const green = nextProgramGreen({ intersection, program, offsetMs, current, fromMs });
+    const green = nextProgramGreen({ intersection, program, offsetMs, current, fromMs, walks });
     return withCycleGreensPlan(state, green);
   }
   const cycle = findCycle(state);

@@ -32,7 +32,7 @@ describe('a crossing that is longer than its vehicle green', () => {
     expect((await importLight('crossing')).intersection.control).toBe('fixed');
     const { intersection, messages } = await importLight('crossingOnCall');
     expect(intersection.control).toBeUndefined();
-    expect(messages).toContain('west in its program, so it stays red under fixed-time control');
+    expect(messages).toContain('west in its program, so fixed-time control leaves its cycle');
   });
 
   test.each(['actuated', 'adaptive'] as const)(
