@@ -134,7 +134,10 @@ export const convertLight = (
       timetable: schedule.timetable,
     },
     windows,
-    stepped ? stepped.offsetS - (programs[0]?.offsetS ?? 0) : 0,
+    {
+      leadS: stepped ? stepped.offsetS - (programs[0]?.offsetS ?? 0) : 0,
+      keepsExistingTimes: options.keepsExistingTimes === true,
+    },
   );
   const allRules = {
     groups: rings ? groups.map((group) => withActuation(group, rings)) : groups,

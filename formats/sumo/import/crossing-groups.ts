@@ -4,8 +4,9 @@
  * traffic that is red throughout its phases. The timing of that traffic does not change.
  *
  * If the phases are too short, the pedestrian clearance may run on until the buffer before
- * conflicting traffic begins. If that is not enough, the walk is shortened to as little as 1 s, and
- * then the clearance.
+ * conflicting traffic begins. If that is not enough, the crossing keeps its stated times, so the light
+ * runs its stages in a longer cycle. Only an import that must reproduce the existing program
+ * (`keepsExistingTimes`) shortens the walk, to as little as 1 s, and then the clearance.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
@@ -114,7 +115,7 @@ interface Timing extends Pick<Intersection, 'groups' | 'intergreensS'> {
 export const withCrossingTimes = (
   timing: Timing,
   windows: readonly CrossingWindow[],
-  leadS: number,
+  { leadS, keepsExistingTimes }: { readonly leadS: number; readonly keepsExistingTimes: boolean },
 ): Required<Timing> => {
   const groups = [...timing.groups];
   const greens = { ...timing.timetable.greens };
@@ -123,6 +124,7 @@ export const withCrossingTimes = (
     const { group, walk, entries } = timeCrossing(
       { ...window, fromS: window.fromS - leadS },
       timing,
+      { keepsExistingTimes },
     );
     groups.push(group);
     greens[group.id] = [walk];
@@ -134,8 +136,11 @@ export const withCrossingTimes = (
   return { groups, intergreensS, timetable: { ...timing.timetable, greens } };
 };
 
-/** If the phases are too short, the crossing gets all their time, and its clearance comes first. */
-const timeCrossing = (window: CrossingWindow, timing: Timing) => {
+const timeCrossing = (
+  window: CrossingWindow,
+  timing: Timing,
+  { keepsExistingTimes }: { readonly keepsExistingTimes: boolean },
+) => {
   const { id, stated, fromS, lengthS } = window;
   const gaps = listFoeGaps(window, timing);
   // An amber that the import has inserted may reach into the phases of the crossing.
@@ -144,7 +149,8 @@ const timeCrossing = (window: CrossingWindow, timing: Timing) => {
   // The clearance may run into the amber of parallel traffic, as far as the buffer allows.
   const missingS = delayS + stated.walkS + stated.clearanceS - lengthS;
   const overrunS = Math.min(afterS, Math.max(0, Math.min(missingS, afterS - BUFFER_S)));
-  const roomS = lengthS - delayS + overrunS;
+  const statedS = keepsExistingTimes ? 0 : stated.walkS + stated.clearanceS;
+  const roomS = Math.max(lengthS - delayS + overrunS, statedS);
   const limitS = (wantedS: number, leftS: number) =>
     roundToMs(Math.max(Math.min(wantedS, leftS), INTERVAL_S_MIN));
   const amberS = limitS(stated.clearanceS, roomS - INTERVAL_S_MIN);

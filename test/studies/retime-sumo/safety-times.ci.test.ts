@@ -29,6 +29,7 @@ import {
 import { splitOf } from '../../../studies/retime-sumo/ring-timing.ts';
 import { cycleOf, type LightTiming } from '../../../studies/retime-sumo/timing.ts';
 import { buildTimingSheet } from '../../../studies/retime-sumo/timing-sheet.ts';
+import { listViolations, startBench } from '../../../tools/synchro/controller-bench.ts';
 import { buildJoinedNetwork, ONE_WAY } from '../../formats/sumo/import/joined-sketch.ts';
 import { buildNetwork } from '../../formats/sumo/import/network-sketch.ts';
 
@@ -152,7 +153,7 @@ describe('a stated crossing that no vehicle green covers', () => {
     expect(timing.durationsS[3]).toBe(keptS);
     expect(cycleOf(timing)).toBeLessThan(cycleOf(light.existing));
 
-    const options = { name: 'town', redClearanceS: 0 };
+    const options = { name: 'town', redClearanceS: 0, keepsExistingTimes: keptS < 25 };
     const { district, warnings } = importNetwork(await readSumoNetwork([xml]), options);
     expect(district.intersections).toMatchObject([
       { control: 'fixed', programs: [{ timetable: { cycleS: cycleOf(light.existing) } }] },
@@ -181,23 +182,41 @@ describe('a stated crossing that no vehicle green covers', () => {
       .replace('"static"', '"NEMA"')
       .replace(/<phase .*?>/, [...params, ...phases].join(''));
   };
-  const load = async (xml: string) => {
+  const load = async (xml: string, keepsExistingTimes = false) => {
     const roads = await readSumoNetwork([xml]);
-    return { roads, ...validateImport('town', importNetwork(roads, { name: 'town' })) };
+    const imported = importNetwork(roads, { name: 'town', keepsExistingTimes });
+    return { roads, ...validateImport('town', imported) };
   };
+
+  test.each([
+    '30 GrG, 3 yry, 2 rrr, 22 rrr, 20 rGr, 3 ryr, 2 rrr',
+    '30 GrG, 3 yry, 2 rrr, 8 rrr, 20 rGr, 3 ryr, 2 rrr',
+    '30 GrG, 3 yry, 2 rrr, 20 rGr, 3 ryr, 2 rrr',
+  ])('gets its whole walk and clearance in every cycle of %s', async (program) => {
+    const { district } = await load(withParam(build(program), 'crossing:3:west', '7 18'));
+    expect(district.intersections[0]?.groups.at(-1)).toMatchObject({ minGreenS: 7, amberS: 18 });
+    const bench = startBench(district, 'light', 'fixed');
+    bench.advance(900_000);
+    const countGreens = (id: string) =>
+      bench.changes.filter(
+        ({ lamps }, k) => lamps[id] === 'green' && bench.changes[k - 1]?.lamps[id] !== 'green',
+      ).length;
+    expect(countGreens('west')).toBeGreaterThanOrEqual(Math.max(5, countGreens('W-s') - 1));
+    expect(listViolations(bench)).toEqual([]);
+  });
 
   describe.each([
     ['pedestrian-only', build('30 GrG, 3 yry, 2 rrr, 25 rrr, 20 rGr, 3 ryr, 2 rrr'), 3, 7],
     ['first phase', build('25 rrr, 20 rGr, 3 ryr, 2 rrr, 30 GrG, 3 yry, 2 rrr'), 0, 7],
     ['overlap', build('30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr'), 3, 7],
-    ['too short', build('30 GrG, 3 yry, 2 rrr, 22 rrr, 20 rGr, 3 ryr, 2 rrr'), 3, 4],
+    ['too short, as filed', build('30 GrG, 3 yry, 2 rrr, 22 rrr, 20 rGr, 3 ryr, 2 rrr'), 3, 4],
     ['NEMA, pedestrian-only', buildNema(['GrG', 30], ['rrr', 30], ['rGr', 20]), 1, 7],
     ['NEMA, overlap', buildNema(['GrG', 30], ['rrG', 30], ['rGr', 20]), 1, 7],
   ])('%s', (_, network, phase, walkS) => {
     const xml = withParam(network, `crossing:${phase}:west`, '7 18');
 
     test('survives repeated export, import and retiming', async () => {
-      const { roads, district } = await load(xml);
+      const { roads, district } = await load(xml, walkS < 7);
       const retimeExport = async (intersection: Intersection) => {
         const { programs, warnings } = exportPrograms([intersection], roads);
         expect(warnings).toEqual([]);
@@ -226,7 +245,7 @@ describe('a stated crossing that no vehicle green covers', () => {
       let lamps: Lamps = {};
       const simulation = createSimulation({
         seed: 1,
-        district: withDefaults((await load(xml)).district),
+        district: withDefaults((await load(xml, walkS < 7)).district),
         shown: (shown) => {
           lamps = shown.lamps;
         },
