@@ -13,7 +13,7 @@ import { closeLog, printError } from '../runtime/io/live-output.ts';
 import { setTextLayout } from '../runtime/io/text-layout.ts';
 import { VERSION } from '../runtime/version.ts';
 import { commandGroups, loadCommand } from './commands.ts';
-import { rejectReplacedInput } from './mistakes/replaced-input.ts';
+import { rejectMisdirectedOutput, rejectReplacedInput } from './mistakes/replaced-input.ts';
 import { rejectUnknownCommand } from './mistakes/unknown-command.ts';
 import {
   findCalledCommand,
@@ -84,6 +84,7 @@ export const createProgram = async (calledName: string | undefined): Promise<Com
     .hook('preAction', (_, command) => rejectWorkbooks(command))
     .hook('preAction', (_, command) => rejectOmittedName(command))
     .hook('preAction', (_, command) => rejectReplacedInput(command))
+    .hook('preAction', (_, command) => rejectMisdirectedOutput(command))
     .exitOverride();
 };
 

@@ -10,12 +10,14 @@ import { writeCityConfig } from '../../gateways/city/setup/config-folder.ts';
 import { type CityPlan, listHubOptions } from '../../gateways/city/setup/server-config.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import type { ForceOption } from '../../runtime/files/protected-files.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import { parseCorridorName } from '../options/nats-options.ts';
 import { integerInRange } from '../options/options.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 
-interface Options extends Omit<CityPlan, 'members' | 'tls'> {
+interface Options extends ForceOption, Omit<CityPlan, 'members' | 'tls'> {
   readonly output: string;
   readonly corridor?: readonly Corridor[];
   readonly tlsCert?: string;
@@ -52,6 +54,7 @@ export const cityConfigCommand: DocumentedCommand = new DocumentedCommand('city-
   .argument('<districts...>', 'the district files of the whole city')
   .requiredOption('--hub <host>', 'name or address at which the districts reach the hub', parseHost)
   .requiredOption('-o, --output <folder>', 'output directory; existing passwords in it are kept')
+  .addOption(forceOption('a configuration file'))
   .option('--tls-cert <path>', 'enable TLS with this certificate on the hub', parseServerPath)
   .option('--tls-key <path>', 'private key of that certificate on the hub', parseServerPath)
   .option(
@@ -76,7 +79,7 @@ export const cityConfigCommand: DocumentedCommand = new DocumentedCommand('city-
         'configuration and the options of the systemd unit. See docs/operate/cities.md for how to ' +
         'install them.',
       'Each district gets a random password, and may publish only in its own name. To add ' +
-        'or remove a district, run the command again with the same output directory.',
+        'or remove a district, run the command again with the same output directory and `--force`.',
     ],
     examples: [
       {
@@ -108,7 +111,7 @@ export const runCityConfig = (
   const sources = files.map((file) => ({ file, district: readDistrict(file) }));
   const members = listMembers(sources, corridor);
   const plan = { members, hub, listen, port, leafPort, storeDir, ...selectTls(options) };
-  const { files: written, removed } = writeCityConfig(plan, output);
+  const { files: written, removed } = writeCityConfig(plan, output, options);
   const warnings = [
     ...(plan.tls ? [] : ['without --tls-cert, passwords cross the network unencrypted']),
     ...removed.map((folder) => `the hub no longer accepts the district of ${folder}`),

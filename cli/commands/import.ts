@@ -31,11 +31,12 @@ import { parseDuration } from '../../protocol/time-span.ts';
 import { formatDistrict, formatDistrictChunks } from '../../runtime/files/district-text.ts';
 import {
   relativeSchemaPath,
+  toDistrictOutput,
   withWriteErrors,
-  writeDistrict,
 } from '../../runtime/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { type ForceOption, writeProtectedFiles } from '../../runtime/files/protected-files.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import type { NumberRange } from '../../runtime/option-checks.ts';
@@ -45,6 +46,7 @@ import {
   trustGeometryOption,
 } from '../options/district-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import { scenarioRootOption } from '../options/options.ts';
 import { signalOptions } from '../options/synchro-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
@@ -56,7 +58,7 @@ import { formatWarningLines, listTimingWarnings } from '../output/timing-warning
  * Raw command-line options. Numbers are still strings, so that a parse error can include the option
  * name.
  */
-export interface ImportArguments extends TimingWarningOptions, SynchroImportOptions {
+export interface ImportArguments extends ForceOption, TimingWarningOptions, SynchroImportOptions {
   readonly output?: string;
   readonly amber?: string;
   readonly redClearance?: string;
@@ -86,6 +88,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
       'standard output',
     ),
   )
+  .addOption(forceOption('a district file'))
   .option('--name <name>', 'name of the district (default: the input file name)')
   .option('--amber <seconds>', 'amber time for vehicle signals (default: from the network)')
   .option('--red-clearance <seconds>', 'red clearance time (default: from the network)')
@@ -170,7 +173,7 @@ export const runImport = async (
   const $schema = output === '-' ? SCHEMA_URL : relativeSchemaPath(output);
   const district = needsSplit ? result.district : { $schema, ...result.district };
   if (output === '-') for (const chunk of formatDistrictChunks(district)) writer.writeResult(chunk);
-  else writeDistrict(output, district);
+  else writeProtectedFiles([toDistrictOutput(output, district)], options);
   const list = (problems: readonly Problem[]) =>
     parseBytes(output, Buffer.from(formatDistrict(district)), 'district').list(problems);
   const timingWarnings = listTimingWarnings(result.district, { detail: options.timingWarnings });

@@ -2,7 +2,6 @@
  * `greenwave new LAYOUT`: writes a commented district file from a short description. The summary is
  * written to standard error, so that the district can be written to standard output.
  */
-import { existsSync } from 'node:fs';
 import { Option } from 'commander';
 import type { Description } from '../../formats/intersection-design/description.ts';
 import { designIntersection, type Names } from '../../formats/intersection-design/design.ts';
@@ -10,16 +9,16 @@ import { LAYOUTS } from '../../formats/intersection-design/site.ts';
 import { relativeSchemaPath, withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { parseBytes } from '../../runtime/files/json-text.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import { type ForceOption, writeProtectedFiles } from '../../runtime/files/protected-files.ts';
 import { assertWritableFile } from '../../runtime/files/system-errors.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import { formatDesign, summariseDesign } from '../output/design-text.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 import { formatTimingWarnings } from '../output/timing-warning-text.ts';
 
-export interface NewArguments extends Description, Omit<Names, 'schema'> {
+export interface NewArguments extends Description, ForceOption, Omit<Names, 'schema'> {
   readonly output?: string;
-  readonly force?: boolean;
   readonly json?: boolean;
 }
 
@@ -52,7 +51,7 @@ export const newCommand: DocumentedCommand = new DocumentedCommand('new')
       'standard output',
     ),
   )
-  .option('--force', 'overwrite an existing output file')
+  .addOption(forceOption('a district file'))
   .option('--json', 'print the summary as JSON')
   .document({
     notes: [
@@ -91,7 +90,7 @@ crossing: 2 signal groups, 1 conflict, 2 stages, written to crossing.json
 
 /** Runs `greenwave new`. If it throws an `OperatorError`, no file has been written. */
 export const runNew = (options: NewArguments, writer: OutputWriter = stdioWriter): void => {
-  const { output = '-', json = false, force = false } = options;
+  const { output = '-', json = false } = options;
   if (json && output === '-') {
     throw new OperatorError(
       '--json requires -o FILE, because the district would also be written to standard output',
@@ -102,12 +101,7 @@ export const runNew = (options: NewArguments, writer: OutputWriter = stdioWriter
   if (output === '-') writer.writeResult(design.text);
   else {
     withWriteErrors(output, () => assertWritableFile(output));
-    if (!force && existsSync(output)) {
-      throw new OperatorError(
-        `${output} exists, and may hold reviewed values; choose another name, or add --force`,
-      );
-    }
-    writeOutputFile(output, design.text);
+    writeProtectedFiles([[output, design.text]], options);
   }
   const { list } = parseBytes(output, Buffer.from(design.text), 'district');
   for (const line of formatTimingWarnings(design.district, { detail: 'all', list })) {

@@ -1,5 +1,4 @@
 /** `greenwave ntcip`: monitors or steers a signal controller over NTCIP 1202. */
-import { existsSync } from 'node:fs';
 import { Option } from 'commander';
 import pc from 'picocolors';
 import { eventLogFolder } from '../../gateways/event-recorder/cabinet-recorders.ts';
@@ -21,9 +20,10 @@ import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
 import { type District, withDefaults } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { relativeSchemaPath, writeDistrict } from '../../runtime/files/district-writer.ts';
+import { relativeSchemaPath, toDistrictOutput } from '../../runtime/files/district-writer.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { writeProtectedFiles } from '../../runtime/files/protected-files.ts';
 import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
@@ -31,6 +31,7 @@ import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { detectorLengthOption } from '../options/detector-length-option.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
+import { forceOption } from '../options/force-option.ts';
 import {
   eventLogOption,
   insecureOption,
@@ -80,7 +81,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
       'write the controller’s timing and rings to a district file, and exit',
     ).conflicts(['steer', 'pagePort', 'metricsPort']),
   )
-  .option('--force', 'let --read-timing replace an existing file')
+  .addOption(forceOption('a district file'))
   .addOptions(snmpOptions())
   .addOption(eventLogOption())
   .option(
@@ -175,7 +176,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
     }
   });
 
-const checkArguments = (file: string | undefined, { readTiming, force, steer }: Options): void => {
+const checkArguments = (file: string | undefined, { readTiming, steer }: Options): void => {
   if (steer && file === undefined) {
     throw new OperatorError('--steer needs a district file; create one with --read-timing FILE');
   }
@@ -184,9 +185,6 @@ const checkArguments = (file: string | undefined, { readTiming, force, steer }: 
     throw new OperatorError(
       `--read-timing writes a new district file; remove the argument ${file}`,
     );
-  }
-  if (!force && existsSync(readTiming)) {
-    throw new OperatorError(`${readTiming} exists; choose another name, or use --force`);
   }
 };
 
@@ -256,7 +254,8 @@ const writeTiming = (path: string, configuration: Configuration, options: Option
   if (errors.length > 0) {
     throw new OperatorError(`the timing does not fit a district file:\n  ${errors.join('\n  ')}`);
   }
-  writeDistrict(path, { $schema: relativeSchemaPath(path), ...file });
+  const output = toDistrictOutput(path, { $schema: relativeSchemaPath(path), ...file });
+  writeProtectedFiles([output], options);
   const { rings, overlaps, detectors } = configuration;
   const counts = { overlaps: overlaps.length, detectors: detectors.length };
   if (options.json)

@@ -15,14 +15,21 @@ import {
 import { SynchroError } from '../../formats/synchro/utdf/tables.ts';
 import { encodeLike } from '../../formats/synchro/utdf/utdf-text.ts';
 import { writeVolumes } from '../../formats/synchro/volume-writer.ts';
+import type { DistrictFile } from '../../protocol/district/district.ts';
 import {
   relativeSchemaPath,
+  toDistrictOutput,
   withWriteErrors,
-  writeDistrict,
 } from '../../runtime/files/district-writer.ts';
 import { identifyFile } from '../../runtime/files/file-identity.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import {
+  assertReplaceable,
+  type ForceOption,
+  type OutputFile,
+  writeProtectedFiles,
+} from '../../runtime/files/protected-files.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
 import { buildAnalysisSheet } from '../../studies/retime-synchro/output/analysis-sheet.ts';
@@ -40,7 +47,7 @@ import { startProgressBar } from '../output/progress-bar.ts';
 import { printOutput } from '../output/result.ts';
 import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
 
-export interface UtdfRetimeOptions extends SynchroInputOptions {
+export interface UtdfRetimeOptions extends ForceOption, SynchroInputOptions {
   readonly output?: string;
   readonly analyseOnly?: true;
   readonly writeCounts?: true;
@@ -88,6 +95,13 @@ export const runUtdfRetiming = async (
       analyseOnly: options.analyseOnly,
     }),
   );
+  const utdf = options.writeCounts ? writeVolumes(retiming.text, input.tables) : retiming.text;
+  const timingFiles: OutputFile[] = [
+    [files.utdf, await encodeLike(file, utdf)],
+    toRetimedDistrict(files.district, retiming.district),
+  ];
+  // The verification takes minutes, and does not change these files.
+  if (options.verify) assertReplaceable(timingFiles, options);
   const summary = summariseUtdfRetiming(retiming);
   const timings = { before: input.tables, after: retiming.tables, ids: input.ids };
   const verification = options.verify && (await verify(file, timings, { ...options, signal }));
@@ -95,14 +109,12 @@ export const runUtdfRetiming = async (
   const findings = verification ? describeVerification(verification, { isForced }) : [];
   const objection = verification?.verdict === 'worse' ? findings[0] : undefined;
   const fileVolumes = options.writeCounts ? 'counts' : 'input';
-  const utdf = options.writeCounts ? writeVolumes(retiming.text, input.tables) : retiming.text;
   const title =
     options.title ??
     `${options.analyseOnly ? 'Analysis' : 'Retiming'} of ${options.street?.join(', ') ?? basename(file)}`;
   const contents = [
     [files.sheet, formatSheet(buildControllerSheet(summary, objection))],
     [files.analysis, formatSheet(buildAnalysisSheet(summary))],
-    [files.utdf, await encodeLike(file, utdf)],
     [
       files.report,
       renderUtdfReport(retiming, {
@@ -115,10 +127,8 @@ export const runUtdfRetiming = async (
       }),
     ],
   ] as const;
+  writeProtectedFiles(timingFiles, options);
   for (const [path, content] of contents) writeOutputFile(path, content);
-  const { district } = retiming;
-  const $schema = relativeSchemaPath(files.district);
-  writeDistrict(files.district, isCity(district) ? district : { $schema, ...district });
   const text = options.json
     ? JSON.stringify({ ...summary, verification, files, fileVolumes }, roundNumber)
     : [
@@ -128,6 +138,13 @@ export const runUtdfRetiming = async (
   printOutput(text);
   if (verification?.verdict === 'worse') process.exitCode = 1;
 };
+
+/** A city is too large for the schema of a district. */
+export const toRetimedDistrict = (path: string, district: DistrictFile): OutputFile =>
+  toDistrictOutput(
+    path,
+    isCity(district) ? district : { $schema: relativeSchemaPath(path), ...district },
+  );
 
 const readProgression = (options: UtdfRetimeOptions): RetimingOptions['progression'] => {
   const { progression: street, direction, leastDelay } = options;

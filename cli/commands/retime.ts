@@ -6,20 +6,17 @@
 import { constants } from 'node:os';
 import { join, resolve } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import { defaultDistrictName, isCity } from '../../formats/import/import-result.ts';
+import { defaultDistrictName } from '../../formats/import/import-result.ts';
 import { findSumo } from '../../formats/sumo/io/executables.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import { isUtdfFile } from '../../formats/synchro/import/import-synchro.ts';
 import { DEFAULT_MAX_WAIT_S } from '../../protocol/district/signal-rules.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
-import {
-  relativeSchemaPath,
-  withWriteErrors,
-  writeDistrict,
-} from '../../runtime/files/district-writer.ts';
+import { withWriteErrors } from '../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
+import { assertReplaceable, writeProtectedFiles } from '../../runtime/files/protected-files.ts';
 import { assertWritableFile, makeWritableFolder } from '../../runtime/files/system-errors.ts';
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { printError } from '../../runtime/io/live-output.ts';
@@ -27,17 +24,13 @@ import { STOP_SIGNALS } from '../../runtime/io/stop-signals.ts';
 import { DRIVE_DEFAULTS } from '../../studies/drive/drive-options.ts';
 import { writeReport } from '../../studies/report/report.ts';
 import { buildRetimingStudy, DIAGRAM_RUNS } from '../../studies/report/retime-report.ts';
-import {
-  DEFAULT_CYCLES,
-  type RetimeProgress,
-  type Retiming,
-  retime,
-} from '../../studies/retime-sumo/retime.ts';
+import { DEFAULT_CYCLES, type RetimeProgress, retime } from '../../studies/retime-sumo/retime.ts';
 import type { CycleRange } from '../../studies/retime-sumo/timing.ts';
 import { buildTimingSheet } from '../../studies/retime-sumo/timing-sheet.ts';
 import { CYCLE_S_MAX } from '../../studies/retime-synchro/search/cycle-search.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
+import { forceOption } from '../options/force-option.ts';
 import {
   integerInRange,
   jobsOption,
@@ -56,7 +49,12 @@ import {
   formatTimingSheet,
   summariseRetiming,
 } from '../output/retime-text.ts';
-import { roundNumber, runUtdfRetiming, type UtdfRetimeOptions } from './retime-utdf.ts';
+import {
+  roundNumber,
+  runUtdfRetiming,
+  toRetimedDistrict,
+  type UtdfRetimeOptions,
+} from './retime-utdf.ts';
 
 interface Options extends UtdfRetimeOptions {
   readonly budget?: number;
@@ -104,6 +102,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
     'Synchro file (UTDF.csv) or SUMO scenario (SCENARIO.sumocfg) with the existing timing and demand',
   )
   .option('-o, --output <folder>', 'directory for the results (default: SCENARIO-retimed)')
+  .addOption(forceOption('a district.json or UTDF.csv'))
   .option(
     '--budget <seconds>',
     `time limit, including the judging (default: ${BUDGET_S}, or none with --runs)`,
@@ -189,7 +188,8 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
         'district.json and report.html. --street, --signals, --plan, --analyse-only, --fit-crossings, ' +
         'and the options for counts, coordination, progression, phase order and verification apply only here.',
       'For a SUMO scenario, the directory gets district.json, programs.add.xml and timing-sheet.csv. ' +
-        '--budget, --runs, --until, --teleport and --scenario-root apply only here.',
+        '--budget, --runs, --until, --teleport and --scenario-root apply only here. Without --runs, the result depends ' +
+        'on the speed of the computer, so an existing district.json is refused before the search.',
     ],
     examples: [
       {
@@ -198,7 +198,7 @@ export const retimeCommand: DocumentedCommand = new DocumentedCommand('retime')
       },
       {
         does: 'Give the eastbound traffic of one street the best green wave',
-        run: 'greenwave retime examples/corridor/UTDF.csv --progression "Main Street" --direction eastbound',
+        run: 'greenwave retime examples/corridor/UTDF.csv --progression "Main Street" --direction eastbound -o eastbound',
       },
       {
         does: 'Retime a scenario within ten minutes, and run the result with Greenwave’s nodes',
@@ -208,7 +208,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
       },
       {
         does: 'Retime with cycles of 60 to 120 s and greens of at least 10 s, within two minutes',
-        run: 'greenwave retime town.sumocfg --cycle 60..120 --min-green 10 --budget 120',
+        run: 'greenwave retime town.sumocfg --cycle 60..120 --min-green 10 --budget 120 -o bounded',
         needs: 'SUMO',
       },
     ],
@@ -284,6 +284,8 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
   );
   const files = prepareFiles(output, scenario);
   if (report !== undefined) withWriteErrors(report, () => assertWritableFile(report));
+  // Only a search with a number of runs is repeatable, and can be expected to give the same file.
+  if (runs === undefined) assertReplaceable([[files.district, undefined]], options);
   const deadlineMs = budgetS && budgetS * 1000 - WRITING_MS;
   let stopProgress = () => {};
   const retiming = await retime(scenario, {
@@ -303,6 +305,8 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
       }));
     },
   }).finally(() => stopProgress());
+  const district = toRetimedDistrict(files.district, retiming.district);
+  assertReplaceable([district], options);
   const command = listArguments(file, { ...options, runs: retiming.searchRuns || SUGGESTED_RUNS });
   const hasReport = report !== undefined && retiming.existingRuns.length > 0;
   if (hasReport) {
@@ -316,12 +320,17 @@ const run = async (file: string, options: Options, signal: AbortSignal): Promise
     signal.throwIfAborted();
     await writeReport(report, { title: `Retiming of ${study.name}`, command, studies: [study] });
   }
-  writeFiles(files, retiming);
+  writeProtectedFiles([district], options);
+  writeOutputFile(files.programs, retiming.programs);
+  writeOutputFile(files.sheet, formatTimingSheet(buildTimingSheet(retiming.lights)));
   const summary = summariseRetiming(retiming, {
     scenario: file,
     seeds,
     files: { ...files, ...(hasReport && { report }) },
-    command: ['greenwave', ...command].map(quoteForShell).join(' '),
+    // Without a time limit, the result will differ from the district file of this run.
+    command: ['greenwave', ...command, ...(retiming.outcome === 'out-of-time' ? ['--force'] : [])]
+      .map(quoteForShell)
+      .join(' '),
     elapsedS: performance.now() / 1000,
   });
   const text = options.json ? JSON.stringify(summary, roundNumber) : formatRetiming(summary);
@@ -349,15 +358,6 @@ const prepareFiles = (folder: string, { additional }: SumoScenario) => {
   makeWritableFolder(folder);
   for (const path of Object.values(files)) withWriteErrors(path, () => assertWritableFile(path));
   return files;
-};
-
-const writeFiles = (files: ReturnType<typeof prepareFiles>, retiming: Retiming): void => {
-  const { district, programs, lights } = retiming;
-  const $schema = relativeSchemaPath(files.district);
-  writeDistrict(files.district, isCity(district) ? district : { $schema, ...district });
-  writeOutputFile(files.programs, programs);
-  const sheet = formatTimingSheet(buildTimingSheet(lights));
-  writeOutputFile(files.sheet, sheet);
 };
 
 /** Returns the used part of the time or of the runs, whichever is larger. */

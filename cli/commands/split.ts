@@ -7,13 +7,15 @@ import { writeDistrictFiles } from '../../gateways/city/split/district-files.ts'
 import { splitCity } from '../../gateways/city/split/split-city.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { readCity } from '../../runtime/files/city-file.ts';
+import type { ForceOption } from '../../runtime/files/protected-files.ts';
 import { pluralise } from '../../runtime/pluralise.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { forceOption } from '../options/force-option.ts';
 import { integerInRange } from '../options/options.ts';
 import { type OutputWriter, stdioWriter } from '../output/output-writer.ts';
 import { formatSplit, summariseSplit } from '../output/split-text.ts';
 
-interface Options {
+interface Options extends ForceOption {
   readonly output: string;
   readonly maxIntersections?: number;
   readonly json?: boolean;
@@ -24,6 +26,7 @@ const DEFAULT_DISTRICT_SIZE_MAX = 100;
 export const splitCommand: DocumentedCommand = new DocumentedCommand('split')
   .argument('<city>', 'city file, as written by greenwave import')
   .requiredOption('-o, --output <folder>', 'output directory; one file is written per district')
+  .addOption(forceOption('a district file'))
   .addOption(
     new Option('--max-intersections <count>', 'maximum number of intersections per district')
       .argParser(integerInRange(1, INTERSECTIONS_MAX))
@@ -55,7 +58,7 @@ arterial: 2 districts of 3 intersections, written to town`,
 /** Runs `greenwave split`. If it throws an `OperatorError`, no district file has been written. */
 export const runSplit = (
   file: string,
-  { output, maxIntersections = DEFAULT_DISTRICT_SIZE_MAX, json }: Options,
+  { output, maxIntersections = DEFAULT_DISTRICT_SIZE_MAX, json, force }: Options,
   writer: OutputWriter = stdioWriter,
 ): void => {
   const city = readCity(file);
@@ -67,6 +70,7 @@ export const runSplit = (
   writeDistrictFiles(split.districts, {
     cityFile: file,
     directory: output,
+    force,
     onStart: (fileCount) => {
       if (showsProgress) writer.writeMessage(`writing ${pluralise(fileCount, 'district')} …\n`);
     },

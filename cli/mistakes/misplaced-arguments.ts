@@ -19,7 +19,7 @@ import { findDirectUses, listUses } from './file-uses.ts';
 import { listArgumentSlots, listOptionSlots } from './slots.ts';
 
 /** Reads one chunk of a regular file. A pipe or a device is not opened, because it could block. */
-const readKind = async (path: string): Promise<FileKind | undefined> => {
+export const readKind = async (path: string): Promise<FileKind | undefined> => {
   try {
     if (!(await stat(path)).isFile()) return undefined;
     for await (const head of streamBytes(path)) return recogniseFile(path, head);

@@ -1,18 +1,19 @@
-/** Writes district files in chunks, because a city file can exceed the maximum string length. */
+/** Formats district files for writing, in chunks, because a city file can exceed the maximum string length. */
 import { dirname, relative, resolve } from 'node:path';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { formatDistrictChunks } from './district-text.ts';
 import { resolvePackagePath } from './installation.ts';
 import { OperatorError } from './operator-error.ts';
-import { writeOutputFile } from './output-file.ts';
+import type { OutputFile } from './protected-files.ts';
 import { formatWriteError } from './system-errors.ts';
 
 /** Number of characters to buffer before each write. */
 const BUFFER_CHARS = 1_000_000;
 
-/** Writes a district file. Throws an `OperatorError` if the file cannot be written. */
-export const writeDistrict = (file: string, district: DistrictFile): void =>
-  writeOutputFile(file, function* () {
+/** Returns a district file for `writeProtectedFiles`. */
+export const toDistrictOutput = (file: string, district: DistrictFile): OutputFile => [
+  file,
+  function* () {
     let text = '';
     for (const chunk of formatDistrictChunks(district)) {
       text += chunk;
@@ -21,7 +22,8 @@ export const writeDistrict = (file: string, district: DistrictFile): void =>
       text = '';
     }
     yield text;
-  });
+  },
+];
 
 /**
  * Runs `write`, and converts any failure into an `OperatorError` that gives the path and the cause.

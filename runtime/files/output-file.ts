@@ -21,8 +21,11 @@ import { changeOwner } from '../../cabinet/host/file-owner.ts';
 import { OperatorError } from './operator-error.ts';
 import { formatWriteError } from './system-errors.ts';
 
-/** The contents of a file, or a function that returns them in chunks. It may be called twice. */
-type Contents = string | Uint8Array | (() => Iterable<string>);
+/** The contents of a file, or a function that returns them in chunks. It may be called repeatedly. */
+export type Contents = string | Uint8Array | (() => Iterable<string>);
+
+export const listChunks = (contents: Contents): Iterable<string | Uint8Array> =>
+  typeof contents === 'function' ? contents() : [contents];
 
 /** These name an open descriptor, even if it leads to a regular file. */
 const DESCRIPTOR_PATH = /^\/(dev\/(std|fd\/)|proc\/)/;
@@ -77,8 +80,7 @@ const tryReplace = (file: string, contents: Contents): boolean => {
 const writeAndClose = (fd: number, contents: Contents, prepare = () => {}): void => {
   try {
     prepare();
-    for (const chunk of typeof contents === 'function' ? contents() : [contents])
-      writeFileSync(fd, chunk);
+    for (const chunk of listChunks(contents)) writeFileSync(fd, chunk);
   } finally {
     closeSync(fd);
   }

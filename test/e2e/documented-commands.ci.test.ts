@@ -13,7 +13,7 @@ import { Sandbox } from './processes.ts';
 /** `readme.ci.test.ts` runs these on its district. */
 const NEED_DISTRICT = ['status', 'preempt'];
 const LIMIT_MS = 150_000;
-const options = { timeout: LIMIT_MS + 30_000 };
+const options = { timeout: 2 * LIMIT_MS + 30_000 };
 
 const nameOf = (line: string): string => splitWords(line)[0] ?? '';
 
@@ -51,5 +51,9 @@ describe('on the bundled files', () => {
     const run = sandbox.start(...splitWords(line));
     expect(await run.ended(LIMIT_MS), run.stderr).toBe(0);
     if (name === 'simulate') expect(run.stdout).toContain('no violations');
+    if (!line.includes(' -o ')) return;
+    // A reader may repeat a command, which then finds its own files.
+    const again = sandbox.start(...splitWords(line));
+    expect(await again.ended(LIMIT_MS), again.stderr).toBe(0);
   });
 });

@@ -74,6 +74,11 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
     expect(existsSync(sandbox.path('loop.xml'))).toBe(false);
     expect(readdirSync(sandbox.path('tmp'))).toEqual([]);
 
+    // A search of ten minutes is refused before it starts.
+    const unrepeatable = start('retime town.sumocfg');
+    expect(await unrepeatable.ended()).toBe(2);
+    expect(unrepeatable.stderr).toMatch(/district\.json exists.*--force/);
+
     await runJson('retime town.sumocfg --runs 3 --jobs 1 -o again');
     expect(read('again/programs.add.xml')).toBe(read('town-retimed/programs.add.xml'));
 

@@ -8,6 +8,7 @@ import { dirname, join } from 'node:path';
 import { replacePrivateFilesSync } from '../../../cabinet/host/durable-file.ts';
 import { withWriteErrors } from '../../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { assertReplaceable, type ForceOption } from '../../../runtime/files/protected-files.ts';
 import { readLogin } from '../client/credentials.ts';
 import { CENTRE, OPERATOR } from './city-members.ts';
 import {
@@ -42,8 +43,12 @@ const writePrivateFile = (file: string, text: string): void =>
     replacePrivateFilesSync([{ file, text }]);
   });
 
-/** Throws `OperatorError` before it writes anything if a stored password is unusable. */
-export const writeCityConfig = (plan: CityPlan, directory: string): WrittenConfig => {
+/** Throws `OperatorError` before it writes anything if a stored password is unusable, or a file would be lost. */
+export const writeCityConfig = (
+  plan: CityPlan,
+  directory: string,
+  options: ForceOption,
+): WrittenConfig => {
   const ids = plan.members.map(({ id }) => id);
   const passwordFile = (user: string) => join('passwords', `${user}.creds`);
   const passwords = new Map(
@@ -54,11 +59,10 @@ export const writeCityConfig = (plan: CityPlan, directory: string): WrittenConfi
   );
   const passwordOf = (user: string) => passwords.get(user) ?? '';
   const formatLogin = (user: string) => `${user}:${passwordOf(user)}\n`;
-  const contents: [path: string, text: string][] = [
-    ...[...passwords.keys()].map((user): [string, string] => [
-      passwordFile(user),
-      formatLogin(user),
-    ]),
+  const logins = [...passwords.keys()].map(
+    (user) => [passwordFile(user), formatLogin(user)] as const,
+  );
+  const configurations: [path: string, text: string][] = [
     ['centre/nats-server.conf', buildHubConfig(plan, passwordOf)],
     ['centre/centre.env', buildCentreEnvironment(plan)],
     ['centre/centre.creds', formatLogin(CENTRE)],
@@ -67,6 +71,11 @@ export const writeCityConfig = (plan: CityPlan, directory: string): WrittenConfi
       [`districts/${member.id}/city.env`, buildGatewayEnvironment(plan, member)],
     ]),
   ];
+  assertReplaceable(
+    configurations.map(([path, text]) => [join(directory, path), text]),
+    options,
+  );
+  const contents = [...logins, ...configurations];
   for (const [path, text] of contents) writePrivateFile(join(directory, path), text);
   return {
     files: contents.map(([path]) => join(directory, path)),

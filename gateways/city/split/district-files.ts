@@ -6,13 +6,15 @@ import { checkDistrict } from '../../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../../protocol/district/district.ts';
 import {
   relativeSchemaPath,
+  toDistrictOutput,
   withWriteErrors,
-  writeDistrict,
 } from '../../../runtime/files/district-writer.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { writeOutputFile } from '../../../runtime/files/output-file.ts';
+import { assertReplaceable, type ForceOption } from '../../../runtime/files/protected-files.ts';
 import { makeWritableFolder } from '../../../runtime/files/system-errors.ts';
 
-export interface DistrictFilesOptions {
+export interface DistrictFilesOptions extends ForceOption {
   /** The path of the city file, for error messages. */
   readonly cityFile: string;
   readonly directory: string;
@@ -20,20 +22,22 @@ export interface DistrictFilesOptions {
   readonly onStart: (fileCount: number) => void;
 }
 
-/** Throws `OperatorError` before writing any file if a district or the directory is invalid. */
+/** Throws `OperatorError` before writing any file if a district or the directory is unusable. */
 export const writeDistrictFiles = (
   districts: readonly DistrictFile[],
-  { cityFile, directory, onStart }: DistrictFilesOptions,
+  { cityFile, directory, onStart, force }: DistrictFilesOptions,
 ): void => {
   for (const district of districts) assertValid(district, cityFile);
   const files = new Map(districts.map((district) => [fileNameOf(district), district]));
   withWriteErrors(directory, () => makeWritableFolder(directory));
   assertNoStaleFiles(directory, files);
-  onStart(files.size);
-  for (const [name, district] of files) {
+  const outputs = [...files].map(([name, district]) => {
     const path = join(directory, name);
-    writeDistrict(path, { $schema: relativeSchemaPath(path), ...district });
-  }
+    return toDistrictOutput(path, { $schema: relativeSchemaPath(path), ...district });
+  });
+  assertReplaceable(outputs, { force });
+  onStart(files.size);
+  for (const [path, contents] of outputs) writeOutputFile(path, contents);
 };
 
 /** Some limits, such as the number of links, apply to a district but not to the whole city. */

@@ -181,6 +181,7 @@ describe('greenwave import', () => {
     expect(importCommand.name()).toBe('import');
     expect(importCommand.options.map(({ long }) => long)).toEqual([
       '--output',
+      '--force',
       '--name',
       '--amber',
       '--red-clearance',

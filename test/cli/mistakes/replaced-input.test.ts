@@ -1,5 +1,5 @@
 /** Tests that no command writes its result over one of its inputs. */
-import { linkSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { copyFileSync, linkSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
@@ -12,6 +12,9 @@ afterAll(() => removeFolder(folder));
 const FILES = ['a', 'b', 'c'];
 for (const name of FILES) writeFileSync(join(folder, name), name);
 linkSync(join(folder, 'a'), join(folder, 'link-to-a'));
+copyFileSync('districts/arterial.json', join(folder, 'town.json'));
+copyFileSync('examples/corridor/UTDF.csv', join(folder, 'UTDF.csv'));
+writeFileSync(join(folder, 'map.geojson'), '{ "type": "FeatureCollection", "features": [] }');
 
 /** Runs the checks that precede a command, and not the command itself. */
 const check = async (line: string): Promise<void> => {
@@ -37,9 +40,21 @@ test.each([
   );
 });
 
-test.each(['import a -o b', 'import a -o new', 'import a --name b -o b', 'import a/x -o b'])(
-  'greenwave %s may write its output',
-  async (line) => {
-    await expect(check(line)).resolves.toBeUndefined();
-  },
-);
+test.each([
+  ['export a --geojson -o town.json', 'a district file'],
+  ['drive a --report town.json', 'a district file'],
+  ['retime a --force --report UTDF.csv', 'a Synchro file'],
+])('greenwave %s does not replace %s', async (line, kind) => {
+  await expect(check(line)).rejects.toThrow(`which is ${kind}; choose another path`);
+});
+
+test.each([
+  'export a --geojson -o map.geojson',
+  'import a --force -o town.json',
+  'import a -o b',
+  'import a -o new',
+  'import a --name b -o b',
+  'import a/x -o b',
+])('greenwave %s may write its output', async (line) => {
+  await expect(check(line)).resolves.toBeUndefined();
+});

@@ -28,7 +28,9 @@ const read = (path: string) => readFileSync(sandbox.path(`out/${path}`), 'utf8')
 test('adding a district leaves the files of the others unchanged, and a removed one is reported', () => {
   configure(['north', 'west']);
   const before = read('districts/north/nats-server.conf');
-  expect(configure(['south', 'north'])).toMatch(/no longer accepts the district of .*west/);
+  expect(configure(['south', 'north'], { force: true })).toMatch(
+    /no longer accepts the district of .*west/,
+  );
   expect(read('districts/north/nats-server.conf')).toBe(before);
   expect(read('centre/nats-server.conf')).toContain('user: "south"');
   expect(read('centre/nats-server.conf')).not.toContain('west');

@@ -1,0 +1,60 @@
+/** Tests that every command which writes a file that people edit applies the same rule. */
+import { appendFileSync, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { afterEach, beforeEach, expect, test } from 'vitest';
+import { resolvePackagePath } from '../../runtime/files/installation.ts';
+import { Sandbox } from '../e2e/processes.ts';
+
+const LIMIT_MS = 60_000;
+
+let sandbox: Sandbox;
+beforeEach(() => {
+  sandbox = new Sandbox();
+});
+afterEach(() => sandbox.clear());
+
+const run = async (line: string) => {
+  const paths: Record<string, string> = {
+    UTDF: resolvePackagePath('examples/two-signals/UTDF.csv'),
+    CITY: resolvePackagePath('districts/arterial.json'),
+    OUT: sandbox.path('out'),
+  };
+  const started = sandbox.start(...line.split(' ').map((word) => paths[word] ?? word));
+  return { code: await started.ended(LIMIT_MS), stderr: started.stderr };
+};
+
+test.each([
+  ['new crossing --country GB -o OUT', 'out', undefined],
+  ['import UTDF -o OUT', 'out', undefined],
+  ['split CITY --max-intersections 4 -o OUT', 'out/arterial-2.json', 'out/arterial-1.json'],
+  ['retime UTDF --signals 1 -o OUT', 'out/district.json', 'out/UTDF.csv'],
+  ['retime UTDF --signals 1 -o OUT', 'out/UTDF.csv', 'out/report.html'],
+  [
+    'city-config CITY --hub 127.0.0.1 --listen 127.0.0.1 -o OUT',
+    'out/districts/arterial/city.env',
+    'out/centre/nats-server.conf',
+  ],
+])(
+  'greenwave %s can be repeated, but replaces an edited %s only with --force',
+  async (line, edited, other) => {
+    const file = sandbox.path(edited);
+    expect(await run(line)).toMatchObject({ code: 0 });
+    expect(await run(line)).toMatchObject({ code: 0 });
+    const written = readFileSync(file, 'utf8');
+    appendFileSync(file, '// reviewed\n');
+    if (other) rmSync(sandbox.path(other));
+    const { code, stderr } = await run(line);
+    expect(code).toBe(2);
+    expect(stderr).toContain(`${file} exists`);
+    expect(stderr).toContain('add --force');
+    expect(readFileSync(file, 'utf8')).toBe(`${written}// reviewed\n`);
+    if (other) expect(existsSync(sandbox.path(other))).toBe(false);
+    expect(await run(`${line} --force`)).toMatchObject({ code: 0 });
+    expect(readFileSync(file, 'utf8')).toBe(written);
+  },
+  4 * LIMIT_MS,
+);
+
+test('an empty file, as mktemp creates it, needs no --force', async () => {
+  writeFileSync(sandbox.path('out'), '');
+  expect(await run('import UTDF -o OUT')).toMatchObject({ code: 0 });
+});
