@@ -4,13 +4,14 @@
  */
 import { isIP } from 'node:net';
 import { join } from 'node:path';
-import { InvalidArgumentError } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { type Corridor, listMembers } from '../../gateways/city/setup/city-members.ts';
 import { writeCityConfig } from '../../gateways/city/setup/config-folder.ts';
 import { type CityPlan, listHubOptions } from '../../gateways/city/setup/server-config.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { ForceOption } from '../../runtime/files/protected-files.ts';
+import { isLoopbackAddress } from '../../transport/host-addresses.ts';
 import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { forceOption } from '../options/force-option.ts';
 import { parseCorridorName } from '../options/nats-options.ts';
@@ -23,6 +24,7 @@ interface Options extends ForceOption, Omit<CityPlan, 'members' | 'tls'> {
   readonly tlsCert?: string;
   readonly tlsKey?: string;
   readonly tlsCa?: string;
+  readonly insecure?: boolean;
   readonly json?: boolean;
 }
 
@@ -62,6 +64,12 @@ export const cityConfigCommand: DocumentedCommand = new DocumentedCommand('city-
     'CA certificate on every host (default: the system’s CA certificates)',
     parseServerPath,
   )
+  .addOption(
+    new Option(
+      '--insecure',
+      'do without TLS, although passwords then cross the network unencrypted',
+    ).conflicts('tlsCert'),
+  )
   .option(
     '--corridor <name=districts>',
     'districts that share green waves, separated by commas; may be repeated',
@@ -78,13 +86,14 @@ export const cityConfigCommand: DocumentedCommand = new DocumentedCommand('city-
         'The command writes one folder for each of these hosts, with the server’s ' +
         'configuration and the options of the systemd unit. See docs/operate/cities.md for how to ' +
         'install them.',
+      'Unless `--hub` and `--listen` are both loopback addresses, the command needs TLS or `--insecure`.',
       'Each district gets a random password, and may publish only in its own name. To add ' +
         'or remove a district, run the command again with the same output directory and `--force`.',
     ],
     examples: [
       {
         does: 'Write the configuration for a city of one district',
-        run: 'greenwave city-config districts/arterial.json --hub centre.example -o nats',
+        run: 'greenwave city-config districts/arterial.json --hub centre.example -o nats --tls-cert /etc/nats/centre.pem --tls-key /etc/nats/centre.key',
         prints: `Wrote the configuration of the hub and 1 district to nats
 …`,
       },
@@ -93,11 +102,20 @@ export const cityConfigCommand: DocumentedCommand = new DocumentedCommand('city-
   })
   .action((files: string[], options: Options) => runCityConfig(files, options));
 
-const selectTls = ({ tlsCert: cert, tlsKey: key, tlsCa: ca }: Options): Pick<CityPlan, 'tls'> => {
+const isLoopback = (host: string): boolean =>
+  isIP(host) === 4 ? isLoopbackAddress(host) : ['localhost', '::1'].includes(host);
+
+const selectTls = (options: Options): Pick<CityPlan, 'tls'> => {
+  const { tlsCert: cert, tlsKey: key, tlsCa: ca, hub, listen, insecure } = options;
   if (cert !== undefined && key !== undefined)
     return { tls: { cert, key, ...(ca !== undefined && { ca }) } };
-  if ((cert ?? key ?? ca) === undefined) return {};
-  throw new OperatorError('TLS needs both --tls-cert and --tls-key');
+  if ((cert ?? key ?? ca) !== undefined)
+    throw new OperatorError('TLS needs both --tls-cert and --tls-key');
+  const exposed = [hub, listen].find((host) => !isLoopback(host));
+  if (exposed === undefined || insecure) return {};
+  throw new OperatorError(
+    `passwords would reach the hub at ${exposed} unencrypted; add --tls-cert and --tls-key, or --insecure on a private network`,
+  );
 };
 
 /** Runs `greenwave city-config`. Nothing is written unless all districts and options are valid. */
@@ -112,10 +130,7 @@ export const runCityConfig = (
   const members = listMembers(sources, corridor);
   const plan = { members, hub, listen, port, leafPort, storeDir, ...selectTls(options) };
   const { files: written, removed } = writeCityConfig(plan, output, options);
-  const warnings = [
-    ...(plan.tls ? [] : ['without --tls-cert, passwords cross the network unencrypted']),
-    ...removed.map((folder) => `the hub no longer accepts the district of ${folder}`),
-  ];
+  const warnings = removed.map((folder) => `the hub no longer accepts the district of ${folder}`);
   if (json) {
     writer.writeResult(`${JSON.stringify({ districts: members, files: written, warnings })}\n`);
     return;

@@ -15,7 +15,13 @@ afterEach(() => sandbox.clear());
 const configure = (names: readonly string[], more: object = {}): string => {
   const files = names.map((name, k) => sandbox.file(`${k}.json`, crossroads(1, 5007, name)));
   const addresses = { hub: 'hub.example', listen: '0.0.0.0', port: 4222, leafPort: 7422 };
-  const options = { ...addresses, storeDir: '/var/lib/nats', output: sandbox.path('out'), ...more };
+  const options = {
+    ...addresses,
+    storeDir: '/var/lib/nats',
+    output: sandbox.path('out'),
+    insecure: true,
+    ...more,
+  };
   let printed = '';
   const write = (text: string) => {
     printed += text;
@@ -42,6 +48,31 @@ test('a password is private to its hosts and is never printed', { tags: 'posix' 
   expect(read('districts/north/nats-server.conf')).toContain(password);
   expect(read('districts/south/nats-server.conf') + printed).not.toContain(password);
   expect(statSync(sandbox.path('out/centre/nats-server.conf')).mode & 0o077).toBe(0);
+});
+
+test.each([
+  ['hub.example', '0.0.0.0', 'hub.example'],
+  ['hub.example', '127.0.0.1', 'hub.example'],
+  ['127.example', '127.0.0.1', '127.example'],
+  ['127.0.0.1', '::', '::'],
+])(
+  'without TLS or --insecure, nothing is written for a hub %s that listens on %s',
+  (hub, listen, exposed) => {
+    expect(() => configure(['north'], { hub, listen, insecure: false })).toThrow(
+      `passwords would reach the hub at ${exposed} unencrypted; add --tls-cert`,
+    );
+    expect(existsSync(sandbox.path('out'))).toBe(false);
+  },
+);
+
+test.each([
+  { tlsCert: '/hub.pem', tlsKey: '/hub.key' },
+  { hub: 'localhost', listen: '127.0.0.1' },
+  { hub: '::1', listen: '::1' },
+])('a hub with %o needs no --insecure', (options) => {
+  expect(configure(['north'], { ...options, insecure: false })).toContain(
+    'Wrote the configuration',
+  );
 });
 
 test('names that are special to NATS or systemd are escaped', () => {
