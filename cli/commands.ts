@@ -255,7 +255,8 @@ export const commandGroups: Readonly<Record<string, readonly ListedCommand[]>> =
   Develop: [
     {
       name: 'inspect',
-      description: 'Show the live statecharts of local nodes in the Stately inspector',
+      description:
+        'Show the live statecharts of local nodes, or open them in the Stately inspector',
       import: async () => (await import('./commands/inspect.ts')).inspectCommand,
     },
     {

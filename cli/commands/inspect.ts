@@ -3,19 +3,19 @@
  * that were started with `--inspect`.
  */
 
-import { Option } from 'commander';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { listFeedSockets } from '../../runtime/live-feed/feed-address.ts';
 import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
-import { HOSTED_INSPECTOR } from '../../visualizer/inspector/page.ts';
+import { selectFrame } from '../../visualizer/inspector/page.ts';
 import type { InspectorEvent } from '../../visualizer/inspector/server.ts';
 import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { assertMachines, machinesOption, nodesOption } from '../options/inspector-selection.ts';
-import { integerInRange, parseHttpUrl } from '../options/options.ts';
+import { integerInRange } from '../options/options.ts';
+import { type StatelyOptions, statelyOptions } from '../options/stately-options.ts';
 import {
   formatActorsHint,
   formatInspectorAddresses,
@@ -27,10 +27,9 @@ const MEGABYTE = 2 ** 20;
 /** A running node answers on its live feed within this time. */
 const FIRST_NODE_MS = 2_000;
 
-interface Options extends Selection {
+interface Options extends Selection, StatelyOptions {
   readonly port: number;
   readonly keep?: number;
-  readonly frame: URL;
   readonly acceptActors?: true;
   readonly json?: true;
 }
@@ -49,11 +48,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     'replay this much history to viewers that connect later (default: only the current state)',
     integerInRange(1, 4096),
   )
-  .addOption(
-    new Option('--frame <url>', 'URL of the inspector to embed in the web page')
-      .argParser(parseHttpUrl)
-      .default(HOSTED_INSPECTOR, HOSTED_INSPECTOR.href),
-  )
+  .addOptions(statelyOptions())
   .option(
     '--accept-actors',
     'also show the actors that local programs send with greenwave/inspect or @statelyai/inspect',
@@ -76,7 +71,8 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     exits: { 0: 'stopped by a signal' },
   })
   .action(async (options: Options) => {
-    const { port: requestedPort, keep, frame, acceptActors, json } = options;
+    const { port: requestedPort, keep, acceptActors, json } = options;
+    const { frame, opensFrame } = selectFrame(options);
     await assertMachines(options.machines);
     const print = createLivePrinter();
     let hasFoundNode = false;
@@ -89,6 +85,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
       selection: options,
       bytesMax: keep === undefined ? undefined : keep * MEGABYTE,
       frame,
+      opensFrame,
       acceptsApplications: acceptActors === true,
       onEvent: log,
     }).catch((error: NodeJS.ErrnoException) => {
@@ -99,7 +96,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     });
     const stopped = waitForStopSignal();
     if (json) print(JSON.stringify({ t: Date.now(), kind: 'listening', ...addresses, frame }));
-    else print(formatInspectorAddresses(addresses, frame));
+    else print(formatInspectorAddresses(addresses, opensFrame ? frame : undefined));
     if (acceptActors && !json) print(formatActorsHint(addresses));
     const hintTimer = setTimeout(() => {
       if (!json && !hasFoundNode) print(NO_NODE_HINT);

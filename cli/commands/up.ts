@@ -28,12 +28,12 @@ import {
   integerInRange,
   keyFileOption,
   networkOptions,
-  parseHttpUrl,
   parseSeconds,
   parseVehiclesPerHour,
   ttlOption,
 } from '../options/options.ts';
 import { collectSupervisor } from '../options/rsmp-options.ts';
+import { statelyOptions } from '../options/stately-options.ts';
 import { type TimingWarningOptions, timingWarningsOption } from '../options/timing-warnings.ts';
 import { formatTimingWarnings } from '../output/timing-warning-text.ts';
 import { runWithInspector } from '../up/inspector.ts';
@@ -53,6 +53,7 @@ interface Options extends UpOptions, TimingWarningOptions, Selection {
   readonly gui?: true;
   readonly scenarioRoot?: string;
   readonly withInspector?: true;
+  readonly stately?: true;
   readonly frame?: URL;
 }
 
@@ -75,6 +76,7 @@ const NOT_WITH_CITY = [
   'supervisor',
   'inspect',
   'withInspector',
+  'stately',
   'frame',
   'nodes',
   'machines',
@@ -150,11 +152,7 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
       'also serve the Stately inspector, and print its address',
     ).conflicts('inspect'),
   )
-  .option(
-    '--frame <url>',
-    "with --with-inspector: URL of an inspector to embed instead of Stately's",
-    parseHttpUrl,
-  )
+  .addOptions(statelyOptions('with --with-inspector: '))
   .addOption(nodesOption('with --with-inspector: '))
   .addOption(machinesOption('with --with-inspector: '))
   .option('--json', 'print the journal as JSON lines')
@@ -207,7 +205,9 @@ export const upCommand: DocumentedCommand = new DocumentedCommand('up')
       process.exitCode = await runCity(file ?? shippedDistrict, options);
       return;
     }
-    const inspectorOption = (['frame', 'nodes', 'machines'] as const).find((key) => options[key]);
+    const inspectorOption = (['stately', 'frame', 'nodes', 'machines'] as const).find(
+      (key) => options[key],
+    );
     if (inspectorOption !== undefined && !options.withInspector)
       throw new OperatorError(`--${inspectorOption} can only be used with --with-inspector`);
     const setup = await setUp(file, options);

@@ -10,13 +10,19 @@ export const NO_NODE_HINT =
 export const formatActorsHint = ({ stream }: InspectorAddresses): string =>
   `Send your own actors with ${pc.dim(`createInspector({ url: '${stream}' })`)} from greenwave/inspect`;
 
+/** `frame` is the inspector on which the page opens, if that is not the local view. */
 export const formatInspectorAddresses = (
   { page, stream, statecharts }: InspectorAddresses,
-  frame: URL,
+  frame: URL | undefined,
 ): string =>
   [
-    `${pc.bold(page)}  embeds ${frame.href}`,
-    ...(statecharts ? [`${pc.bold(statecharts)}  shows the machines without internet`] : []),
+    ...(frame ? [`${pc.bold(page)}  embeds ${frame.href}`] : []),
+    ...(statecharts
+      ? [`${pc.bold(frame ? statecharts : page)}  shows the machines without internet`]
+      : []),
+    ...(frame || statecharts
+      ? []
+      : ['This installation has no web UI. For Stately’s inspector, add --stately.']),
     `${pc.bold(stream)}    for createWebSocketReceiver from @statelyai/inspect`,
     'The nodes that you run on this host appear by themselves.',
     `For every event of a node, start it with ${pc.dim(`--inspect ${stream}`)}`,

@@ -5,15 +5,16 @@ import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { INSPECTOR_PORT } from '../../runtime/inspector-client.ts';
 import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
 import type { Selection } from '../../visualizer/inspector/local-nodes.ts';
-import { HOSTED_INSPECTOR } from '../../visualizer/inspector/page.ts';
+import { selectFrame } from '../../visualizer/inspector/page.ts';
 import { startLocalInspector } from '../../visualizer/server/local-inspector.ts';
 import { assertMachines } from '../options/inspector-selection.ts';
+import type { StatelyOptions } from '../options/stately-options.ts';
 import { type DistrictSetup, Supervisor, type UpOptions } from './supervisor.ts';
 
 /** Runs a district with an inspector in this process. Resolves with the exit code. */
 export const runWithInspector = async (
   setup: DistrictSetup,
-  { frame = HOSTED_INSPECTOR, ...options }: UpOptions & Selection & { readonly frame?: URL },
+  options: UpOptions & Selection & StatelyOptions,
 ): Promise<number> => {
   const { district } = setup;
   const nodes = district.intersections.flatMap(nodesOf);
@@ -24,7 +25,7 @@ export const runWithInspector = async (
   const paths = nodes.map((node) => feedSocket(district, node));
   const start = (port: number) =>
     startLocalInspector(port, {
-      frame,
+      ...selectFrame(options),
       listPaths: () => paths,
       selection: options,
       onEvent: () => {},

@@ -1,13 +1,25 @@
 /**
- * The HTML page of the local inspector server. It embeds the hosted Stately inspector in an iframe
+ * The page that the user opens to use Stately's hosted inspector. It embeds that in an iframe
  * and forwards the server's stream to it. The hosted inspector cannot send requests to this host,
  * and receives only the data that it displays. If it does not load, the page goes on to the
  * Statecharts view of the web UI.
  */
 import { createHash } from 'node:crypto';
+import { STATECHARTS_PATH } from '../model/inspector-paths.ts';
 
-export const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
-export const STATECHARTS_PATH = '/statecharts';
+const HOSTED_INSPECTOR = new URL('https://stately.ai/inspect');
+
+/** Returns the inspector to embed, and whether the user has asked to open it at once. */
+export const selectFrame = ({
+  stately,
+  frame,
+}: {
+  readonly stately?: true;
+  readonly frame?: URL;
+}) => ({
+  frame: frame ?? HOSTED_INSPECTOR,
+  opensFrame: stately === true || frame !== undefined,
+});
 
 /**
  * How long the inspector has to report that it is ready, after its frame's `load` event and in all.

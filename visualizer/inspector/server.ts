@@ -23,6 +23,7 @@ import {
 } from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
 import { CLIENT_PATH } from '../../xstate-tools/inspector-client/messages.ts';
+import { STATELY_PATH } from '../model/inspector-paths.ts';
 import { type ApplicationListener, prefixActorIds } from './application-messages.ts';
 import { History, parseMessage } from './history.ts';
 import { buildInspectorPage } from './page.ts';
@@ -50,6 +51,7 @@ const APPLICATION_PAYLOAD_BYTES_MAX = 64 * 2 ** 20;
  */
 const PING_INTERVAL_MS = 15_000;
 const ACCEPT_HINT = 'to show your own actors, use --accept-actors';
+const NO_LOCAL_VIEW = `this installation has no web UI; Stately's inspector at ${STATELY_PATH} receives every definition, context and event`;
 
 /** A server event that is reported to the operator. */
 export type InspectorEvent =
@@ -64,7 +66,9 @@ export interface ServerOptions {
   readonly bytesMax?: number | undefined;
   /** The URL of the inspector to embed in the iframe. */
   readonly frame: URL;
-  /** The view to which the page goes on if that inspector does not load. */
+  /** If true, `/` embeds that inspector. Otherwise it is loaded only when the user asks for it. */
+  readonly opensFrame?: boolean;
+  /** The local view. */
   readonly statecharts?: Routes | undefined;
   /** If true, applications on this host may send their own actors. */
   readonly acceptsApplications?: boolean;
@@ -117,16 +121,24 @@ export class InspectorServer {
       bytesMax === undefined
         ? new History(CURRENT_STATE_BYTES_MAX, BACKLOG_BYTES_MAX)
         : new History(bytesMax);
-    const { frame, statecharts } = options;
+    const { frame, opensFrame, statecharts } = options;
     this.#statecharts = statecharts;
     const page = buildInspectorPage(frame, { hasStatecharts: statecharts !== undefined });
     this.#server = createServer(requestTimeouts, (request, response) => {
       const refusal = checkRequestOrigin(request);
       const isRead = ['GET', 'HEAD'].includes(request.method ?? '');
+      const wantsFrame =
+        isRead && (request.url === STATELY_PATH || (opensFrame && request.url === '/'));
       if (refusal !== undefined) sendRejection(response, 403, `refused: ${refusal}`);
-      else if (isRead && request.url === '/') response.writeHead(200, page.headers).end(page.html);
+      else if (wantsFrame && !opensFrame && isFromOtherSite(request))
+        response.writeHead(303, { location: '/' }).end();
+      else if (wantsFrame) response.writeHead(200, page.headers).end(page.html);
       else if (!isRead || !statecharts?.respond(request, response))
-        sendRejection(response, 404, 'not found: the inspector is at /');
+        sendRejection(
+          response,
+          404,
+          statecharts || opensFrame ? 'not found: the inspector is at /' : NO_LOCAL_VIEW,
+        );
     });
     this.#server.maxConnections = CONNECTIONS_MAX;
     this.#server.on('upgrade', (...upgrade) => this.#handleUpgrade(...upgrade));
@@ -376,6 +388,10 @@ export const checkRequestOrigin = ({ headers }: IncomingMessage): string | undef
   }
   return undefined;
 };
+
+/** True if another site has opened the page, which is not the user's consent to anything. */
+const isFromOtherSite = ({ headers }: IncomingMessage): boolean =>
+  ['cross-site', 'same-site'].includes(String(headers['sec-fetch-site']));
 
 /** True for a request from a web page that another server on this host has served. */
 const isOtherLocalPage = ({ headers: { host = '', origin = '' } }: IncomingMessage): boolean => {

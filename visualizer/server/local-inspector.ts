@@ -1,8 +1,8 @@
 /** Joins the inspector server and its page to the live feeds of this host, and to users' programs. */
 import { inspectLocalNodes, type Selection } from '../inspector/local-nodes.ts';
-import { STATECHARTS_PATH } from '../inspector/page.ts';
 import { InspectorServer, type ServerOptions } from '../inspector/server.ts';
 import { ACTORS_PATH } from '../model/actor-log.ts';
+import { STATECHARTS_PATH } from '../model/inspector-paths.ts';
 import { STREAM_PATH } from '../model/stream-messages.ts';
 import { ActorStream } from './actor-stream.ts';
 import { LocalMachines } from './local-machines.ts';

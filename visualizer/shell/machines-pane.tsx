@@ -5,6 +5,7 @@
 import { useEffect, useMemo } from 'preact/hooks';
 import { EmptyState } from '../elements/empty-state.tsx';
 import { hasOwnJournal } from '../model/district-view.ts';
+import { STATELY_PATH } from '../model/inspector-paths.ts';
 import type { PaneProps, ViewModel } from '../view-model/view-model.ts';
 import { ActorsPane, ConnectionHint } from '../views/actors/actors.tsx';
 import { ActorsModel } from '../views/actors/actors-model.ts';
@@ -28,6 +29,7 @@ interface Props extends PaneProps {
 export const MachinesPane = ({ model, actors }: Props) => (
   <div class="panes">
     <section class="pane" aria-label="Statecharts">
+      {model.source.kind === 'live' && <StatelyOffer />}
       {(actors.acceptsActors.value || actors.isShown.value) && (
         <div class="tabs">
           <div class="tab-list" role="tablist" aria-label="View">
@@ -54,6 +56,22 @@ export const MachinesPane = ({ model, actors }: Props) => (
       </div>
     </section>
   </div>
+);
+
+const StatelyOffer = () => (
+  <p class="stately-offer">
+    <span id="stately-data">
+      Stately’s inspector is code from another host. It will receive every definition, context and
+      event.
+    </span>
+    <button
+      type="button"
+      aria-describedby="stately-data"
+      onClick={() => location.assign(STATELY_PATH)}
+    >
+      Open Stately’s inspector
+    </button>
+  </p>
 );
 
 const Nodes = ({ model, actors }: Props) => {

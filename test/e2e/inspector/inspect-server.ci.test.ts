@@ -445,13 +445,20 @@ describe('the inspector server’s HTML page', () => {
     fetch(url.replace('ws:', 'http:') + path, init);
 
   test('embeds the inspector in a frame, and its content security policy allows nothing else', async () => {
-    const page = await fetchPath('/');
+    const page = await fetchPath('/stately');
     const html = await page.text();
     expect(html).toContain('<iframe src="http://127.0.0.1:9/inspect?a=%22b%22"');
     const policy = page.headers.get('content-security-policy');
     expect(policy).toContain("default-src 'none'");
     expect(policy).toContain('frame-src http://127.0.0.1:9;');
     expect(policy).toContain("frame-ancestors 'none'");
+  });
+
+  test('is not served at the root, nor to a link from another site', async () => {
+    expect(await (await fetchPath('/')).text()).not.toContain('<iframe');
+    const headers = { 'sec-fetch-site': 'cross-site' };
+    const linked = await fetchPath('/stately', { headers, redirect: 'manual' });
+    expect([linked.status, linked.headers.get('location')]).toEqual([303, '/']);
   });
 
   test('is the only resource, and is read-only', async () => {

@@ -3,6 +3,10 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { createActor, createMachine } from 'xstate';
+import { createInspector } from '../../../library/inspect.ts';
+import { selectFrame } from '../../../visualizer/inspector/page.ts';
+import { startLocalInspector } from '../../../visualizer/server/local-inspector.ts';
 import { crossroads } from '../../e2e/crossroads.ts';
 import { rejectionStatus } from '../../e2e/inspector/inspector-receiver.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
@@ -31,6 +35,40 @@ const prepare = async (hostedInspector: RequestListener) => {
   const start = (...args: string[]) => sandbox.launch(args, { env: { TMPDIR: sandbox.folder } });
   return { start, file, frame };
 };
+
+test('only --stately opens on the inspector of stately.ai', () => {
+  const frame = new URL('https://stately.ai/inspect');
+  expect(selectFrame({})).toEqual({ frame, opensFrame: false });
+  expect(selectFrame({ stately: true })).toEqual({ frame, opensFrame: true });
+});
+
+test('the page requests nothing from another host until its button is pressed', async () => {
+  const { frame } = await prepare((_, response) =>
+    response.writeHead(200, { 'content-type': 'text/html' }).end(STUB_PAGE),
+  );
+  const inspector = await startLocalInspector(0, {
+    ...selectFrame({}),
+    frame: new URL(frame),
+    listPaths: () => [],
+    selection: {},
+    acceptsApplications: true,
+    onEvent: () => {},
+  });
+  onTestFinished(inspector.close);
+  const machine = createMachine({ id: 'election', initial: 'polling', states: { polling: {} } });
+  createActor(machine, { inspect: createInspector({ url: inspector.stream }) }).start();
+  const { page, errors } = await open(fixture.browser, 'about:blank');
+  const origins = new Set<string>();
+  page.on('request', (request) => origins.add(new URL(request.url()).origin));
+  await page.goto(inspector.page);
+  await waitForActiveState(page, 'polling');
+  await page.getByText('It will receive every definition, context and event.').waitFor();
+  expect(await findSeriousViolations(page)).toEqual([]);
+  expect([...origins]).toEqual([inspector.page]);
+  expect(errors).toEqual([]);
+  await page.getByRole('button', { name: 'Open Stately’s inspector' }).click();
+  await page.frameLocator('iframe').getByText('"polling"').waitFor();
+});
 
 test('one command starts a district and its inspector, and stops both', async () => {
   const { start, file, frame } = await prepare((_, response) =>

@@ -1,14 +1,12 @@
 /**
  * Follows the README as a new user does, in terminals of 80 × 24 and in Chromium. The commands come
- * from its text. Only the ports and the inspector's frame are set, so that nothing leaves this host.
+ * from its text. Only the ports are set.
  */
-import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import type { Page } from 'playwright-core';
-import { afterAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, expect, test } from 'vitest';
 import { PRINCIPAL_MACHINES } from '../../../actors/observability/principal-machines.ts';
 import { listTableCommands } from '../../docs/documented-lines.ts';
 import { discoveryPort, Sandbox } from '../../e2e/processes.ts';
@@ -123,13 +121,8 @@ const expectLiveCharts = async (page: Page) => {
   await page.getByText(`leader: "${leader}"`).waitFor();
 };
 
-/** Runs the README's `inspect` with a frame that fails, as the hosted one does without internet. */
 const expectInspection = async () => {
-  const frame = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
-  onTestFinished(() => void frame.close());
-  await once(frame, 'listening');
-  const { port } = frame.address() as AddressInfo;
-  const inspect = run(`${inspectCommand} -- --port 0 --frame http://127.0.0.1:${port}`);
+  const inspect = run(`${inspectCommand} -- --port 0`);
   const { page } = await openPrintedUrl(inspect);
   await waitForChart(page, /^election of n\d: leader$/);
   await expectAccessible(page);
