@@ -79,7 +79,7 @@ export const describeControl = (
       options.trustGeometry && 'From the geometry, where it allows (--trust-geometry)',
     Detection: `${DETECTION_NAMES[level] ?? level}; ${modifiers.join(', ') || 'no detection errors'}`,
     'Controlled lights': options.lights?.join(', '),
-    Controller: options.controller,
+    Controller: options.controller !== undefined && 'External program',
     Priority: [
       options.usePriority && 'Buses and trams',
       options.usePreemption && 'Emergency vehicles',

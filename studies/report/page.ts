@@ -3,6 +3,7 @@
 import { quoteForShell } from '../../runtime/io/child-processes.ts';
 import { VERSION } from '../../runtime/version.ts';
 import { html, type Markup, trusted } from './html.ts';
+import { removeDirectories, toPublicCommand } from './public-command.ts';
 import { REPORT_STYLE } from './report-style.ts';
 
 interface Page {
@@ -23,7 +24,7 @@ interface Page {
 export const renderPage = (page: Page): string => {
   const { title, kind, byline, firstPage, style = '', body, command, programs } = page;
   const date = new Date().toLocaleDateString('en-GB', { dateStyle: 'long' });
-  return html`<!doctype html>
+  const { markup } = html`<!doctype html>
 <html lang="en-GB">
 <head>
 <meta charset="utf-8">
@@ -41,10 +42,11 @@ ${firstPage}
 </header>
 ${body}
 <h2>Repeat this study</h2>
-<p class="lead">Run this command in the same directory, with the same files and the same ${programs}.</p>
-<pre>${['greenwave', ...command].map((word, k) => html`${k > 0 && ' '}<span>${quoteForShell(word)}</span>`)}</pre>
+<p class="lead">Run this command in a directory that has the same files, with the same ${programs}.</p>
+<pre>${['greenwave', ...toPublicCommand(command)].map((word, k) => html`${k > 0 && ' '}<span>${quoteForShell(word)}</span>`)}</pre>
 </main>
 </body>
 </html>
-`.markup;
+`;
+  return removeDirectories(markup, command);
 };

@@ -30,6 +30,7 @@ test('a Synchro file is retimed into five files, and is never overwritten', asyn
   expect(readFileSync(sandbox.path('out/report.html'), 'utf8')).toMatch(
     /<h1>Morning peak<.*Prepared by J. Doe/s,
   );
+  expect(readFileSync(sandbox.path('out/report.html'), 'utf8')).not.toContain(sandbox.folder);
   const again = sandbox.start('retime', written, '-o', folder);
   expect(await again.ended(LIMIT_MS)).toBe(2);
   expect(again.stderr).toContain('would replace a file of this study');

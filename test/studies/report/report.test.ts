@@ -142,6 +142,29 @@ test('names cannot add elements or attributes', () => {
   expect(page).not.toMatch(/<script|"><script|<\/style>"/);
 });
 
+test.each([
+  [['/home/ann/town.sumocfg', '--report=/home/ann/a.html'], 'town.sumocfg --report=a.html'],
+  [['examples/corridor/UTDF.csv', '-o/home/ann/out/'], 'UTDF.csv -oout'],
+  [['--controller', 'python3 /home/ann/c.py --token 7'], '--controller COMMAND'],
+  [
+    ['--controller=run --token 7', '--street', 'US60/Main'],
+    '--controller=COMMAND --street US60/Main',
+  ],
+])('the arguments %j are printed without directories and commands', (command, printed) => {
+  const page = renderReport({ title: '', command, studies: [] });
+  expect(toText(page)).toContain(` greenwave ${printed} `);
+});
+
+test('a remark names a file of the command without its directory', () => {
+  const path = '/home/ann/R&D/counts.csv';
+  const study = {
+    ...createStudy(createRuns([40, 50]), createRuns([30, 41])),
+    notes: [`${path} has a gap`],
+  };
+  const page = renderReport({ title: '', command: ['--counts', path], studies: [study] });
+  expect(page).toContain('>counts.csv has a gap');
+});
+
 test('a shell splits the printed command into the original arguments', { tags: 'posix' }, () => {
   const command = ['drive', "O'Neil & $HOME.sumocfg", '', '*', 'a\n`b`', '--seeds', '1..5'];
   const [, printed = ''] =
