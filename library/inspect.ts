@@ -7,17 +7,19 @@ import {
   type Inspect,
   type InspectorOptions,
 } from '../xstate-tools/inspector-client/client.ts';
+import { GREETING } from '../xstate-tools/inspector-client/messages.ts';
 
 export type { Inspect, InspectorOptions };
 
 /**
  * Sends actors to `greenwave inspect --accept-actors`. The inspector may start later, or restart.
  * All calls with the same `url` share one connection, which needs no closing: it keeps a program
- * alive for at most 1 s.
+ * alive for at most 1 s. A server gets nothing until it has identified itself as the inspector.
  *
- * @param options - The address of the inspector, if it is not `ws://127.0.0.1:8080`.
+ * @param options - The address of the inspector, if it is not `ws://127.0.0.1:8080`, and the
+ * fields to redact.
  * @returns The `inspect` option for `createActor`, `useMachine` or `useActorRef`.
- * @throws TypeError if `url` is not a `ws://` address.
+ * @throws TypeError if `url` is not a `ws://` address, or `redact` is not a list of names.
  * @example
  * ```ts
  * import { createInspector } from 'greenwave/inspect';
@@ -28,6 +30,6 @@ export type { Inspect, InspectorOptions };
  */
 export const createInspector = (options: InspectorOptions = {}): Inspect =>
   connectInspector(options, {
-    connect: (url, listeners) => new SendingWebSocket(url, listeners),
+    connect: (url, listeners) => new SendingWebSocket(url, { ...listeners, greeting: GREETING }),
     schedule: (callback, delayMs) => void setTimeout(callback, delayMs).unref(),
   });

@@ -1,9 +1,9 @@
 /**
  * A WebSocket client (RFC 6455) that only sends text, and keeps a process alive only to finish
  * sending. `ws` is not used, because Bun replaces it by a WebSocket that has no `unref`, so that a
- * program would never end. The server must send nothing but a close frame.
+ * program would never end. The server must send one short greeting, and then nothing but a close frame.
  */
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 // The program's tests may replace the global timers with fake ones.
 import { clearInterval, setInterval } from 'node:timers';
@@ -16,6 +16,44 @@ const LINGER_POLLS = 16;
 const POLL_INTERVAL_MS = 50;
 const FINAL_TEXT_FRAME = 0x81;
 const MASKED = 0x80;
+/** Section 1.3. */
+const ACCEPT_GUID = '258EAFA5-E914-47DA-95CA-C5AB0DC85B11';
+const RESPONSE_BYTES_MAX = 8_192;
+const HEAD_END = '\r\n\r\n';
+
+/** Section 4.1. */
+const isValidHandshake = (head: string, key: string): boolean => {
+  const accept = createHash('sha1')
+    .update(key + ACCEPT_GUID)
+    .digest('base64');
+  return (
+    head.startsWith('HTTP/1.1 101 ') &&
+    /^upgrade:\s*websocket\s*$/im.test(head) &&
+    /^connection:.*\bupgrade\b/im.test(head) &&
+    /^sec-websocket-accept:\s*(\S+)/im.exec(head)?.[1] === accept
+  );
+};
+
+/** Checks what the server has sent so far: its handshake, and then the frame of the greeting. */
+const checkResponse = (
+  received: string,
+  { key, greeting }: { readonly key: string; readonly greeting: string },
+): 'valid' | 'incomplete' | 'invalid' => {
+  const headLength = received.indexOf(HEAD_END);
+  if (headLength < 0) return received.length < RESPONSE_BYTES_MAX ? 'incomplete' : 'invalid';
+  const expected = String.fromCharCode(FINAL_TEXT_FRAME, greeting.length) + greeting;
+  const frame = received.slice(headLength + HEAD_END.length);
+  if (!isValidHandshake(received.slice(0, headLength), key) || !expected.startsWith(frame))
+    return 'invalid';
+  return frame === expected ? 'valid' : 'incomplete';
+};
+
+interface Options {
+  /** The server's first message, of at most 125 ASCII characters. `onOpen` follows it. */
+  readonly greeting: string;
+  onOpen(): void;
+  onClose(): void;
+}
 
 /** Section 5.2. A client must mask its payload. */
 const encodeFrame = (text: string): Buffer => {
@@ -41,20 +79,22 @@ export class SendingWebSocket {
   #pollsLeft = 0;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(url: URL, { onOpen, onClose }: { onOpen(): void; onClose(): void }) {
+  constructor(url: URL, { greeting, onOpen, onClose }: Options) {
     const host = url.hostname.replace(/^\[|\]$/g, '');
     const socket = connect({ host, port: Number(url.port || 80), noDelay: true }).unref();
     this.#socket = socket;
+    const key = randomBytes(16).toString('base64');
     socket.write(
       `GET ${url.pathname} HTTP/1.1\r\nHost: ${url.host}\r\n` +
         'Upgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Version: 13\r\n' +
-        `Sec-WebSocket-Key: ${randomBytes(16).toString('base64')}\r\n\r\n`,
+        `Sec-WebSocket-Key: ${key}\r\n\r\n`,
     );
+    let received = '';
     socket.on('data', (bytes) => {
-      if (this.#isOpen || !bytes.toString('latin1').startsWith('HTTP/1.1 101 ')) {
-        socket.destroy();
-        return;
-      }
+      received += bytes.toString('latin1');
+      const response = checkResponse(received, { key, greeting });
+      if (response === 'invalid') socket.destroy();
+      if (response !== 'valid') return;
       this.#isOpen = true;
       onOpen();
     });

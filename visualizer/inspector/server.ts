@@ -2,7 +2,8 @@
  * The local inspector server. It gets messages from the live feeds of the nodes on this host, and
  * from nodes that connect with `--inspect`, whose full stream replaces their feed. Such a node
  * identifies itself with a header that browsers cannot set, and may send messages only about its own
- * actors. `greenwave/inspect` connects to a path of its own. Applications that use
+ * actors. `greenwave/inspect` connects to a path of its own, and waits for a greeting.
+ * Applications that use
  * `@statelyai/inspect` connect as viewers do. If they are accepted, a viewer becomes one with its
  * first message. The messages of all senders are merged by time.
  *
@@ -22,7 +23,7 @@ import {
   sendRejection,
 } from '../../runtime/http/local-http.ts';
 import { NODE_HEADER } from '../../runtime/inspector-client.ts';
-import { CLIENT_PATH } from '../../xstate-tools/inspector-client/messages.ts';
+import { CLIENT_PATH, GREETING } from '../../xstate-tools/inspector-client/messages.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
 import { type ApplicationListener, prefixActorIds } from './application-messages.ts';
 import { History, parseMessage } from './history.ts';
@@ -201,6 +202,7 @@ export class InspectorServer {
     this.#webSockets.handleUpgrade(request, socket, head, (client) => {
       this.#monitor(client);
       client.once('message', (data) => this.#refuseUnsupported(client, data));
+      if (isClient) client.send(GREETING);
       if (isViewer) this.#acceptViewer(client);
       else if (node === undefined) this.#acceptApplication(client);
       else this.#acceptSender(client, node, (bytes) => bytes);

@@ -26,6 +26,7 @@ import {
   SKIPPED_EVENT,
 } from './messages.ts';
 import { listTakenTransitions, type TransitionAddress } from './microstep.ts';
+import { redactMessage } from './redaction.ts';
 
 /** The inspector shows no more. An actor that was forgotten returns with its next event. */
 const REMEMBERED_ACTORS_MAX = 1_000;
@@ -86,6 +87,7 @@ export class ActorReporter {
   #outdated = new Set<Tracked>();
   /** The actors that may have failed since the last microtask. */
   readonly #unchecked = new Set<Tracked>();
+  readonly #redactedNames = new Set<string>();
   #isCheckQueued = false;
   #connection = 0;
   #actorCount = 0;
@@ -101,6 +103,11 @@ export class ActorReporter {
     } catch (error) {
       console.warn('greenwave/inspect has skipped an event:', error);
     }
+  }
+
+  /** Keeps the values of the fields with these names out of all later messages. */
+  redact(names: readonly string[]): void {
+    for (const name of names) this.#redactedNames.add(name.toLowerCase());
   }
 
   /** Call this for a new connection, whose inspector knows no actor. */
@@ -258,7 +265,8 @@ export class ActorReporter {
   #write(tracked: Tracked, message: Message): void {
     const ids = { sessionId: tracked.id, rootId: findRoot(tracked).id, id: null };
     const createdAt = String(Date.now());
-    this.#outlet.send(JSON.stringify({ ...message, ...ids, createdAt, _version: FORMAT_VERSION }));
+    const redacted = redactMessage(message, this.#redactedNames);
+    this.#outlet.send(JSON.stringify({ ...redacted, ...ids, createdAt, _version: FORMAT_VERSION }));
   }
 }
 

@@ -21,6 +21,12 @@ const CATCH_UP_INTERVAL_MS = 20;
 export interface InspectorOptions {
   /** The address that `greenwave inspect` prints. The default is `ws://127.0.0.1:8080`. */
   readonly url?: string | undefined;
+  /**
+   * The names of fields whose values must not leave the program, such as `['token', 'password']`.
+   * They apply in any letter case and at any depth of a context, an event, an input, an output or an
+   * error, and to all actors that are sent to the same `url`.
+   */
+  readonly redact?: readonly string[] | undefined;
 }
 
 /** A value for the `inspect` option of `createActor`. */
@@ -33,7 +39,10 @@ export interface Socket {
 }
 
 export interface Platform {
-  /** Calls `onClose` once, also if the connection fails. */
+  /**
+   * Calls `onOpen` once the server has sent `GREETING`, and closes the connection if it sends anything
+   * else. Calls `onClose` once, also if the connection fails.
+   */
   connect(url: URL, listeners: { onOpen(): void; onClose(): void }): Socket;
   /** Starts a timer that does not keep the program alive. */
   schedule(callback: () => void, delayMs: number): void;
@@ -109,16 +118,23 @@ class Client {
 }
 
 /** A hot reload or a component may ask for a client again and again, so each address has one. */
-const clients = new Map<string, Inspect>();
+const clients = new Map<string, { readonly reporter: ActorReporter; readonly inspect: Inspect }>();
 
 export const connectInspector = (options: InspectorOptions, platform: Platform): Inspect => {
   const url = parseAddress(options.url ?? DEFAULT_URL);
-  const known = clients.get(url.href);
-  if (known) return known;
+  const { redact = [] } = options;
+  if (!Array.isArray(redact) || redact.some((name) => typeof name !== 'string'))
+    throw new TypeError("the inspector's redact is no list of names; give one such as ['token']");
+  const client = clients.get(url.href) ?? openClient(url, platform);
+  clients.set(url.href, client);
+  client.reporter.redact(redact);
+  return client.inspect;
+};
+
+const openClient = (url: URL, platform: Platform) => {
   const { reporter } = new Client(url, platform);
   const inspect: Inspect = (event) => reporter.report(event);
-  clients.set(url.href, inspect);
-  return inspect;
+  return { reporter, inspect };
 };
 
 const parseAddress = (text: string): URL => {

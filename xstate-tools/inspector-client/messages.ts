@@ -8,6 +8,11 @@ import type { TransitionAddress } from './microstep.ts';
 
 /** The URL path on which the inspector accepts this client. */
 export const CLIENT_PATH = '/client';
+/**
+ * The inspector's first and only message to this client, which sends nothing before it. A
+ * subprotocol would not identify the inspector, because many servers accept whichever is offered.
+ */
+export const GREETING = '{"type":"greenwave.inspector"}';
 /** The version of Stately's format. Receivers only check that the field is present. */
 export const FORMAT_VERSION = '0.7.2';
 /** The event of a snapshot that replaces messages which were dropped. */

@@ -1,9 +1,11 @@
 /** Tests the built `greenwave/inspect` in programs of their own: how they end, and what arrives. */
 import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { InspectorServer } from '../../../visualizer/inspector/server.ts';
+import { GREETING } from '../../../xstate-tools/inspector-client/messages.ts';
 import { nextPort } from '../../ports.ts';
 import { ROOT } from '../../source-text.ts';
 
@@ -21,7 +23,7 @@ const startInspector = async (port = 0) => {
   onTestFinished(() => server.close());
   const expectText = (text: string) =>
     expect.poll(() => texts.some((one) => one.includes(text))).toBe(true);
-  return { port: await server.listen(port), expectText, close: () => server.close() };
+  return { port: await server.listen(port), texts, expectText, close: () => server.close() };
 };
 
 /** Set `INSPECT_RUNTIME` to the path of Bun to test that instead. */
@@ -70,19 +72,95 @@ test('a failing root ends the process after its error was sent, and a handled er
   expect(await start(port, handled).exitCode).toBe(0);
 });
 
-test.each([
-  ['never answers', ''],
-  ['stops reading', 'HTTP/1.1 101 Switching Protocols\r\n\r\n'],
-])('a program ends although its inspector %s', async (_, response) => {
-  const server = createServer({ pauseOnConnect: true }, (socket) => {
+const acceptHandshake = (request: string): string => {
+  const key = /Sec-WebSocket-Key: (\S+)/.exec(request)?.[1];
+  const accept = createHash('sha1')
+    .update(`${key}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`)
+    .digest('base64');
+  return `HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n`;
+};
+const toFrame = (text: string): string => String.fromCharCode(0x81, text.length) + text;
+const greet = (request: string): string => acceptHandshake(request) + toFrame(GREETING);
+
+/** Starts a server that passes each connection to `respond` once its request has arrived. */
+const startServer = async (respond: (socket: Socket, request: string) => void) => {
+  const server = createServer({ noDelay: true }, (socket) => {
     onTestFinished(() => void socket.destroy());
-    socket.on('error', () => {}).write(response);
+    socket.on('error', () => {}).once('data', (request) => respond(socket, String(request)));
   }).listen(0, '127.0.0.1');
   onTestFinished(() => void server.close());
   await once(server, 'listening');
+  return (server.address() as AddressInfo).port;
+};
+
+test.each([
+  ['never answers', () => ''],
+  ['never greets', acceptHandshake],
+  ['stops reading', greet],
+])('a program ends although its inspector %s', async (_, respond) => {
+  const port = await startServer((socket, request) =>
+    socket.pause().write(respond(request), 'latin1'),
+  );
   const code =
     "for (let k = 0; k < 600; k += 1) door.send({ type: 'x', text: 'x'.repeat(9_000) });";
-  expect(await start((server.address() as AddressInfo).port, code).exitCode).toBe(0);
+  expect(await start(port, code).exitCode).toBe(0);
+});
+
+test.each([
+  ['nothing', 'does not greet', acceptHandshake],
+  [
+    'nothing',
+    'sends another message',
+    (request: string) => acceptHandshake(request) + toFrame('hi'),
+  ],
+  ['nothing', 'has a wrong Sec-WebSocket-Accept', () => greet('')],
+  [
+    'nothing',
+    'omits Upgrade',
+    (request: string) => greet(request).replace('Upgrade: websocket\r\n', ''),
+  ],
+  ['actors', 'greets as the inspector', greet],
+])('the client sends %s to a server that %s, in two packets', async (expected, _, respond) => {
+  let bytes = 0;
+  let closed: Promise<unknown> | undefined;
+  const port = await startServer((socket, request) => {
+    closed ??= new Promise((resolve) => socket.once('close', resolve));
+    socket.on('data', ({ length }) => {
+      bytes += length;
+    });
+    const response = respond(request);
+    socket.write(response.slice(0, 20), 'latin1');
+    setTimeout(() => socket.write(response.slice(20), 'latin1'), 20);
+  });
+  expect(await start(port, 'setTimeout(() => {}, 1_000);').exitCode).toBe(0);
+  expect(closed).toBeDefined();
+  await closed;
+  expect(bytes > 0 ? 'actors' : 'nothing').toBe(expected);
+});
+
+test('redacted fields leave the program in no context, event, input, output or error', async () => {
+  const { port, expectText, texts } = await startInspector();
+  const code = `
+    createInspector({ url: 'ws://127.0.0.1:${port}', redact: ['Token', 'type'] });
+    const data = { user: 'ann', users: [{ token: 'SECRET' }], headers: new Map([['TOKEN', 'SECRET']]) };
+    const reject = () => { throw Object.assign(new Error('denied'), data); };
+    const actor = start({
+      context: data,
+      invoke: { src: fromCallback(reject), input: () => data, onError: {} },
+      initial: 'a',
+      states: { a: { on: { login: 'token' } }, token: { type: 'final' } },
+      output: () => data,
+    });
+    actor.send({ type: 'login', ...data });`;
+  expect(await start(port, code).exitCode).toBe(0);
+  await expectText('"status":"done","value":"token"');
+  await expectText('"type":"login","user":"ann"');
+  await expectText('Error: denied');
+  expect(texts.join()).not.toContain('SECRET');
+  expect(
+    await start(port, `createInspector({ url: 'ws://127.0.0.1:${port}', redact: 'token' });`)
+      .exitCode,
+  ).toBe(1);
 });
 
 test('a program connects to an inspector that starts later, and again after its restart', async () => {
