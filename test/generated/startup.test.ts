@@ -578,6 +578,11 @@ given('a locked-out board; membership.announce; membership.settled', `
     logWait of holding.contacted.fetching in 10000 ms; no ask of holding.callingRoll
 `);
 
+given('a locked-out board; startup.answer, no digest, no orders; membership.settled', `
+  in holding.callingRoll
+  startup.answer → stays
+`);
+
 given('a restarted node; election.elected, leader b; membership.settled', `
   in holding.syncing
   replica.committed → released.checked
