@@ -7,7 +7,7 @@ import { createServer, type Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { GreenwaveNode } from '../../actors/node/node.ts';
 import { readRosterView } from '../../actors/observability/roster-view.ts';
-import { readServedPreemption } from '../../actors/observability/served-preemption.ts';
+import { readPhases, readServedPreemption } from '../../actors/observability/served-preemption.ts';
 import { startupSocket } from '../../cabinet/host/address.ts';
 import { readSocketLines } from '../../cabinet/host/lines.ts';
 import { isLampOrder } from '../../machines/district/commands/overrides.ts';
@@ -76,7 +76,7 @@ const readReport = (
   intersection: string,
 ): NonNullable<StartupLine['report']> => {
   const { orders: all = [] } = readRosterView(getSnapshot)?.state ?? {};
-  const report = getSnapshot('phases')?.context.mode.report;
+  const report = readPhases(getSnapshot)?.mode.report;
   return {
     orders: all.filter((order) => order.intersection === intersection && isLampOrder(order)),
     ...(report && { control: report }),
