@@ -133,7 +133,12 @@ export const runProgram = async (args: readonly string[]): Promise<void> => {
 
   // Force the exit, because Node.js would wait for open handles even though all output is written.
   // Node.js 20.20 also busy-loops forever if a TLS connection was reset during a write.
-  process.on('exit', () => process.exit());
+  const forceExit = () => process.exit();
+  process.on('exit', forceExit);
+  // Node.js prints an unhandled exception only after the listeners of `exit` have returned.
+  process.on('uncaughtExceptionMonitor', () => {
+    if (process.listenerCount('uncaughtException') === 0) process.off('exit', forceExit);
+  });
 
   warnOfRepeatedOptions(program, (message) => printError(`warning: ${message}`));
   const options = recordOptions(program);

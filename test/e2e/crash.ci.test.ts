@@ -170,3 +170,15 @@ test('greenwave up restarts a crashed node with exponential backoff, but never r
   expect(await up.ended()).toBe(0);
   expect(up.lines.at(-1)).toMatchObject({ kind: 'summary', unsafe: 0 });
 });
+
+test.each(['throw', 'reject'] as const)(
+  'a command without crash reports prints an uncaught error (%s)',
+  async (how) => {
+    const failure = { how, afterMs: 0, at: 'listening', in: 'virtual-controller' };
+    const controller = sandbox.launch(['virtual-controller', '--port', `${discoveryPort(9)}`], {
+      flags: ['--import', failureModuleUrl(failure)],
+    });
+    expect(await controller.ended()).toBe(1);
+    expect(controller.stderr).toContain('thrown for a test');
+  },
+);
