@@ -44,18 +44,29 @@ const isOutOfService = (lamps: Lamps): boolean =>
 const hasGreen = (lamps: Lamps): boolean =>
   Object.values(lamps).some((lamp) => lamp === 'green' || lamp === 'greenPermissive');
 
+const REFUSAL_PERIOD_MS = 600_000;
+
 /**
  * Creates a function that returns true for the lines to print. Of the lamp changes, it selects
  * those from the start, or from flashing or dark, up to and including the next green. A
  * refusal of the lamps, which a node provokes again with each retry, is printed once until a green.
+ * The refusal of a peer that keeps retrying, such as an outdated node, is printed once in each period.
  */
 export const createQuietFilter = (): ((line: JournalLine) => boolean) => {
   const cyclingIntersections = new Set<string>();
   const refusalByNode = new Map<string, string>();
+  let refusals = { period: 0, printed: new Set<string>() };
   return (line) => {
     switch (line.kind) {
+      case 'refused': {
+        const period = Math.floor(line.t / REFUSAL_PERIOD_MS);
+        if (period !== refusals.period) refusals = { period, printed: new Set() };
+        const key = JSON.stringify([line.node, line.peer, line.reason]);
+        if (refusals.printed.has(key)) return false;
+        refusals.printed.add(key);
+        return true;
+      }
       case 'error':
-      case 'refused':
       case 'mode':
       case 'timetable':
       case 'alarm':

@@ -123,3 +123,15 @@ test.each<[Fact, string]>([
   expect(printEvents([event])).toEqual([text]);
   expect(createQuietFilter()({ t: 0, node: 'n1', kind: 'fact', event })).toBe(true);
 });
+
+test('--quiet prints the refusal of a peer that keeps retrying once in ten minutes', () => {
+  const isPrinted = createQuietFilter();
+  const refuse = (t: number, peer: string) =>
+    isPrinted({ t, node: 'n1', kind: 'refused', peer, reason: 'district.admit: lacks features' });
+  expect([refuse(0, 'a'), refuse(600, 'b'), refuse(1_200, 'a'), refuse(600_000, 'a')]).toEqual([
+    true,
+    true,
+    false,
+    true,
+  ]);
+});
