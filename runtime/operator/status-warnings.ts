@@ -88,15 +88,24 @@ export const findRosterWarnings = (
     const announcement = received.nodes.get(node)?.announce;
     return announcement && isOutdatedNode(announcement) ? node : [];
   });
-  const outdated = new Set([...announced, ...groups.flatMap((group) => group.outdated ?? [])]);
+  const members = new Set(groups.flatMap((group) => group.outdated ?? []));
+  const refused = announced.filter((node) => !members.has(node));
   // A retired node stays in its former cluster, which must be neither restarted nor recovered.
   const isInService = ({ group }: ClusterStatus) =>
     nodes.some((node) => node.group === group && !node.isRetired);
-  const warnings = groups.filter(isInService).flatMap(describeLowTolerance);
-  if (outdated.size === 0) return warnings;
   return [
-    ...warnings,
-    `Required features are missing on ${formatNames([...outdated].sort())}: ${OUTDATED_REMEDY}. ` +
-      'Such a node is not admitted. If it is a member already, no cluster can merge into this one until it is upgraded or retired.',
+    ...groups.filter(isInService).flatMap(describeLowTolerance),
+    ...describeOutdated(refused, 'The district does not admit such a node.'),
+    ...describeOutdated(
+      [...members],
+      'Until such a member is upgraded or retired, no cluster can merge into this one, and commits may stall if it is a voter.',
+    ),
   ];
 };
+
+const describeOutdated = (nodes: readonly string[], consequence: string): string[] =>
+  nodes.length > 0
+    ? [
+        `Required features are missing on ${formatNames(nodes.toSorted())}: ${OUTDATED_REMEDY}. ${consequence}`,
+      ]
+    : [];

@@ -69,7 +69,9 @@ test('a Python node without features is refused with the remedy, and changes not
     .toMatch(/^a lacks required features .*: upgrade to Greenwave 0.10.0 or later; another impl/);
 
   const { warnings, groups } = await readStatus(file);
-  expect(warnings).toContainEqual(expect.stringContaining('Required features are missing on a:'));
+  expect(warnings).toContainEqual(
+    expect.stringMatching(/^Required features are missing on a: .* does not admit such a node/),
+  );
   expect(groups).toMatchObject([{ voters: [{ node: expect.stringMatching(/^n/) }], outdated: [] }]);
   expect(await sandbox.start('order', 'x1', 'flash', file).ended()).toBe(0);
   const isAdmission = ({ command }: { command: Command }) =>
