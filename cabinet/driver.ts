@@ -40,6 +40,7 @@ import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { isShared } from '../protocol/district/queries.ts';
 import { formatCommand } from '../protocol/suggested-command.ts';
+import type { CommandRecordStore } from './command-record.ts';
 import { FallbackPlayer } from './fallback-player.ts';
 import { SignalHeads, type TargetLookup } from './heads.ts';
 import { type DriverClock, DriverTimer, readClock } from './host/driver-timer.ts';
@@ -71,6 +72,7 @@ export interface DriverOptions {
   readonly intersection: Intersection;
   readonly clock: DriverClock;
   readonly latch: Latch;
+  readonly commands?: CommandRecordStore | undefined;
   /**
    * Switches the lamps. Called at start-up, and then on every change. `byOrder`
    * is true if the lamps are flashing or dark because of an operator override, and `byFallback`
@@ -327,6 +329,7 @@ class LampDriver implements Driver {
     if (nowMs > command.notAfterMs) this.#fallback.onLateSequence(command.incarnation);
     if (refused !== undefined) return { refused };
     this.#fence.recordAccepted(command);
+    this.#options.commands?.update({ hasRun: true });
     this.#fallback.onSequence(command);
     for (const [group, timeline] of Object.entries(command.timelines)) {
       this.#timelines.set(group, timeline);
@@ -344,6 +347,7 @@ class LampDriver implements Driver {
     const refused = this.#checkBlocked() ?? this.#validateFlash(node, override, nowMs);
     if (refused !== undefined) return { refused };
     this.#fence.advance(node, override);
+    if (override.lamps !== 'red') this.#options.commands?.update({ hasRun: true });
     this.#fallback.disarm();
     const isNew = this.#override?.lamps !== override.lamps;
     this.#override = override;

@@ -8,7 +8,9 @@ import { createServer, type Server, type Socket } from 'node:net';
 import {
   DRIVER_COMMANDS,
   DRIVER_FEATURES,
+  HAS_RUN,
   REAL_LAMPS,
+  UNREAD,
 } from '../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
 import type { LampsClear } from '../protocol/cabinet/lamp-driver-lines.ts';
@@ -31,6 +33,7 @@ import { digestOf } from '../protocol/digest.ts';
 import type { Intersection } from '../protocol/district/district.ts';
 import { nodesOf } from '../protocol/district/queries.ts';
 import { buildRefusal } from './blocked-driver.ts';
+import type { CommandRecordStore } from './command-record.ts';
 import {
   authoriseClear,
   authoriseCommand,
@@ -94,6 +97,8 @@ export interface CabinetOptions {
    * If this option is omitted, the description cannot change while the driver runs.
    */
   readonly descriptionsOf?: (intersection: Intersection) => MaybePromise<DescriptionSource>;
+  /** Returns the record that outlasts this driver. If there is none, a restart forgets all commands. */
+  readonly commandRecordOf?: (intersection: string) => CommandRecordStore | undefined;
   /** Tells whether the latch and the description are known yet. If omitted, they are. */
   readonly startUpReadOf?: (intersection: string) => StartUpRead;
   /** Called when a running driver has loaded another description. */
@@ -239,6 +244,7 @@ class CabinetServer implements Cabinet {
         intersection,
         clock,
         latch,
+        commands: this.#options.commandRecordOf?.(id),
         show: (...shown) => this.#show(id, ...shown),
         report: (message) => report({ kind: 'error', intersection: id, message }),
         fault: () => this.#outputs.get(id)?.fault(),
@@ -253,7 +259,11 @@ class CabinetServer implements Cabinet {
         },
       });
       this.drivers.set(id, driver);
-      read?.onChange(() => driver.updateStoredState(getStoredState()));
+      read?.onChange(() => {
+        driver.updateStoredState(getStoredState());
+        // The features of real lamps depend on the stored state, so the nodes must ask again.
+        if (read.unread === undefined && this.#real.has(id)) this.#disconnectNodes(id);
+      });
       this.#outputs.get(id)?.start();
       const onChange = (input: LampsInput) => this.#broadcastInput(id, input);
       this.#inputs.set(id, new CabinetInputs({ intersection, clock, onChange }));
@@ -398,8 +408,14 @@ class CabinetServer implements Cabinet {
     return [
       ...DRIVER_FEATURES,
       ...DRIVER_COMMANDS.filter((name) => name !== 'reload' || hasFile),
-      ...(this.#real.has(intersection) ? [REAL_LAMPS] : []),
+      ...(this.#real.has(intersection) ? [REAL_LAMPS, ...this.#describePast(intersection)] : []),
     ];
+  }
+
+  #describePast(intersection: string): string[] {
+    const { startUpReadOf, commandRecordOf } = this.#options;
+    if (startUpReadOf?.(intersection).unread !== undefined) return [UNREAD];
+    return commandRecordOf?.(intersection)?.read().hasRun ? [HAS_RUN] : [];
   }
 
   async #handleLoad(client: ConnectedClient, line: LampsLoad, driver: Driver): Promise<void> {

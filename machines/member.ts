@@ -48,6 +48,9 @@ const isStoredMember = (input: NodeInput): boolean =>
 
 const statusOf = ({ stored, description, waitForDistrict = false }: NodeInput) =>
   deriveStatus({ stored, agreed: description?.agreed, waitForDistrict });
+const hasUnusedStore = (node: NodeInput): boolean =>
+  node.mayHaveRealLamps === true &&
+  (node.stored.isUnused === true || statusOf(node) === 'emptyStore');
 const listStoredRoster = ({ stored }: NodeInput) =>
   replayLog(stored.log).state.members.map(({ node, store }) => ({ node, store }));
 const votingInput = (node: NodeInput) => ({
@@ -168,6 +171,7 @@ export const memberChildren = {
     status: statusOf(node),
     hasUnverifiedOrder: node.hasUnverifiedOrder === true,
     districtWaitMs: node.districtWaitMs ?? DISTRICT_WAIT_MS,
+    ...(hasUnusedStore(node) && { isUnused: true }),
   })),
   reload: child(reloadMachine, () => undefined),
   keys: child(keysMachine, ({ id, district }) => ({ id, district })),

@@ -49,6 +49,8 @@ export interface NodeInput {
   readonly peers?: readonly string[];
   /** True if the node neither follows an unconfirmed description nor bootstraps a cluster. */
   readonly waitForDistrict?: boolean;
+  /** True if the node asks its lamp driver whether an empty store may mean a lost order. */
+  readonly mayHaveRealLamps?: boolean;
   /** How long a node with an unconfirmed description listens for its district. */
   readonly districtWaitMs?: number;
   /**

@@ -34,6 +34,8 @@ export interface Stored extends StartupRecord {
   readonly followed?: Followed;
   /** True if another cluster of the district has retired this store. */
   readonly isRetired?: boolean;
+  /** True if the store started empty, and its node has not yet been released with a lamp driver. */
+  readonly isUnused?: boolean;
 }
 
 /** Assembles the state from a store's log and its other values, which `read` returns by key. */
@@ -58,6 +60,7 @@ export const toStored = (read: (key: string) => unknown, log: StoredLog): Stored
     ...(followed && { followed }),
     ...(read('retired') === true && { isRetired: true }),
     ...(read('supplied') === true && { isSupplied: true }),
+    ...(read('unused') === true && { isUnused: true }),
     ...(loss && { loss }),
   };
 };

@@ -442,7 +442,7 @@ export const alarmTable = {
     subject: 'intersection',
     lifetime: 'incarnation',
     owner: 'description',
-    causes: ['damagedStore', 'unreadableStore', 'lockedOut', 'unverifiedOrder'],
+    causes: ['damagedStore', 'unreadableStore', 'lockedOut', 'awaitingPeer', 'unverifiedOrder'],
     rsmp: 'A0009',
     alert: 'GreenwaveOrdersUnknown',
     text: 'shows no green, because it may have lost an order',

@@ -7,9 +7,10 @@ import { type SuggestedCommand, suggestCommand } from './suggested-command.ts';
 
 /** The statuses of a cabinet that knows that it may have lost an order, with their causes. */
 const LOSS_CAUSES = {
-  damagedStore: 'its store was damaged',
+  damagedStore: 'its store was damaged or lost',
   unreadableStore: 'its store cannot be read',
   lockedOut: 'it started with an empty store, and cannot accept the key of a peer',
+  awaitingPeer: 'it started with an empty store, and no other node of its file has answered',
   unverifiedOrder: 'it started with an empty store, and cannot verify a flash or dark order',
 } as const;
 
@@ -38,6 +39,7 @@ const REMEDIES = {
   damagedStore: SUPPLY_REMEDY,
   unreadableStore: `repair the store, or ${SUPPLY_REMEDY}`,
   lockedOut: 'correct its key or the peer’s (either may be wrong), and start all nodes',
+  awaitingPeer: 'start another node of its file, or check its network',
   unverifiedOrder: 'give that order again, or end it',
   awaitingDistrict: `${SUPPLY_REMEDY}, or drop that option if the intersection is new`,
   reassigned: 'correct its file, or change the nodes of the intersection',

@@ -15,6 +15,7 @@ import {
   type DriverFeature,
   describeMissingFeatures,
   findNeededFeatures,
+  identifyLamps,
 } from '../../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { DriverSchedule, FallbackCycle } from '../../protocol/cabinet/lamp-driver-lines.ts';
@@ -230,6 +231,8 @@ export const lampsActor = (
           clockSync.features,
         );
         if (missing !== undefined) return lost(missing, 'missingFeatures');
+        const lamps = input.mayHaveRealLamps && !ready && identifyLamps(clockSync.features);
+        if (lamps) deliver({ type: 'lamps.identified', ...lamps });
         ready = clockSync;
         emitReady();
       },

@@ -48,6 +48,7 @@ export const createNodeInput = (
     ...(file && options.agreed && { description: { file, agreed: options.agreed } }),
     peers: district.intersections.flatMap(nodesOf).filter((node) => node !== id),
     ...(options.waitForDistrict && { waitForDistrict: true }),
+    ...(options.mayHaveRealLamps && { mayHaveRealLamps: true }),
     ...(options.districtWaitMs !== undefined && { districtWaitMs: options.districtWaitMs }),
     links: [...district.links, ...(district.borders ?? [])].filter(({ from, to }) =>
       [from, to].includes(intersection?.id ?? ''),

@@ -138,10 +138,15 @@ export interface NodeOptions {
   readonly agreed?: AgreedDescription;
   /**
    * If true, the node offers no file and shows no green until it has once compared its file with the
-   * running district, and never bootstraps a cluster. Set it on a replacement board. By default, a
-   * node that reaches nobody follows its file.
+   * running district, and never bootstraps a cluster. Set it if several new boards start together,
+   * which would otherwise form a district of their own.
    */
   readonly waitForDistrict?: boolean;
+  /**
+   * If true, a node with an empty store does not start alone at lamps that its driver reports as
+   * real. `runNode` always sets it.
+   */
+  readonly mayHaveRealLamps?: boolean;
   /**
    * How long a node with an empty store listens for its district before it follows its file.
    * Defaults to 5000. Use 0 only if the whole district is known to be new, as in a simulation.

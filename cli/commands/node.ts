@@ -98,8 +98,8 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
   .addOption(
     new Option(
       '--wait-for-district',
-      'for a replacement board: show no green until the file has once been ' +
-        'compared with the running district (default: follow the file if no node responds in 5 s)',
+      'after several stores were lost: show no green until a peer that has the intersection has ' +
+        'answered (default: real lamps that have never run start once any node of the file answers)',
     ).env('GREENWAVE_WAIT_FOR_DISTRICT'),
   )
   .option(

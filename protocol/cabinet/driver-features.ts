@@ -35,6 +35,16 @@ export const DRIVER_COMMANDS = ['flash', 'reload', 'fallback', 'handover', 'keys
 
 /** A driver announces this with its features if it switches real lamps. */
 export const REAL_LAMPS = 'realLamps';
+/** A driver of real lamps adds this if a node has commanded them before, also in an earlier run. */
+export const HAS_RUN = 'hasRun';
+/** It adds this instead while it has not read its stored state. It disconnects its nodes once it has. */
+export const UNREAD = 'unread';
+
+/** Returns what a driver's features say about its lamps, or undefined if it does not know yet. */
+export const identifyLamps = (features: readonly string[] = []) =>
+  features.includes(UNREAD)
+    ? undefined
+    : { isReal: features.includes(REAL_LAMPS), hasRun: features.includes(HAS_RUN) };
 
 /** Explains that a driver cannot carry out a flash or dark override. */
 export const describeOldDriver = (intersection: string): string =>

@@ -14,7 +14,13 @@ import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { processMetricsSchema } from '../host-status.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { schemaCheck } from '../schema-check.ts';
-import { DRIVER_COMMANDS, DRIVER_FEATURES, REAL_LAMPS } from './driver-features.ts';
+import {
+  DRIVER_COMMANDS,
+  DRIVER_FEATURES,
+  HAS_RUN,
+  REAL_LAMPS,
+  UNREAD,
+} from './driver-features.ts';
 import { lampSchema } from './lamp.ts';
 import { LATCHED_PREFIX } from './latch-refusal.ts';
 
@@ -494,7 +500,7 @@ export const featuresSchema = Type.Object(
     intersection: idSchema,
     features: Type.Array(Type.String({ maxLength: 64 }), {
       maxItems: 256,
-      description: `The displays, timing rules and commands that the driver supports: ${[...DRIVER_FEATURES, ...DRIVER_COMMANDS].map((name) => `\`${name}\``).join(', ')}. A driver that switches real lamps adds \`${REAL_LAMPS}\`. A node ignores other names.`,
+      description: `The displays, timing rules and commands that the driver supports: ${[...DRIVER_FEATURES, ...DRIVER_COMMANDS].map((name) => `\`${name}\``).join(', ')}. A driver that switches real lamps adds \`${REAL_LAMPS}\`, with \`${HAS_RUN}\` if a node has ever commanded them, or \`${UNREAD}\` while it does not know. A node ignores other names.`,
     }),
   },
   { description: 'Response to a node’s `lamps.features` request.' },

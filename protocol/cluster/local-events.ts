@@ -207,6 +207,11 @@ export const facts = {
     reason,
     code: Type.Optional(Type.Enum(['descriptionMismatch', 'missingFeatures'])),
   }),
+  /**
+   * The lamp driver has said whether its lamps are real, and whether a node has commanded such lamps
+   * before. The event precedes `lamps.ready`.
+   */
+  'lamps.identified': Type.Object({ isReal: Type.Boolean(), hasRun: Type.Boolean() }),
   /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
   'lamps.outlived': Type.Object({ by: count }),
   /**

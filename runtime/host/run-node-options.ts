@@ -45,8 +45,8 @@ export interface RunNodeOptions extends KeyOptions {
   readonly data?: string;
   /**
    * If true, the node offers no file and shows no green until it has once compared its file with the
-   * running district, and never bootstraps a cluster. Set it on a replacement board. By default, a
-   * node that reaches nobody follows its file.
+   * running district, and never bootstraps a cluster. Set it if several new boards start together,
+   * which would otherwise form a district of their own.
    */
   readonly waitForDistrict?: boolean;
   /**

@@ -66,6 +66,7 @@ export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => 
       signalControl: options.signalControl,
       lacks: options.lacks ?? [],
       waitForDistrict: options.waitForDistrict === true,
+      mayHaveRealLamps: true,
     }),
     onCreated: (node, { store }) => {
       monitoring.attach(node);

@@ -1,7 +1,7 @@
 /**
- * Reads what earlier runs of a lamp driver have stored: the latch, the last description and the key
- * records. The lamps cannot wait for a slow or unreadable disk, so the driver then starts without
- * them, shows the latch display, and continues when they have been read.
+ * Reads what earlier runs of a lamp driver have stored: the latch, the last description, the
+ * command record and the key records. The lamps cannot wait for a slow or unreadable disk, so the
+ * driver then starts without them, shows the latch display, and continues when they have been read.
  */
 import type { DescriptionSource } from '../../cabinet/description-loader.ts';
 import { latchFile } from '../../cabinet/file-latch.ts';
@@ -9,6 +9,7 @@ import type { Latch, StartUpRead } from '../../cabinet/latch.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import { createDiskLatch } from '../io/disk.ts';
 import { retryUntilAvailable } from '../start-up-retry.ts';
+import { DriverCommandRecord } from './driver-command-record.ts';
 import { createDescriptions, type DescriptionOptions } from './driver-descriptions.ts';
 import type { DriverKeyring } from './driver-keys.ts';
 
@@ -27,6 +28,8 @@ interface StoredStateOptions extends DescriptionOptions {
 export class DriverStoredState implements StartUpRead {
   readonly latch: Latch;
   readonly descriptions: DescriptionSource;
+  /** Simulated lamps have none. */
+  readonly commands: DriverCommandRecord | undefined;
   unread: string | undefined;
   readonly #options: StoredStateOptions;
   readonly #load: () => Promise<void>;
@@ -38,10 +41,12 @@ export class DriverStoredState implements StartUpRead {
     const descriptions = createDescriptions(intersection, { ...options, report });
     this.latch = latch;
     this.descriptions = descriptions;
+    this.commands = options.realIn && new DriverCommandRecord(folder, intersection.id, report);
     this.#options = options;
     this.#load = async () => {
       await latch.load();
       await keys?.load();
+      await this.commands?.load();
       await descriptions.load();
     };
   }

@@ -319,6 +319,7 @@ const openAll = async (
         timestamp: hostTimestamp,
         latchOf: () => stored.read().then(() => stored.latch),
         descriptionsOf: () => stored.descriptions,
+        commandRecordOf: () => stored.commands,
         startUpReadOf: () => stored,
         hardwareOf: () => hardware,
         ...(options.loaded && { onLoaded: deferErrors(options.loaded) }),

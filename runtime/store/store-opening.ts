@@ -186,7 +186,7 @@ const createSubstitute = (
 /** The obstacles to a repair that freeing or repairing the disk does not remove. */
 const WAITS = {
   missing:
-    'the store has vanished; mount its disk again or, if the store is lost, restart the node with --wait-for-district',
+    'the store has vanished; mount its disk again or, if the store is lost, restart the node',
   refused:
     'the store can be used again, but belongs to another cluster than an override that this node follows; end that override',
 };

@@ -1,4 +1,4 @@
-/** Tests that a driver of simulated lamps never takes the place of a real one. */
+/** Tests that a driver of simulated lamps never takes the place of a real one, and what real lamps remember. */
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { acceptAllTimes } from '../cabinet/accepted-times.ts';
 import { crossroads } from './crossroads.ts';
@@ -54,4 +54,20 @@ test('where real lamps have run, simulated ones need another socket', LINUX, asy
   expect(await refused.ended()).toBe(2);
   expect(refused.stderr).toMatch(/x1 has real lamps.*delete .*x1\.real/s);
   await waitForLamp(start('lamps town.json --driver memory --socket trial.sock --json'), 'red');
+});
+
+test('real lamps that have run show no green once their store is gone', LINUX, async () => {
+  const first = [startReal(), start('node town.json n1 --data store --lamps own --json')] as const;
+  await waitForLamp(first[0], 'green');
+  for (const child of first) child.signal('SIGTERM');
+  await Promise.all(first.map((child) => child.ended(60_000)));
+  const driver = startReal();
+  const node = start('node town.json n1 --data empty --lamps own --json');
+  await node.until('the wait', () => node.stdout.includes('damagedStore'), 60_000);
+  // A node that does not wait shows its first green well within this time.
+  const endMs = Date.now() + 15_000;
+  await node.until('15 s', () => node.lines.some(({ t }) => t > endMs), 60_000);
+  expect(listShown(driver)).not.toContain('green');
+  expect(await start('clear x1 town.json --accept-lost-orders').ended(60_000)).toBe(0);
+  await waitForLamp(driver, 'green');
 });

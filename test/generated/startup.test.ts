@@ -23,7 +23,11 @@ const intersection = {
 const starts = {
   'an empty board': {
     id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
-    countdowns: {}, status: 'emptyStore', storedRoster: [], districtWaitMs: 5000,
+    countdowns: {}, status: 'emptyStore', storedRoster: [], districtWaitMs: 5000, isUnused: true,
+  },
+  'an empty board whose file names another node': {
+    id: 'b', store: 'sb', district: 'd', intersection, peers: ['c'], hasStoredLog: false,
+    countdowns: {}, status: 'emptyStore', storedRoster: [], districtWaitMs: 5000, isUnused: true,
   },
   'a board that must wait': {
     id: 'b', store: 'sb', district: 'd', intersection, peers: ['a'], hasStoredLog: false,
@@ -75,6 +79,7 @@ const usual = {
   },
   'election.elected': { type: 'election.elected', leader: 'a', term: 1 },
   'genesis.formed': { type: 'genesis.formed', group: 'g' },
+  'lamps.identified': { type: 'lamps.identified', isReal: true, hasRun: false },
   'lamps.shown': { type: 'lamps.shown', lamps: { north: 'green' } },
   'membership.announce': {
     type: 'membership.announce', phase: 'member', from: 'a', group: 'g', incarnation: 1, bytes: 100,
@@ -111,6 +116,7 @@ const events = {
     ...usual['genesis.formed'], group: 'own',
     voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
   },
+  'lamps.identified, hasRun true': { ...usual['lamps.identified'], hasRun: true },
   'membership.announce, group': { ...usual['membership.announce'], group: '' },
   'membership.announce, group , phase joining': {
     ...usual['membership.announce'], phase: 'joining', group: '',
@@ -144,6 +150,7 @@ const given = (moves: string, table: string) =>
 
 given('an empty board', `
   starts in holding.unsettled
+    says storage.write {owner: startup, ticket: 3, puts: [{key: unused, value: true}], removes: []}
     says startup.changed {status: emptyStore}
     status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
       announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
@@ -153,9 +160,14 @@ given('an empty board', `
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
   node.lossAccepted → restartingCutOff
-    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}], removes:
-      []}
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}, {key:
+      unused, value: null}], removes: []}
   membership.settled → holding.listening; districtWait of holding.listening in 5000 ms
+  lamps.identified → stays; lamps = real
+  lamps.identified, hasRun true → restartingAfterLoss
+    says startup.changed {status: damagedStore}
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: damagedStore}, {key:
+      unused, value: null}], removes: []}
   membership.announce → stays; announced = [a]; sighted = [g]
   membership.announce, group → stays; announced = [a]
   membership.announce, group , phase joining → stays
@@ -174,8 +186,8 @@ given('an empty board', `
   lamps.shown → stays; says startup.changed {status: unverified}; hasShownGreen = true
   wire.keyRejected → restarting
     says startup.changed {status: lockedOut}
-    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: lockedOut}], removes:
-      []}
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: lockedOut}, {key:
+      unused, value: null}], removes: []}
   verifier.changed → stays
     says startup.changed {status: unverifiedOrder}
     hasUnverifiedOrder = true
@@ -186,6 +198,16 @@ given('an empty board', `
   storage.written, ticket 2 → stays; says description.outdated
 `);
 
+given('an empty board whose file names another node', `
+  starts in holding.unsettled
+    says storage.write {owner: startup, ticket: 3, puts: [{key: unused, value: true}], removes: []}
+    says startup.changed {status: emptyStore}
+    status = null; storeStatus = emptyStore; hasShownGreen = false; cluster = ""; isFounder = false;
+      announced = []; sighted = []; answers = []; isLogFromPeer = true; logHasIntersection = false;
+      isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
+      silentRequests = 0; rollCall = {round: 0, clearances: []}
+`);
+
 given('a board that must wait', `
   starts in holding.unsettled
     says startup.changed {status: awaitingDistrict}
@@ -194,6 +216,7 @@ given('a board that must wait', `
       false; isConfirmed = false; applied = {index: 0, term: 0}; target = null; lampOrder = none;
       silentRequests = 0; rollCall = {round: 0, clearances: []}
   node.lossAccepted → stays
+  lamps.identified, hasRun true → stays; lamps = real
   lamps.shown → stays
   wire.keyRejected → stays
 `);
@@ -274,6 +297,7 @@ given('an empty board; membership.settled', `
   in holding.listening
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
+  lamps.identified → stays; lamps = real
   membership.announce → holding.contacted.fetching
     announced = [a]; sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no districtWait of holding.listening
@@ -308,6 +332,11 @@ given('an empty board; membership.settled', `
     no districtWait of holding.listening
 `);
 
+given('an empty board; lamps.identified', `
+  in holding.unsettled
+  lamps.identified → stays
+`);
+
 given('an empty board; membership.announce', `
   in holding.unsettled
   membership.settled → holding.contacted.fetching; logWait of holding.contacted.fetching in 10000 ms
@@ -330,16 +359,14 @@ given('an empty board; detector.beat', `
   detector.beat → stays
 `);
 
-given('an empty board; replica.committed', `
-  in holding.unsettled
-  replica.committed → stays
-  replica.restored → stays
-    logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
+given('an empty board whose file names another node; membership.settled', `
+  in holding.listening
+  membership.announce, group → stays; announced = [a]
 `);
 
 given('a board that must wait; membership.settled', `
   in holding.listening
-  membership.announce, group → stays; announced = [a]
+  lamps.identified, hasRun true → stays; lamps = real
   lamps.shown → stays
   wire.keyRejected → stays
   wait → stays; says startup.held; no districtWait of holding.listening
@@ -377,6 +404,8 @@ given('a restarted node; membership.settled', `
   in holding.syncing
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
+  lamps.identified → stays; lamps = real
+  lamps.identified, hasRun true → stays; lamps = real
   membership.announce → stays; announced = [a]; sighted = [g]
   membership.announce, group → stays; announced = [a]
   membership.announce, group , phase joining → stays
@@ -408,11 +437,6 @@ given('a restarted node; membership.settled', `
   wait → released.checked; says orders.checked {isCurrent: false}; no logWait of holding.syncing
 `);
 
-given('a restarted node; replica.committed', `
-  in holding.unsettled
-  replica.restored → stays; logHasIntersection = true; applied.index = 0; applied.term = 0
-`);
-
 given('the only node of its district; membership.settled', `
   in holding.listening
   wait → holding.syncing
@@ -422,6 +446,8 @@ given('the only node of its district; membership.settled', `
 given('a node at a shared intersection; membership.settled', `
   in released.unchecked.alone
   election.elected, leader b → stays
+  lamps.identified → stays; lamps = real
+  lamps.identified, hasRun true → stays; lamps = real
   membership.announce → released.unchecked.fetching; ask of released.unchecked.fetching in 2000 ms
   membership.announce, group → stays
   membership.announce, group , phase joining → stays
@@ -461,10 +487,23 @@ given('a node without lamps; orders.changed', `
   orders.changed → stays
 `);
 
+given('an empty board; membership.settled; lamps.identified', `
+  in holding.listening
+  membership.announce, group → released.founding
+    says storage.write {owner: startup, ticket: 3, puts: [{key: unused, value: null}], removes: []}
+    says orders.checked {isCurrent: false}
+    isUnused = false; announced = [a]
+    no districtWait of holding.listening
+  wait → holding.awaitingPeer
+    says startup.changed {status: awaitingPeer}
+    no districtWait of holding.listening
+`);
+
 given('an empty board; membership.settled; membership.announce', `
   in holding.contacted.fetching
   election.elected, leader b → stays; target = {term: 1, index: 0}
   election.elected, leader c → stays
+  lamps.identified → stays; lamps = real
   membership.announce → stays
   membership.announce, group → stays
   membership.announce, group , phase joining → stays
@@ -498,6 +537,13 @@ given('an empty board; membership.settled; membership.announce', `
 given('an empty board; membership.settled; membership.announce, group', `
   in released.founding
   election.elected, leader b → stays
+  lamps.identified → stays
+    says storage.write {owner: startup, ticket: 3, puts: [{key: unused, value: null}], removes: []}
+    isUnused = false; lamps = real
+  lamps.identified, hasRun true → restartingAfterLoss
+    says startup.changed {status: damagedStore}
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: damagedStore}, {key:
+      unused, value: null}], removes: []}
   membership.announce → stays
   membership.announce, group → stays
   membership.announce, group , phase joining → stays
@@ -525,6 +571,13 @@ given('an empty board; membership.settled; membership.announce, group', `
   storage.written, ticket 2 → stays; says description.outdated
 `);
 
+given('an empty board; membership.settled; replica.committed', `
+  in holding.listening
+  replica.committed → stays
+  replica.restored → stays
+    logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
+`);
+
 given('an empty board; membership.settled; replica.restored', `
   in holding.listening
   membership.announce, group → released.checked
@@ -540,22 +593,45 @@ given('an empty board; membership.settled; replica.restored', `
     no districtWait of holding.listening
 `);
 
-given('an empty board; membership.settled; genesis.formed', `
+given('an empty board; membership.settled; wait', `
+  in released.unchecked.alone
+  lamps.identified → restartingWithoutPeer
+    says startup.changed {status: awaitingPeer}
+    says description.outdated
+`);
+
+given('an empty board; lamps.identified; membership.settled', `
   in holding.listening
-  genesis.formed → stays
+  wait → holding.awaitingPeer
+    says startup.changed {status: awaitingPeer}
+    no districtWait of holding.listening
 `);
 
-given('a board that must wait; membership.settled; membership.announce', `
+given('an empty board whose file names another node; membership.settled; lamps.identified', `
+  in holding.listening
+  membership.announce → stays; announced = [a]; sighted = [g]
+`);
+
+given('an empty board whose file names another node; membership.settled; membership.announce', `
   in holding.contacted.fetching
-  lamps.shown → stays
-  wire.keyRejected → stays
+  lamps.identified → holding.awaitingPeer
+    says startup.changed {status: awaitingPeer}
+    lamps = real
+    no logWait of holding.contacted.fetching
 `);
 
-given('a board that must wait; membership.settled; membership.announce, group', `
+given('an empty board whose file names another node; membership.settled; membership.announce, group', `
   in holding.listening
   membership.announce → holding.contacted.fetching
     sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no districtWait of holding.listening
+`);
+
+given('a board that must wait; membership.settled; membership.announce', `
+  in holding.contacted.fetching
+  lamps.identified, hasRun true → stays; lamps = real
+  lamps.shown → stays
+  wire.keyRejected → stays
 `);
 
 given('a locked-out board; membership.settled; startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st', `
@@ -602,20 +678,10 @@ given('a restarted node; membership.settled; startup.answer', `
     no logWait of holding.syncing
 `);
 
-given('a restarted node; membership.settled; replica.committed', `
-  in holding.syncing
-  election.elected, leader b → released.checked
-    says orders.checked {isCurrent: true}
-    target = {term: 1, index: 0}
-    no logWait of holding.syncing
-  detector.beat → released.checked
-    says orders.checked {isCurrent: true}
-    isLogFromPeer = true; target = {term: 1, index: 1}
-    no logWait of holding.syncing
-`);
-
 given('a restarted node; membership.settled; orders.changed', `
   in released.checked
+  lamps.identified → stays; lamps = real
+  lamps.identified, hasRun true → stays; lamps = real
   replica.committed → stays
   replica.restored → stays
   lamps.shown → stays
@@ -641,6 +707,11 @@ given('the only node of its district; membership.settled; wait', `
   membership.announce → holding.contacted.fetching
     announced = [a]; sighted = [g]
     logWait of holding.contacted.fetching in 10000 ms; no logWait of holding.syncing
+`);
+
+given('a node at a shared intersection; membership.settled; lamps.identified', `
+  in released.unchecked.alone
+  lamps.identified → stays
 `);
 
 given('a node at a shared intersection; membership.settled; membership.announce', `
@@ -672,15 +743,48 @@ given('a node at a shared intersection; membership.settled; genesis.formed', `
   genesis.formed → stays
 `);
 
-given('a node at a shared intersection; membership.settled; orders.changed', `
-  in released.unchecked.alone
-  wire.keyRejected → restarting
-    says startup.changed {status: lockedOut}
-    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: lockedOut}], removes:
-      []}
-  verifier.changed → stays
-    says startup.changed {status: unverifiedOrder}
-    hasUnverifiedOrder = true
+given('an empty board; membership.settled; lamps.identified; membership.announce, group', `
+  in released.founding
+  lamps.identified, hasRun true → stays
+`);
+
+given('an empty board; membership.settled; lamps.identified; wait', `
+  in holding.awaitingPeer
+  election.elected, leader b → stays; target = {term: 1, index: 0}
+  election.elected, leader c → stays
+  node.lossAccepted → restartingWithoutPeer
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}, {key:
+      unused, value: null}], removes: []}
+  lamps.identified → stays
+  membership.announce → holding.contacted.fetching
+    says startup.changed {status: emptyStore}
+    announced = [a]; sighted = [g]
+    logWait of holding.contacted.fetching in 10000 ms
+  membership.announce, group → released.founding
+    says startup.changed {status: emptyStore}
+    says storage.write {owner: startup, ticket: 3, puts: [{key: unused, value: null}], removes: []}
+    says orders.checked {isCurrent: false}
+    isUnused = false; announced = [a]
+  membership.announce, group , phase joining → stays
+  startup.answer → stays
+    says startup.supplied {orders: [], isContradicted: true}
+    answers = [{cluster: g, term: 0, index: 0, digest: 0123456789abcdef, orders: []}]
+  startup.answer, no digest, no orders → stays; answers = [{cluster: g, term: 0, index: 0}]
+  startup.answer, no digest, node c, no orders → stays
+  detector.beat → stays; target = {term: 1, index: 1}
+  detector.beat, leader c → stays
+  replica.committed → stays; applied.index = 1; applied.term = 1
+  replica.restored → stays; logHasIntersection = true; isConfirmed = true
+  genesis.formed → stays; cluster = g
+  genesis.formed, group own, voters a b c → stays; cluster = own; isFounder = true
+  orders.changed → stays; lampOrder = lasting
+  lamps.shown → stays
+  verifier.changed → stays; says startup.changed {status: awaitingPeer}; hasUnverifiedOrder = true
+  verifier.changed, hasUnverifiedOrder false → stays
+    says startup.changed {status: awaitingPeer}
+    hasUnverifiedOrder = false
+  storage.written → stays
+  storage.written, ticket 2 → stays; says description.outdated
 `);
 
 given('an empty board; membership.settled; membership.announce; wait', `
@@ -703,6 +807,17 @@ given('an empty board; membership.settled; membership.announce, group; replica.c
     logHasIntersection = true; isConfirmed = true; applied.index = 0; applied.term = 0
 `);
 
+given('an empty board; membership.settled; membership.announce, group; orders.changed', `
+  in released.founding
+  wire.keyRejected → restarting
+    says startup.changed {status: lockedOut}
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: lockedOut}, {key:
+      unused, value: null}], removes: []}
+  verifier.changed → stays
+    says startup.changed {status: unverifiedOrder}
+    hasUnverifiedOrder = true
+`);
+
 given('an empty board; membership.settled; membership.announce, group; lamps.shown', `
   in released.founding
   lamps.shown → stays
@@ -721,14 +836,20 @@ given('an empty board; membership.settled; membership.announce, group; verifier.
   verifier.changed, hasUnverifiedOrder false → stays; says startup.changed {status: emptyStore}
 `);
 
-given('an empty board; membership.settled; startup.answer; membership.announce, group', `
-  in released.founding
-  replica.restored → stays; logHasIntersection = true; isConfirmed = true
-`);
-
 given('an empty board; membership.settled; membership.announce; detector.beat', `
   in holding.contacted.fetching
   replica.committed → stays; applied.index = 1; applied.term = 1
+`);
+
+given('an empty board whose file names another node; membership.settled; lamps.identified; wait', `
+  in holding.awaitingPeer
+  membership.announce → stays; announced = [a]; sighted = [g]
+  membership.announce, group → stays; announced = [a]
+`);
+
+given('an empty board whose file names another node; membership.settled; membership.announce; genesis.formed', `
+  in holding.contacted.fetching
+  genesis.formed → stays
 `);
 
 given('a locked-out board; membership.settled; startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st; wait', `
@@ -781,19 +902,6 @@ given('the only node of its district; membership.settled; replica.committed; wai
     no logWait of holding.syncing
 `);
 
-given('the only node of its district; membership.settled; replica.restored; wait', `
-  in holding.syncing
-  orders.changed → released.checked
-    says orders.checked {isCurrent: false}
-    says startup.changed {status: verified}
-    lampOrder = lasting
-    no logWait of holding.syncing
-  wait → released.checked
-    says orders.checked {isCurrent: false}
-    says startup.changed {status: verified}
-    no logWait of holding.syncing
-`);
-
 given('a node at a shared intersection; membership.settled; replica.restored; verifier.changed', `
   in released.checked
   verifier.changed → stays
@@ -804,6 +912,16 @@ given('a node at a shared intersection; membership.settled; replica.restored; ve
 given('a node at a shared intersection; membership.settled; replica.restored; verifier.changed, hasUnverifiedOrder false', `
   in released.checked
   verifier.changed, hasUnverifiedOrder false → stays; says startup.changed {status: verified}
+`);
+
+given('an empty board; membership.settled; lamps.identified; wait; replica.restored', `
+  in holding.awaitingPeer
+  membership.announce, group → released.checked
+    says startup.changed {status: emptyStore}
+    says storage.write {owner: startup, ticket: 3, puts: [{key: unused, value: null}], removes: []}
+    says orders.checked {isCurrent: false}
+    says startup.changed {status: verified}
+    isUnused = false; announced = [a]
 `);
 
 given('an empty board; membership.settled; membership.announce; startup.answer; wait', `
@@ -892,9 +1010,27 @@ given('an empty board; membership.settled; membership.announce; wait × 14', `
     ask of holding.contacted.asking in 2000 ms
 `);
 
+given('an empty board; lamps.identified; membership.settled; membership.announce; wait × 14', `
+  in holding.contacted.asking
+  wait → stays
+    says startup.held
+    says wire.send {to: *, message: startup.ask {district: d, intersection: x}}
+    silentRequests = 15
+    ask of holding.contacted.asking in 2000 ms
+`);
+
 given('an empty board; membership.settled; membership.announce; wait × 15', `
   in holding.contacted.asking
   wait → released.unchecked.alone
     says orders.checked {isCurrent: false}
+    announced = []
+    no ask of holding.contacted.asking
+`);
+
+given('an empty board; lamps.identified; membership.settled; membership.announce; wait × 15', `
+  in holding.contacted.asking
+  wait → holding.awaitingPeer
+    says startup.changed {status: awaitingPeer}
+    announced = []
     no ask of holding.contacted.asking
 `);

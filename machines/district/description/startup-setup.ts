@@ -23,7 +23,9 @@ import {
   hasAnswered,
   hasContact,
   isCurrent,
+  lacksPeer,
   mayStart,
+  needsPeer,
   type StartupInput,
 } from './startup-state.ts';
 import {
@@ -36,6 +38,7 @@ import {
   type StoredLoss,
   SUPPLY,
   toStartupPuts,
+  toUnusedPut,
 } from './startup-status.ts';
 
 /** How long a starting node waits for the log of a leader. */
@@ -52,17 +55,29 @@ const SILENT_REQUESTS_MAX = 15;
 const FLASH_MS = 5_000;
 const SUPPLY_TICKET = 1;
 const LOSS_TICKET = 2;
+const UNUSED_TICKET = 3;
 
 export type Events =
   | InboundMessageOf<'membership.announce' | 'detector.beat' | 'startup.answer'>
   | FactOf<'membership.settled' | 'genesis.formed' | 'election.elected' | 'orders.changed'>
   | FactOf<'replica.committed' | 'replica.restored' | 'lamps.shown' | 'storage.written'>
-  | FactOf<'wire.keyRejected' | 'verifier.changed' | 'node.lossAccepted'>;
+  | FactOf<'wire.keyRejected' | 'verifier.changed' | 'node.lossAccepted' | 'lamps.identified'>;
 
 const reportStatus = (context: Context, progress: Progress): Emitted => ({
   type: 'startup.changed',
   status: computeStatus(context, progress),
 });
+
+const storeUnused = (isUnused: boolean): Emitted => ({
+  type: 'storage.write',
+  owner: 'startup',
+  ticket: UNUSED_TICKET,
+  puts: [toUnusedPut(isUnused)],
+  removes: [],
+});
+
+const isDistrictSilent = (context: Context): boolean =>
+  mayStart(context) && context.silentRequests >= SILENT_REQUESTS_MAX;
 
 const buildRequest = (
   { district, intersection }: Context,
@@ -101,6 +116,17 @@ export const startupSetup = setup({
     hasStoredLoss: ({ context }) => isStoredLoss(context.storeStatus),
     isLockedOut: ({ context }) => context.storeStatus === 'lockedOut',
     followsFileIfAlone: ({ context }) => followsFileIfAlone(context.storeStatus),
+    lacksPeer: ({ context }) => lacksPeer(context),
+    hasPeer: not('lacksPeer'),
+    hasLostStore: ({ context, event }) => {
+      assertEvent(event, 'lamps.identified');
+      return event.hasRun && context.isUnused === true && !needsSupplier(context.storeStatus);
+    },
+    startedWithoutPeer: ({ context, event }) => {
+      assertEvent(event, 'lamps.identified');
+      return event.isReal && !context.isConfirmed && lacksPeer({ ...context, lamps: 'real' });
+    },
+    hasLostPeer: ({ context }) => needsPeer(context) && isDistrictSilent(context),
     mayStart: ({ context }) => mayStart(context),
     isClearedByAll: ({ context }) => isClearedByAll(context),
     isFirstGreen: ({ context, event }) => {
@@ -117,7 +143,8 @@ export const startupSetup = setup({
       return event.hasUnverifiedOrder;
     },
     isConfirmedByLog: ({ context }) => context.isConfirmed && context.answers.length === 0,
-    canBeConfirmed: ({ context }) => context.storeStatus !== 'verified' && hasContact(context),
+    canBeConfirmed: ({ context }) =>
+      context.storeStatus !== 'verified' && hasContact(context) && !lacksPeer(context),
     isCurrent: ({ context }) => isCurrent(context),
     hasLastingOrder: ({ context }) => context.lampOrder === 'lasting',
     expectsLog: ({ context }) => context.hasStoredLog || hasContact(context),
@@ -136,7 +163,7 @@ export const startupSetup = setup({
       if (peers.length === 0 || announced.length < peers.length) return false;
       return peers.every((peer) => announced.includes(peer));
     },
-    mayGiveUp: ({ context }) => mayStart(context) && context.silentRequests >= SILENT_REQUESTS_MAX,
+    mayGiveUp: ({ context }) => isDistrictSilent(context),
     /** A node announces its stored cluster only once it is a member. */
     isFromMember: ({ context, event }) => {
       assertEvent(event, 'membership.announce');
@@ -242,6 +269,20 @@ export const startupSetup = setup({
           enqueue.emit(reportStatus(context, step.to));
       },
     ),
+    recordLamps: assign(({ event }) => {
+      assertEvent(event, 'lamps.identified');
+      return { lamps: event.isReal ? 'real' : 'simulated' };
+    }),
+    forgetPeers: assign({ announced: [] }),
+    /** The mark precedes the first log entry, so a restart cannot hide that the store was empty. */
+    markUnused: enqueueActions(({ context, enqueue }) => {
+      if (context.isUnused && context.storeStatus === 'emptyStore') enqueue.emit(storeUnused(true));
+    }),
+    markUsed: enqueueActions(({ context, enqueue }) => {
+      if (!context.isUnused || context.lamps === undefined) return;
+      enqueue.emit(storeUnused(false));
+      enqueue.assign({ isUnused: false });
+    }),
     recordGreen: assign({ hasShownGreen: true }),
     recordVerification: assign(({ event }) => {
       assertEvent(event, 'verifier.changed');
@@ -251,11 +292,11 @@ export const startupSetup = setup({
       if (!needsSupplier(context.storeStatus)) return;
       enqueue.emit({ type: 'storage.write', owner: 'startup', ticket: SUPPLY_TICKET, ...SUPPLY });
     }),
-    storeLoss: emit((_, record: { loss: StoredLoss }) => ({
+    storeLoss: emit(({ context }, record: { loss: StoredLoss }) => ({
       type: 'storage.write' as const,
       owner: 'startup',
       ticket: LOSS_TICKET,
-      puts: toStartupPuts(record),
+      puts: [...toStartupPuts(record), ...(context.isUnused ? [toUnusedPut(false)] : [])],
       removes: [],
     })),
     /** An order that the cabinet follows has ended the greens already, and keeps its display. */

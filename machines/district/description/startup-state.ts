@@ -1,9 +1,15 @@
 /** The context of the statechart in `startup.ts`, and the pure functions that read it. */
 import type { Voter } from '../../../protocol/cluster/log-commands.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
+import { isShared } from '../../../protocol/district/queries.ts';
 import type { Answer, LogPosition } from './peer-answers.ts';
 import { NO_ROLL_CALL, type RollCall } from './roll-call.ts';
-import { needsSupplier, type StatusFacts, type StatusInput } from './startup-status.ts';
+import {
+  followsFileIfAlone,
+  needsSupplier,
+  type StatusFacts,
+  type StatusInput,
+} from './startup-status.ts';
 
 export interface StartupInput extends StatusInput {
   readonly id: string;
@@ -22,6 +28,8 @@ export interface StartupInput extends StatusInput {
   /** True if the verifier waits for a flash or dark override to be replaced or ended. */
   readonly hasUnverifiedOrder?: boolean;
   readonly districtWaitMs: number;
+  /** True if the store started empty, and its node has not yet been released with a lamp driver. */
+  readonly isUnused?: boolean;
 }
 
 export interface Context extends Omit<StartupInput, keyof StatusInput>, StatusFacts {
@@ -46,6 +54,8 @@ export interface Context extends Omit<StartupInput, keyof StatusInput>, StatusFa
   readonly lampOrder: 'none' | 'ending' | 'lasting';
   readonly silentRequests: number;
   readonly rollCall: RollCall;
+  /** Absent until the lamp driver has identified itself. */
+  readonly lamps?: 'real' | 'simulated';
 }
 
 export const createContext = (input: StartupInput): Context => {
@@ -87,6 +97,20 @@ const hasOrdersFromPeer = (context: Context): boolean => {
   if (isLogFromPeer && logHasIntersection && isCurrent(context)) return true;
   return answers.some((one) => one.orders && (isLogFromPeer || one.cluster !== cluster));
 };
+
+/**
+ * True if the node may be a replacement board at real lamps, and so must not start alone. A shared
+ * intersection needs a peer for every green anyway.
+ */
+export const needsPeer = (context: Context): boolean => {
+  const { isUnused, lamps, peers, intersection, storeStatus } = context;
+  if (!isUnused || lamps !== 'real' || !followsFileIfAlone(storeStatus)) return false;
+  return peers.length > 0 && intersection !== null && !isShared(intersection);
+};
+
+/** Only a node of the file counts, because an operator's command also announces itself. */
+export const lacksPeer = (context: Context): boolean =>
+  needsPeer(context) && !context.announced.some((node) => context.peers.includes(node));
 
 export const mayStart = (context: Context): boolean =>
   !needsSupplier(context.storeStatus) || hasOrdersFromPeer(context);

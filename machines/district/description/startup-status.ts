@@ -8,8 +8,8 @@ import type { StartupStatus } from '../../../protocol/startup-status.ts';
 import type { StoredLog } from '../../cluster/consensus/replica-state.ts';
 import type { AgreedDescription } from './description-choice.ts';
 
-/** The statuses that follow from the store and the log. The verifier adds `unverifiedOrder`. */
-export type StoreStatus = Exclude<StartupStatus, 'unverifiedOrder'>;
+/** The statuses that follow from the store and the log. The verifier and the wait for a peer add the others. */
+export type StoreStatus = Exclude<StartupStatus, 'unverifiedOrder' | 'awaitingPeer'>;
 
 /** Why a cabinet may have lost an order, or `accepted` once a technician or a roll call has ended the wait. */
 export type StoredLoss = 'damagedStore' | 'unreadableStore' | 'lockedOut' | 'accepted';
@@ -61,7 +61,7 @@ export const followsFileIfAlone = (status: string): boolean =>
   status === 'emptyStore' || status === 'unverified';
 
 /** The states of `startup.ts` on which the status depends. */
-export type Progress = 'holding' | 'released' | 'checked' | 'restarting';
+export type Progress = 'holding' | 'awaitingPeer' | 'released' | 'checked' | 'restarting' | 'lost';
 
 export interface StatusFacts {
   /** The status that was derived from the store when this incarnation started. */
@@ -78,6 +78,7 @@ export const computeStoreStatus = (
   progress: Progress,
 ): StoreStatus => {
   if (progress === 'checked') return 'verified';
+  if (progress === 'lost') return 'damagedStore';
   if (progress === 'released' && needsSupplier(storeStatus)) return 'supplied';
   if (storeStatus !== 'emptyStore') return storeStatus;
   if (progress === 'restarting') return 'lockedOut';
@@ -85,12 +86,19 @@ export const computeStoreStatus = (
 };
 
 export const computeStatus = (facts: StatusFacts, progress: Progress): StartupStatus => {
+  if (progress === 'awaitingPeer') return progress;
   const status = computeStoreStatus(facts, progress);
   return facts.hasUnverifiedOrder && !isStoredLoss(status) ? 'unverifiedOrder' : status;
 };
 
 const LOSS_KEY = 'loss';
 const SUPPLIED_KEY = 'supplied';
+
+/** Marks a store that has not been used with a lamp driver yet, or removes the mark. */
+export const toUnusedPut = (isUnused: boolean): Write['puts'][number] => ({
+  key: 'unused',
+  value: isUnused || null,
+});
 
 export const toStartupPuts = ({ isSupplied, loss }: StartupRecord): Write['puts'] => [
   ...(isSupplied ? [{ key: SUPPLIED_KEY, value: true }] : []),
@@ -103,10 +111,11 @@ export const SUPPLY: Pick<Write, 'puts' | 'removes'> = {
   removes: [],
 };
 
-/** Returns the record after a write of the `startup` machine. */
+/** Returns the record after a write of the `startup` machine, or `record` itself if it is unaffected. */
 export const applyStartupWrite = (record: StartupRecord, { puts }: Write): StartupRecord => {
   const loss = puts.find(({ key }) => key === LOSS_KEY)?.value as StoredLoss | null | undefined;
-  return loss ? { ...record, loss } : { isSupplied: true };
+  if (loss) return { ...record, loss };
+  return loss === null ? { isSupplied: true } : record;
 };
 
 /** The input of the machines that depend on the status: `startup`, `merge` and `enrolment`. */

@@ -18,6 +18,9 @@
  *   node is supplied and its own log has confirmed it, it stores that and never waits again.
  * - A locked-out board may be part of a new district, which nobody can supply. Its wait also ends if
  *   a roll call shows that no peer has anything to supply (`roll-call.ts`).
+ * - A store is *unused* from its creation until its node is released with a lamp driver. If real lamps
+ *   have run before such a store, an earlier one was lost, and the node needs a supplier. At other
+ *   real lamps, it may be a replacement board, so it waits until another node of its file answers.
  * - Any other node that reaches nobody follows its file, and asks at first contact. At a shared
  *   intersection it starts at once, because it needs the log for every green.
  *
@@ -53,6 +56,19 @@ const LOCK_OUT = [
 
 const END_WAIT = { type: 'storeLoss', params: { loss: 'accepted' } } as const;
 
+const ON_LOST_STORE = {
+  description: 'The lamps have run before, so the store that held their orders is lost.',
+  guard: 'hasLostStore',
+  target: '#startup.restartingAfterLoss',
+  actions: [reportStatus('lost'), { type: 'storeLoss', params: { loss: 'damagedStore' } }],
+} as const;
+
+const AWAIT_PEER = {
+  description: 'The lamps are real, the store is unused, and no node of the file has answered.',
+  guard: 'lacksPeer',
+  target: 'awaitingPeer',
+} as const;
+
 const onVerification = (progress: Progress) =>
   ({
     description: 'Records whether a flash or dark override cannot be verified.',
@@ -74,7 +90,7 @@ export const startupMachine = startupSetup.createMachine({
   description: 'Delays the first lamp command until overrides and description are known.',
   context: ({ input }) => createContext(input),
   initial: 'holding',
-  entry: reportStatus('holding'),
+  entry: ['markUnused', reportStatus('holding')],
   on: {
     'orders.changed': {
       description: 'Records whether a flash or dark override is active.',
@@ -135,6 +151,10 @@ export const startupMachine = startupSetup.createMachine({
           actions: LOCK_OUT,
         },
         'verifier.changed': onVerification('holding'),
+        'lamps.identified': [
+          ON_LOST_STORE,
+          { description: 'Records whether the lamps are real.', actions: 'recordLamps' },
+        ],
         'node.lossAccepted': {
           description: 'A technician accepts that an order may be lost.',
           guard: 'hasStoredLoss',
@@ -230,9 +250,29 @@ export const startupMachine = startupSetup.createMachine({
             ],
           },
         },
+        awaitingPeer: {
+          description: 'The node may be a replacement board, and its district is out of reach.',
+          entry: reportStatus('awaitingPeer'),
+          always: {
+            description: 'A node of the file has answered.',
+            guard: 'hasPeer',
+            target: 'listening',
+            actions: reportStatus('holding'),
+          },
+          on: {
+            'lamps.shown': { description: 'The green is not one that this node has commanded.' },
+            'verifier.changed': onVerification('awaitingPeer'),
+            'node.lossAccepted': {
+              description: 'A technician lets the node start without a peer.',
+              target: '#startup.restartingWithoutPeer',
+              actions: END_WAIT,
+            },
+          },
+        },
         syncing: {
           description: 'Waits a limited time for the current overrides.',
           always: [
+            AWAIT_PEER,
             {
               description: 'An existing cluster can confirm the description.',
               guard: 'canBeConfirmed',
@@ -265,11 +305,14 @@ export const startupMachine = startupSetup.createMachine({
           description:
             'The district is in reach, so the file must be compared with its description.',
           initial: 'fetching',
-          always: {
-            description: 'The node has applied all that the leader committed.',
-            guard: 'isCurrentInOnlyCluster',
-            target: '#startup.released',
-          },
+          always: [
+            AWAIT_PEER,
+            {
+              description: 'The node has applied all that the leader committed.',
+              guard: 'isCurrentInOnlyCluster',
+              target: '#startup.released',
+            },
+          ],
           states: {
             fetching: {
               description: "Waits for the leader's log.",
@@ -291,9 +334,16 @@ export const startupMachine = startupSetup.createMachine({
                     target: '#startup.released',
                   },
                   {
+                    description: 'Request timeout: the peer that the node needs has fallen silent.',
+                    guard: 'hasLostPeer',
+                    target: '#startup.holding.awaitingPeer',
+                    actions: 'forgetPeers',
+                  },
+                  {
                     description: 'Request timeout: the district is no longer in reach.',
                     guard: 'mayGiveUp',
                     target: '#startup.released',
+                    actions: 'forgetPeers',
                   },
                   {
                     description: 'Request timeout: reports the wait and asks again.',
@@ -312,6 +362,7 @@ export const startupMachine = startupSetup.createMachine({
       description: 'The node may command its lamps.',
       entry: [
         { type: 'reportProgress', params: { from: 'holding', to: 'released' } },
+        'markUsed',
         'reportChecked',
       ],
       initial: 'unchecked',
@@ -328,6 +379,16 @@ export const startupMachine = startupSetup.createMachine({
           actions: ['recordGreen', reportStatus('released')],
         },
         'verifier.changed': [ON_UNVERIFIED_ORDER, onVerification('released')],
+        'lamps.identified': [
+          ON_LOST_STORE,
+          {
+            description: 'The driver was late, and its lamps are real: the next incarnation waits.',
+            guard: 'startedWithoutPeer',
+            target: 'restartingWithoutPeer',
+            actions: [reportStatus('awaitingPeer'), 'requestRestart'],
+          },
+          { description: 'The store is in use from now on.', actions: ['recordLamps', 'markUsed'] },
+        ],
         'replica.committed': {
           description: 'Records whether the applied log confirms the description.',
           guard: 'awaitsConfirmation',
@@ -408,6 +469,10 @@ export const startupMachine = startupSetup.createMachine({
       description:
         'A loss was found, or its wait has ended. The next incarnation reads it from the store.',
     },
+    restartingAfterLoss: { description: 'The next incarnation needs a supplier.' },
+    restartingWithoutPeer: {
+      description: 'The next incarnation waits for a peer, unless a technician has ended the wait.',
+    },
     restartingCutOff: {
       description: 'The next incarnation does not wait for its address.',
     },
@@ -423,6 +488,9 @@ export interface StartupSnapshot {
 const progressOf = ({ value }: StartupSnapshot): Progress => {
   if (matchesState('released.checked', value)) return 'checked';
   if (matchesState('released', value)) return 'released';
+  if (matchesState('restartingAfterLoss', value)) return 'lost';
+  if (matchesState('holding.awaitingPeer', value) || matchesState('restartingWithoutPeer', value))
+    return 'awaitingPeer';
   return matchesState('restarting', value) ? 'restarting' : 'holding';
 };
 

@@ -227,6 +227,7 @@ export const mergeSetup = setup({
       if (event.owner === 'replica') return { log: applyLogWrite(context.log, event) };
       if (event.owner === 'startup') {
         const startup = applyStartupWrite(context.startup, event);
+        if (startup === context.startup) return {};
         return { startup, ...(!startup.loss && { status: 'verified' as const }) };
       }
       const saved = event.puts.find(({ key }) => key === 'orders');

@@ -43,7 +43,10 @@ const contacted = [settled, receive(announcement('g'))];
 const opened = committedEvent({ kind: 'term.open', leader: 'a' });
 const founded = { type: 'genesis.formed', group: 'own', voters };
 const verified = restoredEvent({ members: [member('a'), member('b', soleIntersection)] });
+const real = { type: 'lamps.identified', isReal: true, hasRun: false };
 const events = [
+  real,
+  { ...real, hasRun: true },
   announcement('g'),
   announcement(''),
   announcement('', 'joining'),
@@ -74,7 +77,8 @@ const listAnswers = (rollCall: RollCall) => [
 
 export const startup: EventDomain = {
   starts: {
-    'an empty board': board,
+    'an empty board': { ...board, isUnused: true },
+    'an empty board whose file names another node': { ...board, isUnused: true, peers: ['c'] },
     'a board that must wait': { ...board, status: 'awaitingDistrict' },
     'a board whose store was damaged': { ...board, status: 'damagedStore' },
     'a locked-out board': { ...board, status: 'lockedOut' },
@@ -99,6 +103,8 @@ export const startup: EventDomain = {
     [...contacted, receive(founded), receive(announcement('own')), wait],
     [...contacted, receive(founded), receive(verified), wait],
     [...contacted, wait, receive(answer({ node: 'b', digest: '0123456789abcdef', orders: [] }))],
+    [receive(real), settled, wait],
+    [receive(real), ...contacted, ...Array.from({ length: 15 }, () => wait)],
     [...contacted, ...Array.from({ length: 15 }, () => wait)],
   ],
 };

@@ -489,7 +489,7 @@ export const watcherCases: Readonly<Record<keyof typeof nodeWatchers, readonly C
       [held, { type: 'orders.checked' }],
       '0 +descriptionUnchecked x1, 0 -descriptionUnchecked x1',
     ],
-    ...['damagedStore', 'unreadableStore', 'lockedOut', 'unverifiedOrder'].map(
+    ...['damagedStore', 'unreadableStore', 'lockedOut', 'awaitingPeer', 'unverifiedOrder'].map(
       (status): Case => [
         `reports only the possible loss of an order with the status ${status}`,
         [

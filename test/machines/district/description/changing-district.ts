@@ -7,13 +7,19 @@
 import type { OpenLamps } from '../../../../actors/io/lamps.ts';
 import type { Store } from '../../../../actors/io/storage.ts';
 import { createNode, type GreenwaveNode } from '../../../../actors/node/node.ts';
+import type { CommandRecord } from '../../../../cabinet/command-record.ts';
 import { type DescriptionSource, loadDescription } from '../../../../cabinet/description-loader.ts';
 import { createDriver, type Driver } from '../../../../cabinet/driver.ts';
 import { memoryLatch } from '../../../../cabinet/latch.ts';
 import type { Replica } from '../../../../machines/cluster/consensus/replica-state.ts';
 import type { AgreedDescription } from '../../../../machines/district/description/description-choice.ts';
 import { toStartupPuts } from '../../../../machines/district/description/startup-status.ts';
-import { DRIVER_COMMANDS, DRIVER_FEATURES } from '../../../../protocol/cabinet/driver-features.ts';
+import {
+  DRIVER_COMMANDS,
+  DRIVER_FEATURES,
+  HAS_RUN,
+  REAL_LAMPS,
+} from '../../../../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../../../../protocol/cabinet/lamp.ts';
 import type { LampObservation } from '../../../../protocol/cabinet/lamp-safety-checker.ts';
 import { parseRefusalCode } from '../../../../protocol/cabinet/latch-refusal.ts';
@@ -122,6 +128,8 @@ class Host {
   driver: Driver | undefined;
   isPowered = false;
   waitForDistrict = false;
+  hasRealLamps = false;
+  commands: CommandRecord = {};
   seal: MessageAuthenticator | undefined;
   /** The lamps of the signal groups that this cabinet drives. */
   lamps: Lamps = {};
@@ -195,6 +203,12 @@ class Host {
       clock: loop,
       latch: this.#latch,
       previous: this.#last,
+      commands: {
+        read: () => this.commands,
+        update: (fields) => {
+          if (this.hasRealLamps) this.commands = { ...this.commands, ...fields };
+        },
+      },
       show: (lamps, _, byOrder) => {
         this.lamps = this.#selectOwn(intersection, (group) => lamps[group] ?? 'dark');
         this.district.record(intersection, { byOrder, isCut: false });
@@ -243,6 +257,7 @@ class Host {
         this.startNode(node.description && { ...node.description.agreed, index: 0, term: 0 });
       },
       waitForDistrict: this.waitForDistrict,
+      mayHaveRealLamps: this.hasRealLamps,
       seal: this.seal,
       ...(agreed && { agreed }),
     };
@@ -299,7 +314,11 @@ class Host {
         if (digestOf(driver.intersection) !== digest) reportComparison({ needsReload: true });
         else {
           matching = driver;
-          handlers.ready({ boundMs: 0, features: FEATURES });
+          const real = [REAL_LAMPS, ...(this.commands.hasRun ? [HAS_RUN] : [])];
+          handlers.ready({
+            boundMs: 0,
+            features: [...FEATURES, ...(this.hasRealLamps ? real : [])],
+          });
         }
         handlers.shown(driver.lamps());
       };

@@ -1,0 +1,13 @@
+/** What a lamp driver remembers across restarts about the commands that it has accepted. */
+
+export interface CommandRecord {
+  /** True once a node has sent a lamp sequence, or an order for flashing amber or dark. */
+  readonly hasRun?: boolean;
+}
+
+/** Persists the record in the background, so that the lamps never wait for the disk. */
+export interface CommandRecordStore {
+  read(): CommandRecord;
+  /** Replaces the given fields. Writes only if that changes the record. */
+  update(fields: CommandRecord): void;
+}

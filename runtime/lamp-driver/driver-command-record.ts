@@ -1,0 +1,66 @@
+/** Keeps the command record of real lamps in a file beside their last description. */
+import type { CommandRecord, CommandRecordStore } from '../../cabinet/command-record.ts';
+import { canonicalJson } from '../../protocol/digest.ts';
+import { Type } from '../../protocol/schema.ts';
+import { schemaCheck } from '../../protocol/schema-check.ts';
+import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
+import { locateDescription } from './driver-descriptions.ts';
+
+const recordCheck = schemaCheck(Type.Object({ hasRun: Type.Optional(Type.Boolean()) }));
+
+const parseRecord = (text: string): CommandRecord => {
+  const value: unknown = JSON.parse(text);
+  if (recordCheck.isValid(value)) return value;
+  throw new Error('it has unexpected contents');
+};
+
+export class DriverCommandRecord implements CommandRecordStore {
+  readonly #file: string;
+  readonly #descriptionFile: string;
+  readonly #report: (message: string) => void;
+  #record: CommandRecord = {};
+
+  constructor(folder: string, intersection: string, report: (message: string) => void) {
+    this.#file = locateDescription(folder, intersection, '.commands');
+    this.#descriptionFile = locateDescription(folder, intersection);
+    this.#report = report;
+  }
+
+  /** Reads the file, or creates it. Call this before the first description is stored. */
+  async load(): Promise<void> {
+    try {
+      const text = await readAtStartUp({ kind: 'read', file: this.#file });
+      if (text !== undefined) {
+        this.#record = parseRecord(text);
+        return;
+      }
+      // A driver of 0.10.0 stored only its description.
+      const description = await readAtStartUp({ kind: 'read', file: this.#descriptionFile });
+      this.#record = { hasRun: description !== undefined };
+      this.#write();
+    } catch (error) {
+      this.#record = { hasRun: true };
+      const cause = error instanceof Error ? error.message : String(error);
+      this.#report(`${this.#file} is unusable, so the lamps count as having run before: ${cause}`);
+    }
+  }
+
+  read(): CommandRecord {
+    return this.#record;
+  }
+
+  update(fields: CommandRecord): void {
+    const next = { ...this.#record, ...fields };
+    if (canonicalJson(next) === canonicalJson(this.#record)) return;
+    this.#record = next;
+    this.#write();
+  }
+
+  #write(): void {
+    const reason = JSON.stringify(this.#record);
+    submitWithTimeout({ kind: 'writeLatch', file: this.#file, reason }).catch(
+      ({ message }: Error) =>
+        this.#report(`${this.#file} cannot be written: ${message}; repair that disk`),
+    );
+  }
+}
