@@ -38,6 +38,8 @@ export interface Store {
   readonly recovered: Stored;
   /** True if the store loses all data when the process exits. */
   readonly isVolatile?: true;
+  /** True if the store is on a file system that a power cut may erase or roll back. */
+  readonly isEphemeral?: true;
   /** True if this stands in for a store on disk that cannot be used at present. */
   readonly isSubstitute?: true;
   /**

@@ -36,6 +36,12 @@ import {
 } from '../../runtime/lamp-driver/stored-description.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
+import {
+  type DataOptions,
+  dataOption,
+  noDataOption,
+  selectDataFolder,
+} from '../options/data-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   contentsOption,
@@ -67,10 +73,9 @@ const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
 
 const FILE_ONLY_OPTIONS = ['data', 'wait-for-district', 'lamps', 'expect-sensors', 'event-log'];
 
-interface Options extends KeyOptions, NetworkOptions, TimingWarningOptions {
+interface Options extends DataOptions, KeyOptions, NetworkOptions, TimingWarningOptions {
   readonly ttl: number;
   readonly port?: number;
-  readonly data?: string;
   readonly waitForDistrict?: true;
   readonly lamps?: string;
   readonly expectSensors?: true;
@@ -94,7 +99,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     'first TCP port to try (default: from the district file)',
     integerInRange(1, 65_535),
   )
-  .option('--data <dir>', 'data directory of the node (default: none; state is not persisted)')
+  .addOptions([dataOption(), noDataOption()])
   .addOption(
     new Option(
       '--wait-for-district',
@@ -137,7 +142,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
     ],
     examples: [
       {
-        does: 'Run the first node with a persistent store',
+        does: 'Run the first node with its store in a directory of your choice',
         run: 'greenwave node districts/arterial.json n1 --data store/n1',
         prints: 'n1 serves a1 in arterial, storing data in store/n1',
         isEndless: true,
@@ -158,7 +163,7 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
       );
     }
     const { district, list, fileProblem } = await readStartUpDistrict(file, (read) =>
-      isStoredByNode({ district: read, id, data: options.data }),
+      isStoredByNode({ district: read, id, data: selectDataFolder(options, read, id) }),
     );
     const warnings = formatTimingWarnings(district, {
       detail: options.timingWarnings,
@@ -179,7 +184,7 @@ const runWithoutFile = async (options: Options) => {
   );
   if (unsupported) {
     throw new OperatorError(
-      `${unsupported.long} does not apply to an ad hoc node; omit it, or give a district file and a node id`,
+      `${options.data === false ? '--no-data' : unsupported.long} does not apply to an ad hoc node; omit it, or give a district file and a node id`,
     );
   }
   const { runAdHocCommand } = await import('../ad-hoc/ad-hoc-node.ts');
@@ -217,6 +222,7 @@ const runUntilStopped = async (
   // Open the log output before spawning a lamp driver, because the driver inherits this process's
   // output stream and would otherwise switch the stream to blocking mode.
   if (options.lamps === undefined) openLog();
+  const data = selectDataFolder(options, district, id);
   let hasStartedDriver = false;
   const printText = options.json ? () => {} : createLivePrinter();
   const print = options.json
@@ -263,7 +269,7 @@ const runUntilStopped = async (
     onWait: (reason) => logError(`the node waits for its lamp driver: ${reason}`),
     onStart: () => {
       printText(pc.dim(`starting a lamp driver for ${intersection.id}`));
-      return seedSimulatedDriver({ district, id, data: options.data }, latchFolder(district));
+      return seedSimulatedDriver({ district, id, data }, latchFolder(district));
     },
   });
   hasStartedDriver = lamps.child !== undefined;
@@ -277,7 +283,6 @@ const runUntilStopped = async (
   };
   const { clock, through } = openFaultChannel(id);
   if (!(await waitForRelease(exitCode))) return;
-  const { data } = options;
   const eventLog = recordNode(id, intersection, {
     district,
     folder: eventLogFolder(district, options),

@@ -28,6 +28,12 @@ import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
+import {
+  type DataOptions,
+  dataOption,
+  noDataOption,
+  selectDataFolder,
+} from '../options/data-options.ts';
 import { detectorLengthOption } from '../options/detector-length-option.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
@@ -48,9 +54,9 @@ import { printOutput } from '../output/result.ts';
 
 const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
 
-type NodeSettings = Pick<RunNodeOptions, 'keyFile' | 'insecure' | 'ttl' | 'data' | 'peers'>;
+type NodeSettings = Pick<RunNodeOptions, 'keyFile' | 'insecure' | 'ttl' | 'peers'>;
 
-interface Options extends CredentialOptions, NodeSettings {
+interface Options extends CredentialOptions, DataOptions, NodeSettings {
   readonly intersection?: string;
   readonly readTiming?: string;
   readonly force?: true;
@@ -114,7 +120,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
     'first TCP port of the member to try (default: from the district file)',
     integerInRange(1, 65_535),
   )
-  .option('--data <dir>', 'data directory of the member (default: none; state is not persisted)')
+  .addOptions([dataOption(), noDataOption()])
   .option('--json', 'print the journal as JSON lines')
   .addOption(quietOption())
   .document({
@@ -201,7 +207,7 @@ const readIntersection = async (file: string, options: Options): Promise<Site> =
     if (!options.steer) return false;
     const { isStoredByNode } = await import('../../runtime/lamp-driver/stored-description.ts');
     const [id = ''] = nodesOf(selectSite(file, read, options).intersection);
-    return isStoredByNode({ district: read, id, data: options.data });
+    return isStoredByNode({ district: read, id, data: selectDataFolder(options, read, id) });
   });
   return { ...selectSite(file, district, options), fileProblem };
 };
@@ -299,7 +305,9 @@ const run = async (site: Site & { contact: Contact; name: string }, options: Opt
     printError(`greenwave: ${reason}`);
     exit(EXIT_CODES[why]);
   };
-  const { keyFile, insecure, ttl, data, peers } = options;
+  const { keyFile, insecure, ttl, peers } = options;
+  const id = nodesOf(intersection)[0] ?? intersection.id;
+  const data = selectDataFolder(options, district, id);
   const node = {
     interface: options.interface,
     ended,
@@ -321,7 +329,7 @@ const run = async (site: Site & { contact: Contact; name: string }, options: Opt
   try {
     const running = await runNtcip({
       ...site,
-      id: nodesOf(intersection)[0] ?? intersection.id,
+      id,
       eventLog,
       journal,
       notify: printText,

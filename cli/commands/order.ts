@@ -84,7 +84,8 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
         'clearance. Therefore, do not rely on the command output; wait until you see the lamps ' +
         'flash. If the command reports that an intersection did not respond, the override may ' +
         'not have reached it. If it reports that a node has not stored the override, a power ' +
-        'cut may end it.',
+        'cut may end it. That is always so at a node that runs with `--no-data`, and at real lamps ' +
+        'whose store is in memory or on an overlay file system.',
       '`--all` is authorised and committed as a whole, and includes the intersections of the ' +
         'district file whose nodes are stopped. A duration counts elapsed time, whatever the ' +
         'clocks show. A number without a unit means seconds.',

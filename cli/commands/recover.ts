@@ -8,16 +8,18 @@ import { restoreOwnership } from '../../cabinet/host/file-owner.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
+import { storeFolder } from '../../runtime/files/state-folder.ts';
 import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
 import { assertCanRecover } from '../../runtime/store/operator-key-pin.ts';
 import { recoverStore } from '../../runtime/store/recovery.ts';
+import { dataOption } from '../options/data-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { keyFileOption } from '../options/options.ts';
 import { formatRecoveryResult } from '../output/recovery-text.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options {
-  readonly data: string;
+  readonly data?: string;
   readonly yes?: true;
   readonly byFile?: true;
   readonly keyFile?: string;
@@ -28,7 +30,7 @@ interface Options {
 export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover')
   .argument('<district>', 'district file')
   .argument('<node>', 'node whose data to recover; it must be stopped')
-  .requiredOption('--data <dir>', 'data directory of the node')
+  .addOption(dataOption())
   .option('--yes', 'perform the recovery; without this option, only show the contents of the store')
   .option(
     '--by-file',
@@ -61,8 +63,9 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
     ],
     exits: { 0: 'the contents of the store were printed, or the recovery succeeded' },
   })
-  .action(async (file: string, node: string, options: Options) => {
+  .action(async (file: string, node: string, given: Options) => {
     const district = readDistrict(file);
+    const options = { ...given, data: given.data ?? storeFolder(district, node) };
     if (!intersectionOf(district, node)) throw new OperatorError(`${file} has no node ${node}`);
     if (options.yes)
       assertCanRecover(options.data, loadOptionalKeyring(district.name, options), options);

@@ -51,7 +51,8 @@ const describeUnstored = ({ intersection, unstoredAt }: OrderResult): string =>
     ? ''
     : `. It is not in the store of ${unstoredAt.join(', ')}, so after a power cut ${intersection} ` +
       'could show green until it reaches its district. Free up space or repair that disk: the ' +
-      'node then stores the override, and its alarm storeFailed ends';
+      'node then stores the override, and its alarm storeFailed ends. If it has no such alarm, ' +
+      'restart it with --data on a persistent disk';
 
 const isEnd = (result: OrderResult): boolean =>
   result.order === 'normal' || (isForcing(result) && result.on === undefined);

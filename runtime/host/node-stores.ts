@@ -4,6 +4,7 @@ import { createStoreOpener, type OpenStore } from '../incarnations.ts';
 import type { Keyring } from '../keys/authentication/keyring.ts';
 import { pinKeyRecords, pinOperatorKey } from '../store/operator-key-pin.ts';
 import { hasStore } from '../store/store-files.ts';
+import { checkStoreLocation } from '../store/store-location.ts';
 import { describeSlowWrites, monitorWrites } from '../store/write-monitor.ts';
 import type { NodeReporter } from './node-reporter.ts';
 
@@ -35,7 +36,8 @@ export const createNodeStores = (options: Options) => {
       if (state === 'slow') report(describeSlowWrites(data), 'storeSlow');
       else reporter.setAlarm('storeSlow', undefined);
     };
-    return monitorWrites(store, { clock, onChange });
+    const isEphemeral = checkStoreLocation(data) !== undefined;
+    return monitorWrites({ ...store, ...(isEphemeral && { isEphemeral }) }, { clock, onChange });
   };
   return { open, close: () => unpinRecords?.() };
 };

@@ -185,12 +185,9 @@ class Effect {
       reports.every((one) => description && doLampsFollow(spec, one?.lamps ?? {}, description));
     const knownMs = this.summary.knownMs ?? (isKnown ? sinceStartMs : null);
     const lampsMs = this.summary.lampsMs ?? (isShown ? sinceStartMs : null);
-    // A node without a data directory does not report on its store.
     const mustBeStored =
       command.kind === 'order.give' && orderedLamps([command]) && knownMs !== null;
-    const unstoredAt = nodes.filter(
-      (_, k) => mustBeStored && reports[k]?.areOrdersStored === false,
-    );
+    const unstoredAt = nodes.filter((_, k) => mustBeStored && reports[k]?.areOrdersStored !== true);
     if (lampsMs !== null && unstoredAt.length === 0) {
       this.summary = { outcome: 'done', knownMs, lampsMs };
       return { status: 'done', obstacle: this.#findObstacle() };

@@ -61,7 +61,7 @@ test('an amber and then a signal group change in a running district', async () =
   await sandbox.start('key', 'town.key').ended();
   const driver = startDriver();
   // Without a data directory, so that the in-memory store has to carry the order across a change.
-  const node = sandbox.start('node', 'town.json', 'n1', '--lamps', 'own', ...common);
+  const node = sandbox.start('node', 'town.json', 'n1', '--lamps', 'own', '--no-data', ...common);
   await untilShown(driver, 'NS', 'green');
 
   copyFile(after);
@@ -79,7 +79,7 @@ test('an amber and then a signal group change in a running district', async () =
 
   copyFile(extended);
   expect(await run('change x1')).toMatch(/^2 .*must flash or be dark first/s);
-  expect(await run('order x1 dark')).toMatch(/^0 /);
+  expect(await run('order x1 dark')).toMatch(/^1 .*not in the store of n1/s);
   driver.signal('SIGTERM');
   await driver.ended();
   const restarted = startDriver();

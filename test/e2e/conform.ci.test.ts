@@ -90,7 +90,7 @@ describe('greenwave conform', () => {
   };
   const greenwaveNode = (...more: readonly string[]) => {
     return (file: string) => {
-      const node = sandbox.start('node', file, 'n1', '--json', ...more);
+      const node = sandbox.start('node', file, 'n1', '--no-data', '--json', ...more);
       return { kill: () => node.signal('SIGTERM') };
     };
   };

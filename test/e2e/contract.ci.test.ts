@@ -101,7 +101,7 @@ describe('greenwave contract', () => {
     expect(json()).toMatchObject({ outcome: 'changed', absent: [absentNode] });
     expect(code).toBe(0);
     const withStore = () => run.start(absentNode);
-    const withFileAlone = () => sandbox.start('node', run.file, absentNode, '--json');
+    const withFileAlone = () => sandbox.start('node', run.file, absentNode, '--no-data', '--json');
     for (const startNode of [withStore, withFileAlone]) {
       const node = startNode();
       const change = `retryMs ${retryMs} → ${retryMs - 50}`;

@@ -37,7 +37,9 @@ test.skipIf(isSkipped('a node on a terminal', missingForRecorder))(
   'a node that prints to a terminal stops gracefully on SIGHUP',
   async () => {
     const via = [python, '-c', WITH_TERMINAL];
-    const node = sandbox.launch(['node', file, 'n1', '--lamps', 'own', '--json'], { via });
+    const node = sandbox.launch(['node', file, 'n1', '--no-data', '--lamps', 'own', '--json'], {
+      via,
+    });
     await node.fact('wire.opened');
     node.signal('SIGHUP');
     expect(await node.ended()).toBe(0);

@@ -81,7 +81,7 @@ describe('an unauthorised peer', () => {
         ...relaxedCrossroads(4, port, 'keyed'),
         discovery: { port, tcpPort: nextPort() },
       });
-      const unauthorisedNode = sandbox.start('node', file, 'n4', '--json', ...options);
+      const unauthorisedNode = sandbox.start('node', file, 'n4', '--no-data', '--json', ...options);
       for (const { node, since } of marks) {
         await node.until('a rejection', () =>
           refusalsIn(node, since).some((one) => reason.test(one)),

@@ -98,7 +98,7 @@ test('a node that is described only in its own district file joins a running dis
   const own = { ...crossroads(3, port), intersections: [crossroad(7)], links: [] };
   const file = sandbox.file('seventh.json', own);
   const lamps = sandbox.start('lamps', file, '--json');
-  const seventh = sandbox.start('node', file, 'n7', '--json');
+  const seventh = sandbox.start('node', file, 'n7', '--no-data', '--json');
   await waitForPeers(seventh, 3);
   await seventh.fact('enrolment.enrolled');
   for (const node of run.nodes.values()) {

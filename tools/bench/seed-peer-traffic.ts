@@ -86,6 +86,7 @@ const measure = async (table: FigureTable, mode: 'multicast' | 'seed peers') => 
         join(folder, `${id}.key`),
         '--lamps',
         'own',
+        '--no-data',
         ...peers,
       ),
     ),

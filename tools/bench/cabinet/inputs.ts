@@ -68,7 +68,7 @@ const startCabinet = async (device: InputDevice) => {
     print(`${device.name}: ${line}`),
   );
   const options = ['--lamps', 'own', '--port', `${port}`, '--event-log', log];
-  const node = start(['node', file, 'n1', ...options, '--crashes', folder]);
+  const node = start(['node', file, 'n1', '--no-data', ...options, '--crashes', folder]);
   const readPulses = (): Pulse[] => {
     const args = [cli, 'event-log', 'x1', file, '--event-log', log];
     const text = execFileSync(process.execPath, args, {

@@ -183,10 +183,12 @@ export class VirtualDistrict {
 
   startNode(k: number): void {
     const [id, district] = [`n${k}`, this.#district];
-    const store =
+    const retained =
       this.#stores.get(k)?.reopen() ??
       retainStore(volatileStore({ id: `s${k}`, incarnation: 1 }), new Map());
-    this.#stores.set(k, store);
+    this.#stores.set(k, retained);
+    // The store outlives its node, and so stands for one on disk.
+    const { isVolatile: _, ...store } = retained;
     const lamps = lampsAt({ door: { path: cabinetSocket(district, `x${k}`) } });
     const transport = this.network.transport(id);
     const node = createNode(
