@@ -3,6 +3,10 @@
 export interface CommandRecord {
   /** True once a node has sent a lamp sequence, or an order for flashing amber or dark. */
   readonly hasRun?: boolean;
+  /** The newest incarnation of each node from which a command was accepted. */
+  readonly incarnations?: Readonly<Record<string, number>>;
+  /** True while the lamps of an intersection with one node are dark by order. */
+  readonly isDark?: boolean;
 }
 
 /** Persists the record in the background, so that the lamps never wait for the disk. */

@@ -68,10 +68,14 @@ import {
  */
 export const SUSPENSION_THRESHOLD_MS = 3_000;
 
+/** How long a restarted driver keeps its lamps dark for a node that has yet to renew the order. */
+export const RESTORED_DARK_MS = 240_000;
+
 export interface DriverOptions {
   readonly intersection: Intersection;
   readonly clock: DriverClock;
   readonly latch: Latch;
+  /** The record that outlasts this driver. Without one, a restart forgets all commands. */
   readonly commands?: CommandRecordStore | undefined;
   /**
    * Switches the lamps. Called at start-up, and then on every change. `byOrder`
@@ -218,11 +222,13 @@ export interface Driver {
   stop(onStopped: () => void): void;
   /** Returns true once `stop` has been called. */
   isStopping(): boolean;
+  /** Returns true if the lamps are dark by an order that outlasts this driver. */
+  staysDark(): boolean;
 }
 
 /**
- * Creates a lamp driver. The driver starts with all signals red or the stated start-up flash, or
- * latched if a fault was persisted by an earlier run.
+ * Creates a lamp driver. The driver starts with all signals red or the stated start-up flash. It
+ * starts latched or dark instead if an earlier run has persisted a fault or a dark order.
  */
 export const createDriver = (options: DriverOptions): Driver => new LampDriver(options);
 
@@ -280,16 +286,22 @@ class LampDriver implements Driver {
     this.#safetyChecker = this.#createSafetyChecker();
     const nowMs = clock.now();
     this.#heads = new SignalHeads(intersection, nowMs);
-    this.#fence = new CommandFence(intersection);
+    this.#fence = new CommandFence(intersection, (node, incarnation) =>
+      this.#recordIncarnation(node, incarnation),
+    );
     this.#fallback = new FallbackPlayer(report);
     this.#timer = new DriverTimer(clock, (atMs) => this.#step(atMs));
     this.#greenFromMs = Number.POSITIVE_INFINITY;
+    this.#restoreCommands(nowMs);
     const reason = latch.read() ?? this.#unread;
     if (reason !== undefined) {
       this.#mode = 'latched';
       this.#latchReason = reason;
       this.#heads.flasher.show('latch', nowMs);
       if (!this.#isOnlyUnread()) this.#reportStoredLatch(reason);
+    } else if (this.#override) {
+      this.#mode = 'flashing';
+      this.#heads.flasher.show('dark', nowMs);
     } else if (this.#heads.flasher.beginStartUpFlash(nowMs)) this.#mode = 'flashing';
     this.#checkAndSwitch(nowMs);
     this.#greenFromMs = readClock(clock) + this.#startUpRedMs;
@@ -303,9 +315,39 @@ class LampDriver implements Driver {
     this.#changeoverRedMs = Math.max(this.#changeoverRedMs, ...redsMs);
   }
 
+  #restoreCommands(nowMs: number): void {
+    if (this.#unread !== undefined) return;
+    const { incarnations = {}, isDark } = this.#options.commands?.read() ?? {};
+    this.#fence.restore(incarnations);
+    // At a shared intersection, dark rests on a lease, which may have ended.
+    if (isDark && !isShared(this.intersection))
+      this.#override = { lamps: 'dark', untilMs: nowMs + RESTORED_DARK_MS };
+  }
+
+  #recordIncarnation(node: string, incarnation: number): void {
+    const { commands } = this.#options;
+    commands?.update({ incarnations: { ...commands.read().incarnations, [node]: incarnation } });
+  }
+
+  /** Dark is recorded only once it is shown, so that a restart never skips a clearance. */
+  #recordDark(): void {
+    const { commands } = this.#options;
+    if (!commands || this.#unread !== undefined) return;
+    const wasDark = commands.read().isDark === true;
+    const isOrdered = this.#override?.lamps === 'dark' && !isShared(this.intersection);
+    const isDark = isOrdered && (wasDark || this.#isOverridden());
+    if (isDark !== wasDark) commands.update({ isDark });
+  }
+
+  staysDark(): boolean {
+    const isDark = this.#options.commands?.read().isDark === true;
+    return isDark && (this.#mode === 'flashing' || this.#mode === 'ended');
+  }
+
   updateStoredState(state: StoredState): void {
     if (this.#unread === undefined || this.isStopping()) return;
     this.#adoptStoredState(state);
+    this.#restoreCommands(this.#clock.now());
     const fault = this.#latch.read();
     if (fault !== undefined && fault !== this.#latchReason) this.#reportStoredLatch(fault);
     const reason = fault ?? this.#unread;
@@ -590,14 +632,15 @@ class LampDriver implements Driver {
     if (this.#mode === 'ending' || this.#isEndingLatchDisplay()) return;
     const { flasher } = this.#heads;
     flasher.cancelStartUpFlash();
-    // The outputs are left at steady red.
+    // The outputs are left at steady red, unless they are ordered dark.
     if (this.#isLatched() && flasher.needsExitAmber()) {
       flasher.beginExit(nowMs);
       this.#switch(this.lamps(), nowMs);
       this.#scheduleTimer(nowMs);
       return;
     }
-    if (this.#mode === 'flashing' && flasher.needsExitAmber()) this.#startUp(nowMs);
+    if (this.#mode === 'flashing' && flasher.needsExitAmber() && !this.staysDark())
+      this.#startUp(nowMs);
     if (this.#mode !== 'steady') {
       this.#finish();
       return;
@@ -761,6 +804,7 @@ class LampDriver implements Driver {
     this.#show(lamps, nowMs, this.#isOverridden(), this.#isPlaying());
     this.#heads.recordSwitchTime(nowMs, readClock(this.#clock));
     this.#history.record(lamps, nowMs);
+    this.#recordDark();
     if (this.#hasShownGreen || !Object.values(lamps).some(isGreen)) return;
     this.#hasShownGreen = true;
     this.#changeoverRedMs = 0;

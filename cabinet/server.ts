@@ -140,7 +140,7 @@ export interface Cabinet {
    * advance.
    */
   handleSuspension(byMs: number): void;
-  /** Stops listening and leaves all signal heads red. The drivers must be stopped first. */
+  /** Stops listening and leaves all signal heads red, or dark by order. The drivers must be stopped first. */
   close(): Promise<void>;
 }
 
@@ -290,7 +290,8 @@ class CabinetServer implements Cabinet {
   }
 
   async close(): Promise<void> {
-    for (const output of this.#outputs.values()) output.close();
+    for (const [id, output] of this.#outputs)
+      output.close({ staysDark: this.drivers.get(id)?.staysDark() === true });
     this.#lock?.release();
     for (const { socket } of this.#clients) socket.destroy();
     this.#secret?.remove();

@@ -127,10 +127,10 @@ export class LampOutput {
   /**
    * Stops the timer and switches all heads to steady red, because flashing needs a running process.
    */
-  close(): void {
+  close({ staysDark = false } = {}): void {
     this.#options.clock.clearTimeout(this.#timer);
     const { groups } = this.#options.intersection;
-    this.#lamps = Object.fromEntries(groups.map(({ id }) => [id, 'red' as const]));
+    this.#lamps = Object.fromEntries(groups.map(({ id }) => [id, staysDark ? 'dark' : 'red']));
     this.#displayed = this.#lamps;
     this.#detectFault(this.#options.clock.now());
   }

@@ -17,6 +17,9 @@ const LEFT_COUNTER = Number.MAX_SAFE_INTEGER;
 
 type FencedCommand = Pick<LampsSequence, 'incarnation' | 'counter' | 'timelines'>;
 
+/** Called with the incarnation of every accepted command. */
+type IncarnationListener = (node: string, incarnation: number) => void;
+
 /** Returns the id of the node that controls a signal group. */
 export const commanderOf = ({ node, nodes }: Intersection, group: string): string | undefined =>
   node ?? (nodes && Object.hasOwn(nodes, group) ? nodes[group] : undefined);
@@ -24,9 +27,19 @@ export const commanderOf = ({ node, nodes }: Intersection, group: string): strin
 export class CommandFence {
   readonly #intersection: Intersection;
   readonly #fences = new Map<string, LastSequence>();
+  readonly #onIncarnation: IncarnationListener;
 
-  constructor(intersection: Intersection) {
+  constructor(intersection: Intersection, onIncarnation: IncarnationListener = () => {}) {
     this.#intersection = intersection;
+    this.#onIncarnation = onIncarnation;
+  }
+
+  /** Fences off every incarnation before those that an earlier run of the driver has accepted. */
+  restore(incarnations: Readonly<Record<string, number>>): void {
+    for (const [node, incarnation] of Object.entries(incarnations)) {
+      const fence = { incarnation, counter: 0 };
+      if (this.checkStale(node, fence) === undefined) this.#fences.set(node, fence);
+    }
   }
 
   /**
@@ -85,6 +98,7 @@ export class CommandFence {
    */
   advance(node: string, { incarnation, counter }: LastSequence): void {
     this.#fences.set(node, { incarnation, counter });
+    this.#onIncarnation(node, incarnation);
   }
 
   /** Rejects all further commands from this incarnation of `node`. */

@@ -1,12 +1,18 @@
 /** Keeps the command record of real lamps in a file beside their last description. */
 import type { CommandRecord, CommandRecordStore } from '../../cabinet/command-record.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
-import { Type } from '../../protocol/schema.ts';
+import { recordOf, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
 import { locateDescription } from './driver-descriptions.ts';
 
-const recordCheck = schemaCheck(Type.Object({ hasRun: Type.Optional(Type.Boolean()) }));
+const recordCheck = schemaCheck(
+  Type.Object({
+    hasRun: Type.Optional(Type.Boolean()),
+    incarnations: Type.Optional(recordOf(Type.Integer({ minimum: 0 }))),
+    isDark: Type.Optional(Type.Boolean()),
+  }),
+);
 
 const parseRecord = (text: string): CommandRecord => {
   const value: unknown = JSON.parse(text);

@@ -103,8 +103,8 @@ export interface RunningLamps {
   fail(reason: string): void;
   /**
    * Stops the drivers gracefully: ends every green with amber and red clearance, then closes the
-   * sockets. The lamps are left at red. Until then, a further signal such as a second Ctrl-C does
-   * not end the process.
+   * sockets. The lamps are left at red, or dark if real ones are ordered dark. Until then, a further
+   * signal such as a second Ctrl-C does not end the process.
    */
   end(): Promise<void>;
 }

@@ -1,4 +1,5 @@
 /** Tests that a driver of simulated lamps never takes the place of a real one, and what real lamps remember. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { acceptAllTimes } from '../cabinet/accepted-times.ts';
 import { crossroads } from './crossroads.ts';
@@ -70,4 +71,25 @@ test('real lamps that have run show no green once their store is gone', LINUX, a
   expect(listShown(driver)).not.toContain('green');
   expect(await start('clear x1 town.json --accept-lost-orders').ended(60_000)).toBe(0);
   await waitForLamp(driver, 'green');
+});
+
+test('real lamps that are ordered dark stay dark while their driver restarts', LINUX, async () => {
+  const listLit = () =>
+    readdirSync(sandbox.path('pins'), { recursive: true, encoding: 'utf8' })
+      .filter((path) => path.endsWith('value'))
+      .filter((path) => readFileSync(sandbox.path(`pins/${path}`), 'utf8').includes('1'));
+  const first = startReal();
+  await waitForLamp(first, 'red');
+  await expect.poll(listLit, { timeout: 30_000 }).not.toEqual([]);
+  await start('node town.json n1 --lamps own --json').fact('enrolment.enrolled');
+  expect(await start('order x1 dark town.json').ended(90_000)).toBe(0);
+  first.signal('SIGTERM');
+  await first.ended();
+  expect(listLit()).toEqual([]);
+  const second = startReal();
+  await waitForLamp(second, 'dark');
+  expect(await start('order x1 dark town.json').ended(90_000)).toBe(0);
+  expect(new Set(listShown(second))).toEqual(new Set(['dark']));
+  await start('order x1 normal town.json').ended(90_000);
+  await waitForLamp(second, 'green');
 });
