@@ -9,6 +9,7 @@ import { join, sep } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
 import { createKeys } from '../../../runtime/keys/administration/shared-key-creation.ts';
+import { acceptAllTimes } from '../../cabinet/accepted-times.ts';
 import { ROOT } from '../../source-text.ts';
 import { crossroads } from '../crossroads.ts';
 import { discoveryPort, processesWith, Sandbox } from '../processes.ts';
@@ -18,7 +19,7 @@ afterAll(() => sandbox.clear());
 
 const writeFile = (name: string, text: string): void =>
   writeFileSync(join(sandbox.folder, name), text);
-writeFile('town.json', JSON.stringify(crossroads(2, discoveryPort(3), 'mistaken')));
+writeFile('town.json', JSON.stringify(acceptAllTimes(crossroads(2, discoveryPort(3), 'mistaken'))));
 writeFileSync(join(sandbox.folder, 'town.json.gz'), gzipSync('{}'));
 writeFile('town.net.xml', '<net/>');
 writeFile('UTDF.CSV', '[Network]\nNetwork Settings\nRECORDNAME,DATA\n');
