@@ -22,13 +22,13 @@ test.skipIf(shouldSkip)(
     const file = join(folder, 'crossroads.json');
     writeFileSync(file, JSON.stringify(crossroads(2, 5007)));
     const start = (node: string, address: string) => {
-      // Give each node its own TMPDIR, and thus its own lamp driver, as if another user had started
-      // it.
+      // Give each node its own lamp driver and store, as if another user had started it.
       const home = join(folder, `${node}-${address}`);
       mkdirSync(home);
       const args = ['node', file, node, '--interface', address, '--insecure', '--json'];
       const via = network.enter('host', { monotonicAheadS: 0 });
-      return new Process([...args, '--lamps', 'own'], folder, { via, env: { TMPDIR: home } });
+      const env = { TMPDIR: home, XDG_STATE_HOME: home };
+      return new Process([...args, '--lamps', 'own'], folder, { via, env });
     };
     const real = start('n1', network.addressOf('host'));
     await real.fact('genesis.formed');
