@@ -138,7 +138,7 @@ test.each<[string, (member: Member) => unknown, number]>([
     'fails an assertion',
     ({ currentNode }) => {
       Object.assign(currentNode.getSnapshot('replica')?.context ?? {}, { commit: 99 });
-      void currentNode.propose({ kind: 'district.admit', node: 'z', store: 'z', links: [] });
+      void currentNode.propose({ kind: 'timetable.set' });
     },
     1,
   ],

@@ -121,7 +121,7 @@ describe('a shared intersection', () => {
     const street = start(share(junction({}, { main: { minGreenS: 12 } }), /left/));
     await street.waitFor('left', 'greenPermissive');
     street.order('flash');
-    await street.waitFor('left', 'flashingAmber');
+    await street.waitFor('left', 'flashingRed');
     const [turnS, oncomingS] = ['left', 'main'].map(
       (id) => street.changesOf(id).findLast(({ lamp }) => lamp === 'amber')?.atS ?? Number.NaN,
     );
