@@ -39,7 +39,7 @@ const writeFile = (intersection: NumberedIntersection) =>
   sandbox.file('town.json', { ...crossroads(1, discoveryPort(0)), intersections: [intersection] });
 /** Leaves what a driver of 0.10.0 has stored at a cabinet that runs this description. */
 const install = (description: Intersection) => {
-  mkdirSync(sandbox.path('latch.descriptions'));
+  mkdirSync(sandbox.path('latch.descriptions'), { recursive: true });
   writeFileSync(sandbox.path('latch.descriptions/x1.description'), JSON.stringify(description));
 };
 const startLamps = (driver = 'files:pins') =>
@@ -94,6 +94,10 @@ test('a first installation refuses a short amber, also after a trial', LINUX, as
 
 test('a cabinet that already runs a short amber keeps cycling with an alarm', LINUX, async () => {
   writeFile(shortAmber);
+  // Such a cabinet also has a store, without which its node would wait.
+  const [simulated, first] = [startLamps('memory'), startNode()];
+  await waitForLamp(simulated, 'green');
+  await Promise.all([stop(first), stop(simulated)]);
   install(shortAmber);
   const [driver, node] = [startLamps(), startNode()];
   await waitForLamp(driver, 'green');
