@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
 import { installCabinets } from '../../tools/bench/cabinet/installed-cabinets.ts';
+import { acceptAllTimes } from '../cabinet/accepted-times.ts';
 import { isSkipped } from '../network/prerequisites.ts';
 import { relaxedCrossroads } from './crossroads.ts';
 import { discoveryPort } from './processes.ts';
@@ -38,7 +39,7 @@ test.skipIf(isSkipped('the writes of a cabinet', missing))(
   { tags: 'linux' },
   async () => {
     const cabinets = installCabinets({
-      ...relaxedCrossroads(2, discoveryPort(0), 'card'),
+      ...acceptAllTimes(relaxedCrossroads(2, discoveryPort(0), 'card')),
       expect: 2,
     });
     onTestFinished(
