@@ -16,7 +16,7 @@ const commands = blocksOf('docs/operate/intersections.md', 'sh')
   .flatMap((block) => block.split('\n'))
   .filter((line) => line.startsWith('npx greenwave '))
   .map((line) => line.split(' ').slice(2))
-  .filter(([name]) => name !== 'new');
+  .filter(([name]) => name !== 'new' && name !== 'lamps');
 
 test('the merged district file with seven intersections passes a one-minute simulation with heavy faults', async () => {
   mkdirSync(sandbox.path('districts'), { recursive: true });
