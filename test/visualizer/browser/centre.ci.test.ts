@@ -140,13 +140,13 @@ test.skipIf(!isNatsInstalled)('the panel shows no cycle for a plan that runs fre
     retainedBytesMax: 1_000_000,
     onError: () => {},
   });
-  const run = (freeCount: number) => {
-    const plan = { id: 'night', cycleS: 80, freeCount };
+  const run = (cycleS: number, freeCount: number) => {
+    const plan = { id: 'night', cycleS, freeCount };
     engine.replace(summary(district, { atMs: Date.now(), intersections: 4, plan }));
   };
-  run(4);
+  run(0, 4);
   await page.getByRole('button', { name: district, exact: true }).click();
   await page.locator('.district').getByText('night, free').waitFor();
-  run(1);
+  run(80, 1);
   await page.locator('.district').getByText('night, cycle 80 s, 1 free').waitFor();
 });
