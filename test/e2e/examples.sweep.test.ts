@@ -25,7 +25,12 @@ const TESTED_ELSEWHERE = ['conform', 'acknowledge'];
  * Prerequisites that other tests provide: a NATS server, a virtual NTCIP controller, and files in
  * place of bulbs.
  */
-const NEEDS_TESTED_ELSEWHERE = ['nats-server', 'a controller', 'wired bulbs and a closed road'];
+const NEEDS_TESTED_ELSEWHERE = [
+  'nats-server',
+  'a controller',
+  'wired bulbs',
+  'wired bulbs and a closed road',
+];
 /** The commands whose examples share one running district, in the order in which they run. */
 const ONLINE = [
   'status',
