@@ -90,6 +90,26 @@ export const PRETIMED_CORRIDORS = [
 ];
 
 /**
+ * The streets that are held out for `retime`. They were chosen from the files alone, before any of
+ * them was retimed here. Camelback Road is the only coordinated street of another city that no table
+ * had. In Tempe, a candidate is three consecutive signals of one street that have counts, one node
+ * each and a common cycle, and that are in neither `CORRIDORS` nor `RETIMED_CORRIDORS`.
+ * The nine busiest were taken, with no signal or street name twice.
+ */
+export const HELD_OUT_FOR_RETIMING = [
+  defineCorridor('Camelback Road', [1, 2, 3, 4], { file: 'field/camelback/UTDF.csv', ...HELD_OUT }),
+  defineCorridor('Broadway Road', [80, 90, 83], HELD_OUT),
+  defineCorridor('Southern Avenue', [120, 121, 122], HELD_OUT),
+  defineCorridor('Elliot Road', [203, 204, 205], HELD_OUT),
+  defineCorridor('Baseline Road', [166, 168, 170], HELD_OUT),
+  defineCorridor('Warner Road', [236, 240, 244], HELD_OUT),
+  defineCorridor('Rural Road', [33, 49, 517], HELD_OUT),
+  defineCorridor('University Drive', [34, 35, 747], HELD_OUT),
+  defineCorridor('Priest Drive', [69, 68, 86], HELD_OUT),
+  defineCorridor('McClintock Drive', [51, 66, 525], HELD_OUT),
+];
+
+/**
  * The corridors on which SUMO judges `greenwave retime UTDF.csv`. Bullhead City is not among them,
  * because its counts cannot be reproduced under its existing timing.
  */
