@@ -25,7 +25,12 @@ import { enrolmentMachine } from './district/description/enrolment.ts';
 import { reloadMachine } from './district/description/reload.ts';
 import { startupMachine } from './district/description/startup.ts';
 import { DISTRICT_WAIT_MS } from './district/description/startup-setup.ts';
-import { deriveStatus, hasLog, withholdsFile } from './district/description/startup-status.ts';
+import {
+  deriveStatus,
+  hasLog,
+  isUnusedStore,
+  withholdsFile,
+} from './district/description/startup-status.ts';
 import { findOrdersAhead } from './district/merge/carried.ts';
 import { mergeMachine } from './district/merge/merge.ts';
 import { callsMachine } from './district/orders/calls.ts';
@@ -49,8 +54,7 @@ const isStoredMember = (input: NodeInput): boolean =>
 const statusOf = ({ stored, description, waitForDistrict = false }: NodeInput) =>
   deriveStatus({ stored, agreed: description?.agreed, waitForDistrict });
 const hasUnusedStore = (node: NodeInput): boolean =>
-  node.mayHaveRealLamps === true &&
-  (node.stored.isUnused === true || statusOf(node) === 'emptyStore');
+  node.mayHaveRealLamps === true && isUnusedStore(node.stored, statusOf(node));
 const listStoredRoster = ({ stored }: NodeInput) =>
   replayLog(stored.log).state.members.map(({ node, store }) => ({ node, store }));
 const votingInput = (node: NodeInput) => ({

@@ -41,6 +41,10 @@ export const deriveStatus = ({ stored, agreed, waitForDistrict }: StartupFacts):
   return hasLog(stored) || carried || loss ? 'unverified' : 'emptyStore';
 };
 
+/** True until the node of this store has been released with a lamp driver. */
+export const isUnusedStore = (stored: { readonly isUnused?: boolean }, status: StoreStatus) =>
+  stored.isUnused === true || status === 'emptyStore';
+
 /** True if the store records a loss that only peers or a technician can make good. */
 export const isStoredLoss = (status: StoreStatus): boolean =>
   status === 'damagedStore' || status === 'unreadableStore' || status === 'lockedOut';

@@ -16,7 +16,7 @@ import { admitRequest, replicaModel } from './replica.ts';
 import { rightsModel } from './rights.ts';
 import { startupLockedOut } from './roll-call.ts';
 import { roster } from './roster.ts';
-import { startupDamaged, startupEmpty, startupIntact } from './startup.ts';
+import { startupDamaged, startupEmpty, startupIntact, startupReal } from './startup.ts';
 import { votersModel } from './voters.ts';
 
 const threeNodes = ['a', 'b', 'c'];
@@ -381,6 +381,7 @@ export const models: readonly Model[] = [
   changeover,
   startupEmpty,
   startupDamaged,
+  startupReal,
   startupIntact,
   startupLockedOut,
 ];

@@ -18,7 +18,11 @@ import {
   startupMachine,
   statusOf,
 } from '../../../machines/district/description/startup.ts';
-import { deriveStatus, hasLog } from '../../../machines/district/description/startup-status.ts';
+import {
+  deriveStatus,
+  hasLog,
+  isUnusedStore,
+} from '../../../machines/district/description/startup-status.ts';
 import { type Context as Orders, ordersMachine } from '../../../machines/district/orders/orders.ts';
 import type { BusEvent, Emitted } from '../../../protocol/cluster/event.ts';
 import type { Order } from '../../../protocol/cluster/operator-orders.ts';
@@ -81,7 +85,36 @@ interface World extends District {
   readonly evidence: 'loss' | 'order' | null;
   /** True once a technician has ended a wait. */
   readonly isCleared: boolean;
+  /** Only in the model with real lamps. */
+  readonly driver?: Driver;
 }
+
+interface Driver {
+  /** Whether a node has commanded the lamps. Null until the model has chosen. */
+  readonly hasRun: boolean | null;
+  readonly isConnected: boolean;
+  /** True once the cabinet has heard a node of its file. */
+  readonly hasHeardPeer: boolean;
+}
+
+const updateDriver = ({ driver, evidence }: World, event: BusEvent): Partial<World> => {
+  if (!driver) return {};
+  switch (event.type) {
+    case 'lamps.identified': {
+      const isLoss = driver.hasRun === null && event.hasRun;
+      return {
+        driver: { ...driver, hasRun: event.hasRun, isConnected: true },
+        evidence: evidence ?? (isLoss ? 'loss' : null),
+      };
+    }
+    case 'lamps.shown':
+      return { driver: { ...driver, hasRun: true } };
+    case 'membership.announce':
+      return { driver: { ...driver, hasHeardPeer: true } };
+    default:
+      return {};
+  }
+};
 
 const loadStore = (disk: Disk) => {
   const stored = recover(disk);
@@ -116,7 +149,7 @@ const update = (world: World, event: BusEvent): Partial<World> => {
   }
 };
 
-const createWorld = (initialDisk: Disk): Environment => ({
+const createWorld = (initialDisk: Disk, hasRealLamps: boolean): Environment => ({
   receives: [],
   initial: {
     order: null,
@@ -127,6 +160,7 @@ const createWorld = (initialDisk: Disk): Environment => ({
     isEmpty: false,
     evidence: null,
     isCleared: false,
+    ...(hasRealLamps && { driver: { hasRun: null, isConnected: false, hasHeardPeer: false } }),
   } satisfies World,
   handle: (environment) => ({ environment, emits: [] }),
   advance: (environment) => environment,
@@ -135,13 +169,23 @@ const createWorld = (initialDisk: Disk): Environment => ({
     const hasLoss = 'loss' in initialDisk || stored.loss !== undefined;
     const evidence = stored.log.base?.state.orders?.length ? 'order' : hasLoss ? 'loss' : null;
     const gates = { isReleased: false, allowsGreen: false };
-    return { ...(environment as World), ...gates, verifier, evidence, isEmpty: !hasLog(stored) };
+    const { driver, evidence: earlier } = environment as World;
+    const world = { ...(environment as World), ...gates, verifier, isEmpty: !hasLog(stored) };
+    if (!driver) return { ...world, evidence };
+    // The driver remembers a loss that the node had no time to store.
+    const isForgotten = earlier === 'loss' && driver.hasRun;
+    return {
+      ...world,
+      evidence: evidence ?? (isForgotten ? 'loss' : null),
+      driver: { ...driver, isConnected: false },
+    };
   },
   intercept: (environment, received) => {
     const world = environment as World;
     const { next, event, emits } = stepVerifier(world.verifier as Verifier, received, keys);
+    const changes = { ...update(world, received), ...updateDriver(world, received) };
     return {
-      environment: { ...world, ...update(world, received), verifier: next },
+      environment: { ...world, ...changes, verifier: next },
       emits: [...storeLog(received), ...emits],
       event,
       receivers: VERIFIED_MACHINES,
@@ -165,9 +209,21 @@ const isWaiting = (view: NodeView) =>
   view.local.isUp && mayHaveLostOrder(statusOf(startupOf(view)));
 
 const mayShowGreen = (view: NodeView): boolean => {
-  const { isReleased, allowsGreen } = worldOf(view);
-  return view.local.isUp && isReleased && allowsGreen && ordersOf(view).length === 0;
+  const { isReleased, allowsGreen, driver } = worldOf(view);
+  if (!view.local.isUp || driver?.isConnected === false) return false;
+  // A node that has asked for its restart sends no further lamp command.
+  if (driver && String(startupOf(view).value).startsWith('restarting')) return false;
+  return isReleased && allowsGreen && ordersOf(view).length === 0;
 };
+
+const listConnections = ({ driver }: World) =>
+  !driver || driver.isConnected
+    ? []
+    : (driver.hasRun === null ? [false, true] : [driver.hasRun]).map((hasRun) => ({
+        type: 'lamps.identified',
+        isReal: true,
+        hasRun,
+      }));
 
 const request = (command: object) => ({
   type: 'replica.request',
@@ -206,7 +262,7 @@ const listRequests = (view: NodeView): Emitted[] => {
   });
   return [
     ...(sighted.length > 0 ? fromDistrict : [announcement]),
-    { type: 'wire.keyRejected', peer: LEADER },
+    ...(world.driver ? listConnections(world) : [{ type: 'wire.keyRejected', peer: LEADER }]),
     world.order !== 'ended' && request({ kind: 'order.end' }),
     isWaiting(view) && { type: 'node.lossAccepted' },
     mayShowGreen(view) && world.isEmpty && { type: 'lamps.shown', lamps: { west: 'green' } },
@@ -227,6 +283,13 @@ const signedOrderIsFollowed = ({ after }: Transition): string | undefined => {
   return isKnown && mayShowGreen(after) ? 'a cabinet ignores a signed order' : undefined;
 };
 
+const noGreenAloneAtRealLamps = ({ after }: Transition): string | undefined => {
+  const { driver, isCleared } = worldOf(after);
+  return mayShowGreen(after) && !driver?.hasHeardPeer && !isCleared
+    ? 'a replacement board may show green before any peer has answered'
+    : undefined;
+};
+
 const intactCabinetRuns = ({ after }: Transition): string | undefined => {
   if (!after.local.isUp) return undefined;
   if (isWaiting(after) || !worldOf(after).allowsGreen)
@@ -243,9 +306,10 @@ const hasStatus =
 interface Options
   extends Pick<Model, 'name' | 'title' | 'counts' | 'stepProperties' | 'sometimes'> {
   readonly disk: Disk;
+  readonly hasRealLamps?: boolean;
 }
 
-const startupModel = ({ disk: initialDisk, ...options }: Options): Model => ({
+const startupModel = ({ disk: initialDisk, hasRealLamps = false, ...options }: Options): Model => ({
   ...options,
   setup: {
     machines: { orders: ordersMachine, description: descriptionMachine, startup: startupMachine },
@@ -253,6 +317,7 @@ const startupModel = ({ disk: initialDisk, ...options }: Options): Model => ({
     inputs: (id, disk) => {
       const { stored, verifier, agreed } = loadStore(disk);
       const { store } = self;
+      const status = deriveStatus({ stored, agreed, waitForDistrict: false });
       return {
         orders: { id, intersection: file, stored: verifier.storedOrders },
         description: { id, store, incarnation: 1, file, agreed },
@@ -266,14 +331,15 @@ const startupModel = ({ disk: initialDisk, ...options }: Options): Model => ({
           storedRoster:
             stored.log.base?.state.members.map(({ node, store }) => ({ node, store })) ?? [],
           countdowns: {},
-          status: deriveStatus({ stored, agreed, waitForDistrict: false }),
+          status,
+          ...(hasRealLamps && { isUnused: isUnusedStore(stored, status) }),
           hasUnverifiedOrder: hasUnverifiedOrder(verifier.followed),
           districtWaitMs: 1,
         },
       };
     },
     startEvents: () => [{ type: 'genesis.formed', group: CLUSTER }, { type: 'membership.settled' }],
-    environment: createWorld(initialDisk),
+    environment: createWorld(initialDisk, hasRealLamps),
   },
   disks: () => initialDisk,
   bounds: { crashes: 1, drops: 0, duplicates: 0, timeouts: 2, beats: 0, requests: 5, letters: 0 },
@@ -313,6 +379,22 @@ export const startupDamaged = startupModel({
   counts: { states: 9_208, transitions: 19_765, depth: 13 },
   stepProperties: [noGreenUnderLostOrder, signedOrderIsFollowed],
   sometimes: afterLoss,
+});
+
+export const startupReal = startupModel({
+  name: 'startup-real',
+  title: 'a cabinet starts with an empty store at real lamps, new or used',
+  disk: {},
+  hasRealLamps: true,
+  counts: { states: 21_174, transitions: 49_151, depth: 14 },
+  stepProperties: [noGreenUnderLostOrder, signedOrderIsFollowed, noGreenAloneAtRealLamps],
+  sometimes: {
+    'the cabinet waits for a peer': hasStatus('awaitingPeer'),
+    'used lamps reveal the loss of the store': hasStatus('damagedStore'),
+    'greens start once a peer has answered': ({ after }) =>
+      mayShowGreen(after) && !worldOf(after).isCleared,
+    'a technician ends the wait': ({ after }) => mayShowGreen(after) && worldOf(after).isCleared,
+  },
 });
 
 export const startupIntact = startupModel({

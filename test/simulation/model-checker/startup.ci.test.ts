@@ -61,6 +61,22 @@ test.each([
     found: 'intact store is stopped',
   },
   {
+    fault: 'a replacement board waits for no peer',
+    model: 'startupReal',
+    file: STARTUP,
+    replace: 'lacksPeer: ({ context }) => lacksPeer(context)',
+    by: 'lacksPeer: () => false',
+    found: 'before any peer has answered',
+  },
+  {
+    fault: 'a late driver does not stop a board that has started alone',
+    model: 'startupReal',
+    file: 'machines/district/description/startup.ts',
+    replace: "guard: 'startedWithoutPeer'",
+    by: 'guard: () => false',
+    found: 'before any peer has answered',
+  },
+  {
     fault: 'one answer from each peer ends a roll call',
     model: 'startupLockedOut',
     file: ROLL_CALL,
