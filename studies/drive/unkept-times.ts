@@ -34,10 +34,7 @@ export const findUnkeptTimes = (
     const isKept = ({ id, walkS, clearanceS }: StatedCrossing) =>
       intersection.groups.some(
         (group) =>
-          group.id === sanitiseId(id) &&
-          // The existing program may itself be too short, which the import reports.
-          (intersection.control === 'fixed' ||
-            (group.minGreenS >= walkS && group.amberS >= clearanceS)),
+          group.id === sanitiseId(id) && group.minGreenS >= walkS && group.amberS >= clearanceS,
       );
     const crossings = uncovered
       .filter((crossing) => !isKept(crossing))

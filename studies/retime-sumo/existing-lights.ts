@@ -21,6 +21,7 @@ import { withCrossingMinimums } from '../../formats/sumo/programs/crossing-minim
 import { readDualRing } from '../../formats/sumo/programs/dual-ring.ts';
 import { flattenRings } from '../../formats/sumo/programs/nema.ts';
 import { orderPhases, type SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
+import { withCyclicCrossings } from '../../formats/sumo/programs/uncalled-crossings.ts';
 import type { Program } from '../../protocol/district/district.ts';
 import { findPhaseLimits } from './phase-limits.ts';
 import { describeBrokenRule, namePhase } from './refusal-text.ts';
@@ -34,6 +35,8 @@ export interface ExistingLight extends PhaseLimits {
   /** The phases whose durations a timing lists. They are in execution order, unless it has `rings`. */
   readonly program: SumoProgram;
   readonly existing: LightTiming;
+  /** The program as the scenario states it. */
+  readonly source: SumoProgram;
   /** The signal groups and timing rules of the existing program. */
   readonly rules: TimingRules;
   /** The import of the existing program, with its intergreens as inferred. */
@@ -61,7 +64,8 @@ export const listExistingLights = (network: SumoNetwork, minGreenS?: number): Ex
   const search = createRoadSearch(network);
   const zones = findApproachZones(network);
   const describe = (light: Light) => convertLight(light, roads, { keepsExistingTimes: true });
-  return extractLights(network).lights.flatMap((extracted): ExistingLight | [] => {
+  const programs = network.programs.map(withCyclicCrossings);
+  return extractLights({ ...network, programs }).lights.flatMap((extracted): ExistingLight | [] => {
     const source = network.programs.findLast((one) => one.light === extracted.id) as SumoProgram;
     const rings = source.type === 'NEMA' ? readDualRing(source) : undefined;
     const ringTiming =
@@ -92,6 +96,7 @@ export const listExistingLights = (network: SumoNetwork, minGreenS?: number): Ex
     const base = {
       ...variables,
       id: light.id,
+      source,
       approaches: zones.filter((zone) => zone.light === light.id),
       rules,
       imported,
@@ -133,7 +138,7 @@ const selectCrossingIntergreens = ({ groups, intergreensS = {} }: TimingRules) =
 };
 
 const createIntervalTiming = (source: SumoProgram) => {
-  const { phases } = withCrossingMinimums(source);
+  const { phases } = withCrossingMinimums(withCyclicCrossings(source));
   const program = flattenRings(orderPhases({ ...source, phases }));
   const toSumo = (timing: LightTiming) => applyTiming(program, timing);
   return { program, existing: timingOf(program), toSumo, toFixedTime: toSumo };
@@ -142,8 +147,9 @@ const createIntervalTiming = (source: SumoProgram) => {
 const findReasonToKeep = (
   light: Light,
   source: SumoProgram,
-  { isMeter }: ConvertedLight,
+  { isMeter, crossingShortfall }: ConvertedLight,
 ): string | undefined => {
+  if (crossingShortfall) return `it ${crossingShortfall}`;
   if (isMeter)
     return 'it stops traffic for a reason that the network does not show, as a ramp meter does';
   if (source.type === 'NEMA' && !readDualRing(source))

@@ -7,8 +7,12 @@
 
 import { defaultDistrictName, validateImport } from '../../formats/import/import-result.ts';
 import { importNetwork } from '../../formats/sumo/import/import-network.ts';
+import { addOnCallCrossings } from '../../formats/sumo/import/on-call-crossings.ts';
 import { modToMs } from '../../formats/sumo/import/program-greens.ts';
-import { withRecalledCrossings } from '../../formats/sumo/programs/uncalled-crossings.ts';
+import {
+  withCyclicCrossings,
+  withRecalledCrossings,
+} from '../../formats/sumo/programs/uncalled-crossings.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import { assert } from '../../protocol/assert.ts';
@@ -27,7 +31,7 @@ import type { Timing } from './timing.ts';
 /**
  * Imports the district of the existing programs, whose intersections are in the order of the
  * lights. The stages of a dual-ring controller depend on its splits, which `timing` may replace.
- * The result runs on fixed times, so its greens cover the crossings on call too.
+ * The result runs on fixed times, so its greens cover the crossings on call that they can.
  */
 export const importExistingDistrict = (
   { file, roads }: Pick<SumoScenario, 'file' | 'roads'>,
@@ -41,7 +45,7 @@ export const importExistingDistrict = (
     ]),
   );
   const programs = roads.programs.map((program) =>
-    withRecalledCrossings(replacements.get(program) ?? program),
+    withCyclicCrossings(replacements.get(program) ?? program),
   );
   const imported = importNetwork(
     { ...roads, programs },
@@ -61,7 +65,7 @@ export const buildRetimedDistrict = (
   lights: readonly ExistingLight[],
   timing: Timing,
 ): DistrictFile => {
-  const intersections = existing.intersections.map((intersection, k): Intersection => {
+  const timed = existing.intersections.map((intersection, k): Intersection => {
     const [light, one] = [lights[k], timing[k]];
     assert(light !== undefined, 'every imported intersection has a traffic light');
     if (!isRetimed(light, one)) return { ...intersection, control: 'fixed' };
@@ -84,6 +88,15 @@ export const buildRetimedDistrict = (
       control: 'fixed',
       programs: [{ ...converted.program, id: RETIMED_ID }],
     };
+  });
+  // A call holds the green for a crossing that is longer than it.
+  const intersections = timed.map((intersection, k): Intersection => {
+    const source = lights[k]?.source;
+    const { description } = addOnCallCrossings(
+      intersection,
+      source && withRecalledCrossings(source),
+    );
+    return { ...intersection, ...description };
   });
   const plan = buildPlan(intersections.filter((_, k) => lights[k]?.rules.control !== 'fixed'));
   const district = { ...existing, intersections, ...(plan && { plans: [plan] }) };

@@ -20,6 +20,7 @@ import {
 } from '../../formats/sumo/programs/dual-ring.ts';
 import { findShortestGreenS } from '../../formats/sumo/programs/phase-runs.ts';
 import type { SumoPhase, SumoProgram } from '../../formats/sumo/programs/signal-programs.ts';
+import { withCyclicCrossings } from '../../formats/sumo/programs/uncalled-crossings.ts';
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { computeWalkS } from './phase-limits.ts';
@@ -43,7 +44,7 @@ export const createRingTiming = (
 ): RingTiming => {
   const { program: source, barriers, isCoordinated } = rings;
   const { light, id, phases } = source;
-  const marked = withCrossingMinimums(source);
+  const marked = withCrossingMinimums(withCyclicCrossings(source));
   const { minGreensS: statedS, uncovered = [] } = marked.stated ?? {};
   const existingS = alignRings(barriers, phases.map(splitOf));
   const minSplitsS = phases.map((phase, k) => {

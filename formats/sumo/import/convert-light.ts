@@ -63,6 +63,8 @@ export interface ConvertedLight extends GroupedLight {
   readonly warnings: readonly Warning[];
   /** Names the stated crossings that no vehicle green covers. */
   readonly crossingWarnings: readonly Warning[];
+  /** Describes the first stated crossing whose phases are too short. */
+  readonly crossingShortfall: string | undefined;
 }
 
 /** The lanes of normal edges by id, each with its index in the network file. */
@@ -127,17 +129,14 @@ export const convertLight = (
     { ...rules, groups: timedGroups },
     overrides,
   );
-  const { groups, intergreensS, timetable } = withCrossingTimes(
+  const { groups, intergreensS, timetable, shortfalls } = withCrossingTimes(
     {
       ...rules,
       groups: withStatedRules({ groups: schedule.groups, yields }, schedule.timetable),
       timetable: schedule.timetable,
     },
     windows,
-    {
-      leadS: stepped ? stepped.offsetS - (programs[0]?.offsetS ?? 0) : 0,
-      keepsExistingTimes: options.keepsExistingTimes === true,
-    },
+    stepped ? stepped.offsetS - (programs[0]?.offsetS ?? 0) : 0,
   );
   const allRules = {
     groups: rings ? groups.map((group) => withActuation(group, rings)) : groups,
@@ -147,7 +146,7 @@ export const convertLight = (
   };
   const [problem] =
     schedule.isValid && windows.length > 0 ? checkCycleGreens(allRules, timetable) : [];
-  const isValid = schedule.isValid && !problem;
+  const isValid = schedule.isValid && !problem && shortfalls.length === 0;
   const program = stepped && {
     ...stepped,
     id: sanitiseId(stepped.id),
@@ -192,7 +191,9 @@ export const convertLight = (
     ...(overrides.keepsExistingTimes || isUnexpected ? schedule.messages : []),
     ...(problem ? [describeInvalidCycleGreens(problem)] : []),
   ];
-  const crossings = uncovered.map((one) => describeCrossing(one, windows, groups)).join('; ');
+  const crossings = [...uncovered.map((one) => describeCrossing(one, windows)), ...shortfalls].join(
+    '; ',
+  );
   const place = `${light.id} program ${stepped?.id}`;
   return {
     ...grouped,
@@ -202,6 +203,7 @@ export const convertLight = (
     isMeter,
     coordination: rings && findCoordination(groups, rings),
     cycleGreensProblem: (schedule.problem ?? problem)?.message,
+    crossingShortfall: shortfalls[0],
     crossingWarnings: crossings
       ? [
           {

@@ -5,8 +5,7 @@
  *
  * If the phases are too short, the pedestrian clearance may run on until the buffer before
  * conflicting traffic begins. If that is not enough, the crossing keeps its stated times, so the light
- * runs its stages in a longer cycle. Only an import that must reproduce the existing program
- * (`keepsExistingTimes`) shortens the walk, to as little as 1 s, and then the clearance.
+ * runs its stages in a longer cycle.
  */
 import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { computeGreenRuns, RED_S_MIN } from '../../../protocol/district/cycle-greens.ts';
@@ -111,21 +110,25 @@ interface Timing extends Pick<Intersection, 'groups' | 'intergreensS'> {
   readonly timetable: CycleGreens;
 }
 
-/** Adds the crossings. The green intervals start `leadS` after the SUMO program. */
+/**
+ * Adds the crossings, and describes those whose phases are too short. The green intervals
+ * start `leadS` after the SUMO program.
+ */
 export const withCrossingTimes = (
   timing: Timing,
   windows: readonly CrossingWindow[],
-  { leadS, keepsExistingTimes }: { readonly leadS: number; readonly keepsExistingTimes: boolean },
-): Required<Timing> => {
+  leadS: number,
+): Required<Timing> & { readonly shortfalls: readonly string[] } => {
   const groups = [...timing.groups];
   const greens = { ...timing.timetable.greens };
   const intergreensS = { ...timing.intergreensS };
+  const shortfalls: string[] = [];
   for (const window of windows) {
-    const { group, walk, entries } = timeCrossing(
+    const { group, walk, entries, shortfallS } = timeCrossing(
       { ...window, fromS: window.fromS - leadS },
       timing,
-      { keepsExistingTimes },
     );
+    if (shortfallS > 0) shortfalls.push(describeShortfall(window, shortfallS));
     groups.push(group);
     greens[group.id] = [walk];
     for (const { foe, seconds } of entries) {
@@ -133,14 +136,14 @@ export const withCrossingTimes = (
       intergreensS[foe] = { ...row, [group.id]: Math.min(seconds, row?.[group.id] ?? seconds) };
     }
   }
-  return { groups, intergreensS, timetable: { ...timing.timetable, greens } };
+  return { groups, intergreensS, timetable: { ...timing.timetable, greens }, shortfalls };
 };
 
-const timeCrossing = (
-  window: CrossingWindow,
-  timing: Timing,
-  { keepsExistingTimes }: { readonly keepsExistingTimes: boolean },
-) => {
+const describeShortfall = ({ stated }: CrossingWindow, shortfallS: number): string =>
+  `has too little time for the ${stated.walkS} s of walk and ${stated.clearanceS} s of clearance at crossing ${stated.id}; ` +
+  `lengthen its phases by ${shortfallS} s`;
+
+const timeCrossing = (window: CrossingWindow, timing: Timing) => {
   const { id, stated, fromS, lengthS } = window;
   const gaps = listFoeGaps(window, timing);
   // An amber that the import has inserted may reach into the phases of the crossing.
@@ -149,12 +152,9 @@ const timeCrossing = (
   // The clearance may run into the amber of parallel traffic, as far as the buffer allows.
   const missingS = delayS + stated.walkS + stated.clearanceS - lengthS;
   const overrunS = Math.min(afterS, Math.max(0, Math.min(missingS, afterS - BUFFER_S)));
-  const statedS = keepsExistingTimes ? 0 : stated.walkS + stated.clearanceS;
-  const roomS = Math.max(lengthS - delayS + overrunS, statedS);
-  const limitS = (wantedS: number, leftS: number) =>
-    roundToMs(Math.max(Math.min(wantedS, leftS), INTERVAL_S_MIN));
-  const amberS = limitS(stated.clearanceS, roomS - INTERVAL_S_MIN);
-  const minGreenS = limitS(stated.walkS, roomS - amberS);
+  const roomS = lengthS - delayS + overrunS;
+  const amberS = Math.max(stated.clearanceS, INTERVAL_S_MIN);
+  const minGreenS = Math.max(stated.walkS, INTERVAL_S_MIN);
   const bufferS = Math.max(0, Math.min(stated.neededS - delayS, roomS) - minGreenS - amberS);
   const walkS = roundToMs(Math.max(minGreenS, roomS - amberS - bufferS));
   const startS = modToMs(fromS + delayS, timing.timetable.cycleS);
@@ -173,7 +173,8 @@ const timeCrossing = (
       Math.min(beforeS + delayS, Math.max(CHANGE_S_MAX, foe.amberS + foe.redClearanceS)),
     ),
   }));
-  return { group, walk: { fromS: startS, untilS: roundToMs(startS + walkS) }, entries };
+  const walk = { fromS: startS, untilS: roundToMs(startS + walkS) };
+  return { group, walk, entries, shortfallS: roundToMs(minGreenS + amberS - roomS) };
 };
 
 /** Measures the time from each conflicting green to the window, and from the window to that green. */
@@ -200,17 +201,9 @@ const listFoeGaps = (
 export const describeCrossing = (
   stated: StatedCrossing,
   windows: readonly CrossingWindow[],
-  groups: readonly Group[],
 ): string => {
-  const { id, walkS, clearanceS, neededS } = stated;
-  const own = groups.filter((group) =>
-    windows.some((window) => window.stated === stated && window.id === group.id),
-  );
-  if (own.length === 0)
-    return `cannot guarantee the ${neededS} s of crossing ${id}; check the phases in its parameter`;
-  const short = own.find(({ minGreenS, amberS }) => minGreenS < walkS || amberS < clearanceS);
-  return short
-    ? `has room for only ${short.minGreenS} s of walk and ${short.amberS} s of clearance at crossing ${id}, ` +
-        `which needs ${walkS} s and ${clearanceS} s, so lengthen its phases`
-    : `has no vehicle green that covers the ${neededS} s of crossing ${id}, so it gets a signal group`;
+  const { id, neededS } = stated;
+  return windows.some((window) => window.stated === stated)
+    ? `has no vehicle green that covers the ${neededS} s of crossing ${id}, so it gets a signal group`
+    : `cannot guarantee the ${neededS} s of crossing ${id}; check the phases in its parameter`;
 };

@@ -161,7 +161,7 @@ const computeChangeTimes = (
   const fullS = Math.max(Math.ceil(measureCrossingM(group, edges) / WALK_MPS), yellowS);
   const existingS = Math.min(...changes.map(({ changeS }) => roundToMs(changeS - BUFFER_S)));
   const amberS = overrides.keepsExistingTimes
-    ? Math.min(fullS, Math.max(existingS, INSERTED_S_MIN))
+    ? Math.min(fullS, Math.max(existingS, INSERTED_S_MIN, findShortestYellowS(greens)))
     : fullS;
   return {
     amberS,

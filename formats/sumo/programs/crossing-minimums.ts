@@ -3,7 +3,7 @@
  * crossing, so its time becomes the minimum green of the parallel links, as on pedestrian recall.
  * If no green covers it, as in a pedestrian-only phase, its phases are marked, and the import
  * gives it a signal group. The import first removes the crossings that are on call
- * (`on-call-crossings.ts`). A retiming keeps the time of those too.
+ * (`on-call-crossings.ts`).
  */
 
 import { roundToMs } from '../../../protocol/arithmetic.ts';
@@ -33,7 +33,7 @@ export const withCrossingMinimums = (program: SumoProgram): SumoProgram => {
 };
 
 /** An overlap covers nothing if it is also green with traffic that stops for the crossing. */
-const isCovered = (program: SumoProgram, crossing: StatedCrossing): boolean => {
+export const isCovered = (program: SumoProgram, crossing: StatedCrossing): boolean => {
   const greens = program.phases.map(({ state }) =>
     [...state].flatMap((signal, link) => (/g/i.test(signal) ? link : [])),
   );

@@ -5,7 +5,7 @@
  * `greenwave import` serves them all, because its file may control a street with pedestrians.
  */
 import type { Warning } from '../../import/imported-district.ts';
-import { findParallelLinks } from './crossing-minimums.ts';
+import { findParallelLinks, isCovered } from './crossing-minimums.ts';
 import type { SumoProgram } from './signal-programs.ts';
 import type { StatedCrossing } from './stated-times.ts';
 
@@ -27,11 +27,19 @@ export const withoutOnCallCrossings = (program: SumoProgram): SumoProgram => {
   return { ...program, stated: { ...stated, ...(others.length > 0 && { crossings: others }) } };
 };
 
-/** Puts every crossing on recall, so that each cycle has its time. */
+/** Puts the crossings on recall, except one on call that is longer than the parallel green. */
 export const withRecalledCrossings = (program: SumoProgram): SumoProgram => {
-  const crossings = program.stated?.crossings?.map(({ isOnCall: _, ...crossing }) => crossing);
+  const tooLong = listOnCallCrossings(program).filter((one) => !isCovered(program, one));
+  const crossings = program.stated?.crossings?.map((crossing) => {
+    const { isOnCall: _, ...recalled } = crossing;
+    return tooLong.includes(crossing) ? crossing : recalled;
+  });
   return crossings ? { ...program, stated: { ...program.stated, crossings } } : program;
 };
+
+/** Keeps the crossings whose time every cycle of a retiming must have. */
+export const withCyclicCrossings = (program: SumoProgram): SumoProgram =>
+  withoutOnCallCrossings(withRecalledCrossings(program));
 
 /** Removes the stated times that SUMO's controller ignores. A pedestrian-only phase keeps its own. */
 export const withoutUncalledCrossings = (program: SumoProgram): SumoProgram => {

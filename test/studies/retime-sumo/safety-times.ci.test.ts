@@ -13,7 +13,7 @@ import { importUtdf } from '../../../formats/synchro/import/import-utdf.ts';
 import { readActuatedControllers } from '../../../formats/synchro/utdf/actuation.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
+import type { DistrictFile, Intersection } from '../../../protocol/district/district.ts';
 import { withDefaults } from '../../../protocol/district/resolved-district.ts';
 import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { formatBaselinePrograms } from '../../../studies/drive/simulator/baseline-programs.ts';
@@ -51,6 +51,7 @@ const shorten = async (xml: string) => {
   };
   return {
     ...retimed,
+    district,
     sheet: buildTimingSheet([retimed])
       .map((row) => Object.values(row).join())
       .join('\n'),
@@ -145,7 +146,7 @@ describe('a stated crossing that no vehicle green covers', () => {
   test.each([
     ['a pedestrian-only phase', '30 GrG, 3 yry, 2 rrr, 25 rrr, 20 rGr, 3 ryr, 2 rrr', 25],
     ['a phase with only an overlap', '30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr', 25],
-    ['a green that is too short', '30 GrG, 3 yry, 2 rrr, 20 rGr, 3 ryr, 2 rrr', 20],
+    ['a green, with its amber', '30 GrG, 3 yry, 2 rrr, 23 rGr, 3 ryr, 2 rrr', 23],
   ])('keeps its time in %s', async (_, program, keptS) => {
     const network = buildNetwork({ links: ['W>E s', 'N>S s', 'E>N r'], foes: ['0-1'], program });
     const xml = withParam(network, 'crossing:3:west', '7 18');
@@ -153,16 +154,12 @@ describe('a stated crossing that no vehicle green covers', () => {
     expect(timing.durationsS[3]).toBe(keptS);
     expect(cycleOf(timing)).toBeLessThan(cycleOf(light.existing));
 
-    const options = { name: 'town', redClearanceS: 0, keepsExistingTimes: keptS < 25 };
+    const options = { name: 'town', redClearanceS: 0 };
     const { district, warnings } = importNetwork(await readSumoNetwork([xml]), options);
     expect(district.intersections).toMatchObject([
       { control: 'fixed', programs: [{ timetable: { cycleS: cycleOf(light.existing) } }] },
     ]);
-    expect(warnings[0]?.message).toMatch(
-      keptS < 25
-        ? /only 4 s of walk and 18 s of clearance at crossing west/
-        : /crossing west, so it gets a signal group/,
-    );
+    expect(warnings[0]?.message).toMatch(/crossing west, so it gets a signal group/);
   });
 
   const build = (program: string) =>
@@ -188,12 +185,7 @@ describe('a stated crossing that no vehicle green covers', () => {
     return { roads, ...validateImport('town', imported) };
   };
 
-  test.each([
-    '30 GrG, 3 yry, 2 rrr, 22 rrr, 20 rGr, 3 ryr, 2 rrr',
-    '30 GrG, 3 yry, 2 rrr, 8 rrr, 20 rGr, 3 ryr, 2 rrr',
-    '30 GrG, 3 yry, 2 rrr, 20 rGr, 3 ryr, 2 rrr',
-  ])('gets its whole walk and clearance in every cycle of %s', async (program) => {
-    const { district } = await load(withParam(build(program), 'crossing:3:west', '7 18'));
+  const expectWholeTimes = (district: DistrictFile) => {
     expect(district.intersections[0]?.groups.at(-1)).toMatchObject({ minGreenS: 7, amberS: 18 });
     const bench = startBench(district, 'light', 'fixed');
     bench.advance(900_000);
@@ -203,20 +195,54 @@ describe('a stated crossing that no vehicle green covers', () => {
       ).length;
     expect(countGreens('west')).toBeGreaterThanOrEqual(Math.max(5, countGreens('W-s') - 1));
     expect(listViolations(bench)).toEqual([]);
+  };
+
+  describe.each([
+    ['30 GrG, 3 yry, 2 rrr, 22 rrr, 20 rGr, 3 ryr, 2 rrr', 3],
+    ['30 GrG, 3 yry, 2 rrr, 8 rrr, 20 rGr, 3 ryr, 2 rrr', 17],
+    ['30 GrG, 3 yry, 2 rrr, 20 rGr, 3 ryr, 2 rrr', 3],
+  ])('gets its whole walk and clearance in every cycle of %s', (program, missingS) => {
+    const xml = withParam(build(program), 'crossing:3:west', '7 18');
+
+    test('after an import', async () => expectWholeTimes((await load(xml)).district));
+    test('as filed', async () => expectWholeTimes((await load(xml, true)).district));
+    test('after a retiming, which says what is missing', async () => {
+      const { light, district } = await shorten(xml);
+      expectWholeTimes(district);
+      expect(light.keptBecause).toContain(`crossing west; lengthen its phases by ${missingS} s`);
+    });
+  });
+
+  test.each([
+    ['a fixed-time program', build('30 GrG, 3 yry, 2 rrr, 15 rGr, 3 ryr, 2 rrr'), 3],
+    ['a NEMA program', buildNema(['GrG', 30], ['rrG', 10], ['rGr', 15]), 2],
+  ])('stays on call with its whole times when %s is retimed', async (_, network, phase) => {
+    const xml = withParam(network, `crossingOnCall:${phase}:west`, '7 18');
+    const { light, timing, after } = await shorten(xml);
+    expect(cycleOf(timing)).toBeLessThan(cycleOf(light.existing));
+    expect(findShortestGreenS(light.toFixedTime(timing).phases, 1)).toBe(15);
+    expect(after.groups.at(-1)).toMatchObject({
+      id: 'west',
+      minGreenS: 7,
+      amberS: 18,
+      onCall: true,
+    });
+    expect(after.stages.filter(({ green }) => green.includes('west'))).toMatchObject([
+      { green: ['N-s', 'west'] },
+    ]);
   });
 
   describe.each([
-    ['pedestrian-only', build('30 GrG, 3 yry, 2 rrr, 25 rrr, 20 rGr, 3 ryr, 2 rrr'), 3, 7],
-    ['first phase', build('25 rrr, 20 rGr, 3 ryr, 2 rrr, 30 GrG, 3 yry, 2 rrr'), 0, 7],
-    ['overlap', build('30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr'), 3, 7],
-    ['too short, as filed', build('30 GrG, 3 yry, 2 rrr, 22 rrr, 20 rGr, 3 ryr, 2 rrr'), 3, 4],
-    ['NEMA, pedestrian-only', buildNema(['GrG', 30], ['rrr', 30], ['rGr', 20]), 1, 7],
-    ['NEMA, overlap', buildNema(['GrG', 30], ['rrG', 30], ['rGr', 20]), 1, 7],
-  ])('%s', (_, network, phase, walkS) => {
+    ['pedestrian-only', build('30 GrG, 3 yry, 2 rrr, 25 rrr, 20 rGr, 3 ryr, 2 rrr'), 3],
+    ['first phase', build('25 rrr, 20 rGr, 3 ryr, 2 rrr, 30 GrG, 3 yry, 2 rrr'), 0],
+    ['overlap', build('30 GrG, 3 yrG, 2 rrG, 25 rrG, 20 rGG, 3 ryy, 2 rrr'), 3],
+    ['NEMA, pedestrian-only', buildNema(['GrG', 30], ['rrr', 30], ['rGr', 20]), 1],
+    ['NEMA, overlap', buildNema(['GrG', 30], ['rrG', 30], ['rGr', 20]), 1],
+  ])('%s', (_, network, phase) => {
     const xml = withParam(network, `crossing:${phase}:west`, '7 18');
 
     test('survives repeated export, import and retiming', async () => {
-      const { roads, district } = await load(xml, walkS < 7);
+      const { roads, district } = await load(xml);
       const retimeExport = async (intersection: Intersection) => {
         const { programs, warnings } = exportPrograms([intersection], roads);
         expect(warnings).toEqual([]);
@@ -234,7 +260,7 @@ describe('a stated crossing that no vehicle green covers', () => {
         await retimeExport(imported),
         await retimeExport(after),
       ]) {
-        expect(one.groups.at(-1)).toMatchObject({ id: 'west', minGreenS: walkS, amberS: 18 });
+        expect(one.groups.at(-1)).toMatchObject({ id: 'west', minGreenS: 7, amberS: 18 });
         expect(one.programs?.[0]?.timetable?.greens).toHaveProperty('west');
         expect(one.intergreensS).toMatchObject({ 'W-s': { west: 5 } });
         expect(one.conflicts).toContainEqual(['N-s', 'west']);
@@ -245,7 +271,7 @@ describe('a stated crossing that no vehicle green covers', () => {
       let lamps: Lamps = {};
       const simulation = createSimulation({
         seed: 1,
-        district: withDefaults((await load(xml, walkS < 7)).district),
+        district: withDefaults((await load(xml)).district),
         shown: (shown) => {
           lamps = shown.lamps;
         },
@@ -265,7 +291,7 @@ describe('a stated crossing that no vehicle green covers', () => {
         group: 'W-s',
         forS: 60,
       });
-      expect((await awaitGreen('W-s', 'N-s')) - startS).toBeGreaterThanOrEqual(walkS + 17.5);
+      expect((await awaitGreen('W-s', 'N-s')) - startS).toBeGreaterThanOrEqual(7 + 17.5);
       expect(lamps['W-s']).toBe('green');
       expect(simulation.violations).toEqual([]);
     });

@@ -141,6 +141,16 @@ describe('the timetable of a program', () => {
     expect(longer.timetable?.cycleS).toBe(48);
   });
 
+  test('keeps the yellow of a crossing as its clearance, even as filed', async () => {
+    const { lit } = await importEast([
+      [20, 'GGGrr'],
+      [3, 'yyyrr'],
+      [20, 'rrrGr'],
+      [8, 'rrryr'],
+    ]);
+    expect(lit(3)).toMatchObject({ amberS: 8 });
+  });
+
   test('is omitted with a warning if pedestrians cannot cross in time, also when options set times', async () => {
     const list: Phase[] = [
       [20, 'GGGrr'],

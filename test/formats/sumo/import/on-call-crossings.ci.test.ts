@@ -87,9 +87,9 @@ test('a crossing that fits keeps a walk in the timetable, and its mark in an exp
   );
 });
 
-test.each([8, 25])('a retiming ignores the mark beside a green of %i s', async (greenS) => {
+test('a retiming ignores the mark beside a green that covers the crossing', async () => {
   const importWith = async (key: string) =>
-    importExistingDistrict({ file: 'town.sumocfg', roads: await readRoads(key, greenS) });
+    importExistingDistrict({ file: 'town.sumocfg', roads: await readRoads(key, 25) });
   expect(await importWith('crossingOnCall')).toEqual(await importWith('crossing'));
 });
 
