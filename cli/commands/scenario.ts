@@ -1,5 +1,6 @@
 /** `greenwave scenario UTDF.csv`: builds a SUMO scenario from the signals of a Synchro file. */
 
+import { Option } from 'commander';
 import { defaultDistrictName, toImportWarning } from '../../formats/import/import-result.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { assertNoStreetMap } from '../../formats/sumo/scenario.ts';
@@ -21,14 +22,17 @@ import { printOutput } from '../output/result.ts';
 
 interface Options extends SynchroInputOptions {
   readonly output?: string;
-  readonly nema?: true;
+  readonly fixedTime?: true;
   readonly json?: true;
 }
 
 export const scenarioCommand: DocumentedCommand = synchroOptions()
   .reduce((command, option) => command.addOption(option), new DocumentedCommand('scenario'))
   .argument('<utdf>', 'Synchro file (UTDF.csv) with lanes, volumes and timing')
-  .option('--nema', 'run actuated controllers as SUMO’s NEMA programs instead of on fixed times')
+  .option('--nema', 'run actuated controllers as SUMO’s NEMA programs, which is the default')
+  .addOption(
+    new Option('--fixed-time', 'run actuated controllers on fixed times').conflicts('nema'),
+  )
   .option('-o, --output <folder>', 'directory for the scenario (default: UTDF-sumo)')
   .option('--json', 'print the summary as JSON')
   .document({
@@ -49,20 +53,16 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
     exits: { 0: 'the scenario was written' },
   })
   .action(async (file: string, options: Options) => {
-    const { nema, output = `${defaultDistrictName(file)}-sumo` } = options;
+    const { fixedTime, output = `${defaultDistrictName(file)}-sumo` } = options;
     await asOperatorError(() => assertNoStreetMap(file));
     const input = await readSynchroInput(file, options);
-    const { tables, ids, controllers, peakHour } = input;
+    const { tables, ids, peakHour } = input;
     const scenario = await withStudyErrors(file, input, () =>
-      asOperatorError(() => buildScenario(tables, { ids, nema })),
+      asOperatorError(() => buildScenario(tables, { ids, fixedTime })),
     );
     withWriteErrors(output, () => makeWritableFolder(output));
     const files = writeScenario(output, { ...scenario, peakHour });
     const all = [...input.warnings, ...scenario.warnings];
-    if (!nema && controllers.some(({ id, control }) => ids.includes(id) && control !== 'fixed')) {
-      const message = 'actuated controllers run their full splits; --nema simulates actuation';
-      all.push({ place: file, message });
-    }
     all.push(...describeUndetectedLanes(scenario).map((message) => ({ place: file, message })));
     // A cell may be read several times, but is reported once.
     const warnings = new Map(all.map((one) => [`warning: ${one.place}: ${one.message}\n`, one]));

@@ -38,14 +38,14 @@ export interface CorridorScenario {
 interface ScenarioOptions {
   /** The controllers to include. */
   readonly ids: readonly string[];
-  /** Runs actuated controllers as SUMO's NEMA programs instead of on fixed times. */
-  readonly nema?: boolean | undefined;
+  /** Runs actuated controllers on their full splits, instead of as SUMO's NEMA programs. */
+  readonly fixedTime?: boolean | undefined;
 }
 
 /** Rejects with `SynchroError` if the file lacks data, and with `SumoError` if netconvert fails. */
 export const buildScenario = async (
   tables: Tables,
-  { ids, nema }: ScenarioOptions,
+  { ids, fixedTime = false }: ScenarioOptions,
 ): Promise<CorridorScenario> => {
   const warnings: Warning[] = [];
   const warn: Warn = (warning) => warnings.push(warning);
@@ -67,8 +67,8 @@ export const buildScenario = async (
       layout,
       network,
       street: recorded,
-      actuated: nema ? ids : [],
-      averagesGreens: nema === true,
+      actuated: fixedTime ? [] : ids,
+      averagesGreens: !fixedTime,
     };
     const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
     const street = keepActuatedZones(recorded, layout, programs);

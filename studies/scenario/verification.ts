@@ -78,7 +78,7 @@ export const verifyInSumo = async (
   options: VerificationOptions,
 ): Promise<Verification> => {
   const nema = !options.fixedTime;
-  const corridor = await buildScenario(timings.before, { ids: timings.ids, nema });
+  const corridor = await buildScenario(timings.before, { ids: timings.ids, fixedTime: !nema });
   const actuated = nema ? findActuated(corridor, timings) : [];
   const [existing = '', retimed = ''] = [timings.before, timings.after].map((tables) =>
     formatProgramFile(

@@ -44,7 +44,7 @@ const listDelaysS = (trips: readonly MeasuredTrip[], exit: string): number[] => 
 /** Returns the mean delay in the lane of the right turn, for each seed. */
 const simulateDelaysS = async (junction: Junction, seeds: number): Promise<number[]> => {
   const { tables, ids } = parseSynchroInput(generateUtdfJunction(junction));
-  const corridor = await buildScenario(tables, { ids });
+  const corridor = await buildScenario(tables, { ids, fixedTime: true });
   const keys = junction.isShared ? ['ebl', 'ebr'] : ['ebr'];
   const turns = corridor.layout.turns.filter(({ column }) => keys.includes(column.key));
   return inTemporaryFolder(async (folder) => {

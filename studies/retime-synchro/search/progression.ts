@@ -6,7 +6,7 @@
  * The rule bounds the predicted stops, not the real ones. At the four signals of Camelback Road in
  * Phoenix (from xyluo25/utdf2gmns), a default retiming of Greenwave 0.10.0 predicts 1.59 and 1.61
  * eastbound stops from end to end, before and after. SUMO counts 1.23 and 1.51, which is 30, 17 and
- * 22 % more with seeds 1 to 3 (`greenwave scenario --nema`, 30 minutes). Part of the difference is
+ * 22 % more with seeds 1 to 3 (`greenwave scenario`, 30 minutes). Part of the difference is
  * due to the demand: the analysis covers the busiest 15 minutes, whereas the scenario has the mean of
  * the hour. The rest is an error of the model, mostly at a signal where the platoon arrives just as
  * the green starts.

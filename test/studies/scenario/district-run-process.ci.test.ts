@@ -92,11 +92,11 @@ describe.skipIf(!isInstalled)('a district from Synchro, on the scenario of signa
   test.each([
     [false, true],
     [true, false],
-  ])('turns on red only if the baseline does (with --nema: %s)', async (nema, mayTurn) => {
+  ])('turns on red only if the baseline does (actuated: %s)', async (nema, mayTurn) => {
     const path = join(import.meta.dirname, '../../../examples/corridor/night.csv');
     const { tables, ids } = await readSynchroInput(path, { signals: ['3'] });
     const own = mkdtempSync(join(folder, 'turns-'));
-    const { scenario } = writeScenario(own, await buildScenario(tables, { ids, nema }));
+    const { scenario } = writeScenario(own, await buildScenario(tables, { ids, fixedTime: !nema }));
     const { roads } = await readScenario(scenario);
     const [placed] = placeIntersections(importDistrict().intersections, roads);
     const movements = placed?.groups.flatMap((group) => group.movements ?? []) ?? [];

@@ -83,7 +83,10 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
   test('a controller that SUMO cannot actuate gives the unused time to its main street', async () => {
     const text = editCorridor('Control Type,1,3', 'Recall,1,0,3,,0,0,3,,0', 'VehExt,1,');
     const measureGreenS = async (nema: boolean) => {
-      const { network, programs } = await buildScenario(readTables(text), { ids: ['1'], nema });
+      const { network, programs } = await buildScenario(readTables(text), {
+        ids: ['1'],
+        fixedTime: !nema,
+      });
       const { type, phases = [] } = programs[0] ?? {};
       const link = network.connections.find(
         ({ from, to }) => from.startsWith('10-1') && to === '1-2',

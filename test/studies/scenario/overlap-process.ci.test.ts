@@ -20,7 +20,7 @@ const SEEDS = [1, 2];
 /** With new phasing, the import adds stages with every possible arrow, as release 0.5.0 did. */
 const importThroughSumo = (signal: OverlapSignal, { allowNewPhasing = false } = {}) =>
   inTemporaryFolder(async (folder) => {
-    const built = await buildScenario(readTables(formatUtdf(signal)), { ids: ['1'], nema: true });
+    const built = await buildScenario(readTables(formatUtdf(signal)), { ids: ['1'] });
     const { scenario } = writeScenario(folder, built);
     return (await importSumo(scenario, { keepClearanceTimes: true, allowNewPhasing })).district;
   });

@@ -45,7 +45,7 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
   });
 
   test('only actuated controllers become NEMA programs', async () => {
-    const options = { ids: ['1', '2'], nema: true };
+    const options = { ids: ['1', '2'] };
     const { programs } = await buildScenario(read('Control Type,2,3'), options);
     expect(programs.map(({ type }) => type)).toEqual(['static', 'NEMA']);
   });
@@ -54,7 +54,7 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
     inTemporaryFolder(async (folder) => {
       // The minimum green alone would serve about a third of these turns.
       const tables = read('Control Type,1,3', 'Recall,1,0,3,,0,0,3,,0', 'Volume,1,400');
-      const files = writeScenario(folder, await buildScenario(tables, { ids, nema: true }));
+      const files = writeScenario(folder, await buildScenario(tables, { ids }));
       const scenario = { ...(await readScenario(files.scenario)), endS: 1100 };
       const { results } = await runWithTrips(scenario, { seed: 1, teleportS: 300 });
       expect(results.arrived / results.vehicles).toBeGreaterThan(0.75);
@@ -71,7 +71,7 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
     'with nema %s, a MinSplit of %d s keeps %d s of a 15 s arrow',
     async (nema, splitS, greenS) => {
       const tables = read('Control Type,1,3', `MinSplit,1,${splitS},23.5,,29.5,10,23.5,,29.5`);
-      const { network, programs } = await buildScenario(tables, { ids, nema });
+      const { network, programs } = await buildScenario(tables, { ids, fixedTime: !nema });
       const roads = { ...network, programs };
       const [intersection] = importNetwork(roads, { name: 'main' }).district.intersections;
       const arrow = intersection?.groups.find(({ id }) => id.includes('E-l'));

@@ -67,9 +67,9 @@ const writeFiles = async (
   if ('signals' in network) {
     const input = await readCorridor(network, data);
     const { tables } = isRetimed ? retimeUtdf(input, { name }) : input;
-    const nema = kind === 'corridor';
-    const scenario = await buildScenario(tables, { ids: input.ids, nema });
-    return writeScenario(folder, scenario, nema ? undefined : PRETIMED_DEMAND_S).scenario;
+    const fixedTime = kind === 'pretimed corridor';
+    const scenario = await buildScenario(tables, { ids: input.ids, fixedTime });
+    return writeScenario(folder, scenario, fixedTime ? PRETIMED_DEMAND_S : undefined).scenario;
   }
   if (kind === 'generated map') return generateMap(folder, name);
   const source = join(data, kind === 'map' ? 'maps' : 'scenarios', name);

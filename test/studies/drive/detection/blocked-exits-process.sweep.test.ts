@@ -41,7 +41,6 @@ test.skipIf(!isInstalled)(
     inTemporaryFolder(async (folder) => {
       const built = await buildScenario(readTables(SHORT_BLOCKS), {
         ids: ['1', '2', '3'],
-        nema: true,
       });
       const { scenario } = writeScenario(folder, built);
       const additional = join(folder, 'corridor.add.xml');

@@ -18,7 +18,7 @@ warnIfSumoMissing('the detectors of Synchro files');
 /** Studies signal 1, which has ten lanes, for `endS` seconds. */
 const study = (text: string, sensing: DetectionSpec, endS = 2) =>
   inTemporaryFolder(async (folder) => {
-    const built = await buildScenario(readTables(text), { ids: ['1'], nema: true });
+    const built = await buildScenario(readTables(text), { ids: ['1'] });
     const warnings: string[] = [];
     const setup = await prepareDrive(
       writeScenario(folder, built).scenario,
