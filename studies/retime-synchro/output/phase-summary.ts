@@ -91,23 +91,14 @@ const listMovements = ({ movements }: Controller, number: number): string[] => {
   return [...new Set(listed.map(formatMovement))];
 };
 
-/** People cross beside through traffic, or with the turns from the stem of a T junction. */
-const mayServeCrossing = ({ movements }: Controller, number: number): boolean =>
-  movements.some(
-    ({ node, heading, turn, protectedBy, permittedBy }) =>
-      [...protectedBy, ...permittedBy].includes(number) &&
-      (turn === 's' ||
-        !movements.some((one) => one.node === node && one.heading === heading && one.turn === 's')),
-  );
-
 /** Lists what an engineer must check before entering the timing. `imported` has the new timing. */
 export const listFlags = (result: SignalResult, imported: Intersection | undefined) => [
-  ...summarisePhases(result).flatMap((phase) => listPhaseFlags(phase, result.timing.before)),
+  ...summarisePhases(result).flatMap(listPhaseFlags),
   ...(imported ? listYellowTraps(imported, result.timing.after) : []),
 ];
 
-const listPhaseFlags = (phase: PhaseSummary, controller: Controller) => {
-  const { number, minimumSplitS, pedestrianClearanceS, yellowS, allRedS, movements } = phase;
+const listPhaseFlags = (phase: PhaseSummary) => {
+  const { number, minimumSplitS, yellowS, allRedS, movements } = phase;
   const { before, after } = phase.splitS;
   const outcome =
     after < minimumSplitS
@@ -118,11 +109,6 @@ const listPhaseFlags = (phase: PhaseSummary, controller: Controller) => {
       'below-minimum',
       before < minimumSplitS,
       `the existing split of ${before} s is below its minimum of ${minimumSplitS} s; ${outcome}`,
-    ],
-    [
-      'no-pedestrian-times',
-      after < before && !pedestrianClearanceS && mayServeCrossing(controller, number),
-      'the split shrinks, and the file has no pedestrian times for it; if people cross, enter Walk and DontWalk and retime again',
     ],
     [
       'new-order',

@@ -86,14 +86,6 @@ const SETTING_KINDS: readonly Kind[] = [
   },
   { topic: 'Phases without an all-red', list: listFlagged('no-all-red') },
   {
-    topic: 'Shorter splits without pedestrian times',
-    note: 'The file has no crossing for these phases. If people cross during them, enter Walk and DontWalk, and retime again.',
-    list: listFlagged(
-      'no-pedestrian-times',
-      ({ splitS }) => `from ${splitS.before} to ${splitS.after} s`,
-    ),
-  },
-  {
     topic: 'Splits below their minimum',
     note: 'They are below it in the existing timing too, and were not shortened.',
     list: listShortfalls('minimum'),

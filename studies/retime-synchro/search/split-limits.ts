@@ -17,6 +17,7 @@ import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
 import { isActuated, runsFree, type Signal } from '../analysis/network.ts';
 import { findUncountedGroups } from '../analysis/volume-checks.ts';
 import { computeArrowReserveS } from './arrow-reserve.ts';
+import { estimateCrossingS } from './unstated-crossings.ts';
 
 export interface SplitLimit {
   /** The phase with its existing split. */
@@ -105,6 +106,7 @@ export const computeSplitLimits = (
       minimumS,
       reservesArrows ? Math.ceil(computeArrowReserveS(signal, phase)) : 0,
       crossingSplitS,
+      dontWalkS ? 0 : estimateCrossingS(signal, number, { tables, warn }) + changeOf(phase),
     );
     const holdsCrossing =
       crossingS > 0 &&

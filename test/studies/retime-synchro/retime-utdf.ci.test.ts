@@ -127,11 +127,26 @@ describe('searches', () => {
     expect(result.text).toBe(retime(text, { ...cycles, signals: ['1'] }).text);
   });
 
-  test('a through phase that shrinks without pedestrian times is flagged, and a turn phase is not', () => {
-    const { signals } = retime(street(1, 'Walk,1,,7,,,,7', 'DontWalk,1,,11,,,,11'));
-    expect(signals[0]?.flags).toMatchObject(
-      [4, 8].map((phase) => ({ phase, code: 'no-pedestrian-times' })),
-    );
+  // Main Street has five lanes of 12 ft, and 20 ft at its kerbs: 7 s of walk and 23 s of clearance.
+  test.each([
+    ['the time to cross the widest leg', 45, [], 36],
+    ['its split, if that is too short to cross', 35, [], 35],
+    ['the time to cross a median too', 45, ['Median,1,0,0,0,14'], 40],
+  ])('a through phase without pedestrian times keeps %s', (_, existingS, links, splitS) => {
+    const [mainS, sideS] = [85 - existingS, 100 - existingS];
+    const starts = `1,100,0,${mainS},${sideS},100,0,${mainS},${sideS}`;
+    const text = street(
+      1,
+      'Walk,1,,7,,,,7',
+      'DontWalk,1,,11,,,,11',
+      'Volume,1,60,100,50,60,100,60,80,900,40,60,600,60',
+      `Start,${starts}`,
+      `LocalStart,${starts}`,
+      `End,1,0,${mainS},${sideS},100,0,${mainS},${sideS},100`,
+    ).replace('[Lanes]', [...links, '[Lanes]'].join('\n'));
+    const [, , arrowS, throughS] = splitsOf(retime(text, { minS: 100 }));
+    expect(throughS).toBe(splitS);
+    expect(arrowS).toBeLessThan(15);
   });
 
   test('a signal without counts holds its neighbours to its cycle', () => {
