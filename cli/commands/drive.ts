@@ -28,7 +28,9 @@ import { DRIVE_DEFAULTS, type DriveOptions, SEED_MAX } from '../../studies/drive
 import { type DriveSetup, drive } from '../../studies/drive/drive-run.ts';
 import { prepareDrive } from '../../studies/drive/drive-setup.ts';
 import { DRIVE_CONTROLS } from '../../studies/drive/request-options.ts';
+import { describeVerdict } from '../../studies/report/verdict.ts';
 import { runDriveStudy } from '../../studies/runner/drive-study.ts';
+import { formatRiskTable } from '../../studies/runner/risk-table.ts';
 import { detectionOption } from '../options/detection-option.ts';
 import {
   asFiledOption,
@@ -301,9 +303,19 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
     ? await drawDiagrams(outcome.recording, setup.district, diagrams)
     : [];
   if (process.stderr.isTTY) printError('running the existing program');
-  const comparison = await compareWithExisting({ file, options: toRunOptions(options) }, outcome);
+  const { existing, ...comparison } = await compareWithExisting(
+    { file, options: toRunOptions(options) },
+    outcome,
+  );
   const print = createPrinter();
   const settings = { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) };
+  const verdict =
+    existing && comparison.notCompared === undefined
+      ? describeVerdict({
+          before: { runs: [existing] },
+          after: { runs: [{ ...outcome, sense: settings.sense }] },
+        })
+      : undefined;
   if (options.json)
     print(
       JSON.stringify({
@@ -311,11 +323,14 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
         ...settings,
         warmUpS: options.warmUp,
         ...toJsonResults(outcome, diagramFiles),
-        ...roundNumbers(comparison),
+        ...roundNumbers({ ...comparison, existingRiskCounts: existing?.riskCounts }),
+        verdict,
       }),
     );
   else {
+    if (verdict) print(`${verdict.join('\n')}\n`);
     print(`${formatComparison(outcome, comparison)}\n`);
+    for (const table of formatRiskTable(comparison)) print(`${table}\n`);
     print(formatDriveOutcome(outcome, settings, diagramFiles));
   }
   for (const finding of outcome.findings) printError(`safety violation: ${finding}`);

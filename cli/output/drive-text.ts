@@ -130,9 +130,11 @@ export const formatDriveOutcome = (
       : []),
     `${s(outcome.arrivalsOnGreenPercent)} % arrivals on green`,
     `${pluralise(outcome.teleports, 'teleport')}, ${pluralise(outcome.collisions, 'collision')}, ${pluralise(outcome.emergencyStops, 'emergency stop')}`,
-    outcome.junctionCollisionsChecked
-      ? 'collisions inside junctions were checked'
-      : 'collisions inside junctions were not checked (SUMO option collision.check-junctions)',
+    ...(outcome.junctionCollisionsChecked
+      ? []
+      : [
+          'collisions inside junctions were not checked: the scenario has no internal lanes, or its own collision options',
+        ]),
     outcome.longestRedS > 0
       ? `longest wait at red: ${s(outcome.longestRedS)} s (${outcome.longestRedAt})`
       : 'no waits at red',

@@ -11,7 +11,7 @@ import type { VehicleObservation } from './vehicle-observation.ts';
  * Distance from the stop line at which vehicles are detected. A vehicle that starts closer is
  * detected at its starting position.
  */
-const SETBACK_M = 120;
+export const SETBACK_M = 120;
 
 export interface Arrival {
   readonly intersection: string;

@@ -2,6 +2,7 @@
 
 import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import { findInvalidReason } from './invalid-run.ts';
+import { compareRisks, type RiskChanges } from './risk-changes.ts';
 import { roundNumbers } from './rounded-figures.ts';
 import { computeMean, estimateChangePercent, estimateMean } from './statistics.ts';
 import type { StudyFigures } from './study-run.ts';
@@ -23,7 +24,7 @@ export interface StudyRow extends ConfigurationName, StudyFigures {
 }
 
 /** Margins are half the width of a 95 % confidence interval, and need at least two seeds. */
-export interface StudyMean extends ConfigurationName {
+export interface StudyMean extends ConfigurationName, Partial<RiskChanges> {
   readonly scenario: string;
   readonly n: number;
   readonly meanDelayS: number;
@@ -87,7 +88,7 @@ export const computeMeans = (rows: readonly StudyRow[]): StudyMean[] => {
 export interface BaselineComparison
   extends Pick<
     StudyMean,
-    'changePercent' | 'changeMarginPercent' | 'unservedCounts' | 'notCompared'
+    'changePercent' | 'changeMarginPercent' | 'unservedCounts' | 'notCompared' | keyof RiskChanges
   > {
   readonly baseline: StudyMean;
 }
@@ -163,5 +164,6 @@ const compare = (before: readonly StudyRow[], after: readonly StudyRow[]) => {
     changePercent: mean,
     ...(margin !== undefined && { changeMarginPercent: margin }),
     ...(unservedCounts.length > 0 && { unservedCounts }),
+    ...compareRisks(before, after),
   };
 };

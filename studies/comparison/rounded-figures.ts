@@ -1,11 +1,21 @@
 /** Rounds the figures of runs for JSON output. */
+import { RISK_MEASURES } from './risk-measures.ts';
 
 /** The fields whose nested numbers are rounded too. */
 const BREAKDOWNS = new Set(['classes', 'intersections', 'approaches', 'directions']);
 
+const RECORDS = new Set([
+  'endToEnd',
+  'riskCounts',
+  'existingRiskCounts',
+  'riskChanges',
+  'worstMovement',
+]);
+
 const roundField = (key: string, value: unknown): unknown => {
   if (BREAKDOWNS.has(key) && Array.isArray(value)) return value.map(roundNumbers);
-  if (key === 'endToEnd' && typeof value === 'object' && value) return roundNumbers(value);
+  if ((RECORDS.has(key) || key in RISK_MEASURES) && typeof value === 'object' && value)
+    return roundNumbers(value);
   return typeof value === 'number' ? Math.round(value * 100) / 100 : value;
 };
 

@@ -2,6 +2,7 @@
 
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { findInvalidReason } from './invalid-run.ts';
+import { compareRisks, type RiskChanges } from './risk-changes.ts';
 import {
   computeBaselineTimeoutS,
   performRun,
@@ -16,7 +17,7 @@ export interface WorseLight {
   readonly meanDelayS: number;
 }
 
-export interface SingleComparison {
+export interface SingleComparison extends Partial<RiskChanges> {
   /** Absent if the existing program could not be run. */
   readonly existingDelayS?: number;
   readonly existingTeleports?: number;
@@ -56,14 +57,15 @@ export const compareRuns = (existing: RunFigures, own: StudyFigures): SingleComp
     changePercent: 100 * (own.meanDelayS / existingDelayS - 1),
     ...(unservedCounts.length > 0 && { unservedCounts }),
     worseLights,
+    ...compareRisks([existing], [own]),
   };
 };
 
-/** Never rejects, because the user's own run has already succeeded. */
+/** Also returns the existing program's run. Never rejects, because the user's own run has succeeded. */
 export const compareWithExisting = (
   { file, options }: StudyRun,
   own: StudyFigures,
-): Promise<SingleComparison> =>
+): Promise<SingleComparison & { readonly existing?: StudyFigures }> =>
   performRun({
     file,
     options: {
@@ -73,6 +75,6 @@ export const compareWithExisting = (
       timeoutS: computeBaselineTimeoutS(own),
     },
   }).then(
-    ({ figures }) => compareRuns(figures, own),
+    ({ figures }) => ({ ...compareRuns(figures, own), existing: figures }),
     (error: Error) => ({ notCompared: `the existing program could not be run: ${error.message}` }),
   );

@@ -42,3 +42,34 @@ export const estimateChangePercent = (
   const scale = 100 / computeMean(before);
   return { n, mean: mean * scale, margin: margin === undefined ? undefined : margin * scale };
 };
+
+/** A change is significant if its 95 % interval excludes zero. */
+export const isSignificant = ({ mean, margin }: Estimate): boolean =>
+  margin !== undefined && Math.abs(mean) > margin;
+
+export interface Comparison {
+  readonly before: Estimate;
+  readonly after: Estimate;
+  readonly change: Estimate;
+  /** Undefined if the figure was 0 before. */
+  readonly percent: Estimate | undefined;
+}
+
+/** Uses the seeds for which both lists have a value. Returns undefined if there are none. */
+export const comparePaired = (
+  beforeValues: readonly (number | undefined)[],
+  afterValues: readonly (number | undefined)[],
+): Comparison | undefined => {
+  const values = beforeValues.flatMap((before, k) => {
+    const after = afterValues[k];
+    return before === undefined || after === undefined ? [] : [{ before, after }];
+  });
+  if (values.length === 0) return undefined;
+  const [before, after] = [values.map((one) => one.before), values.map((one) => one.after)];
+  return {
+    before: estimateMean(before),
+    after: estimateMean(after),
+    change: estimateDifference(before, after),
+    percent: before.some((value) => value > 0) ? estimateChangePercent(before, after) : undefined,
+  };
+};

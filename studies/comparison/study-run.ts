@@ -19,7 +19,7 @@ import {
   isBaselineControl,
 } from '../drive/simulator/baseline-programs.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
-import { createTimeoutError, runBaselinePrograms } from '../random-towns/baseline-run.ts';
+import { createTimeoutError } from '../random-towns/baseline-run.ts';
 
 export type AnyControl = DriveControl | BaselineControl;
 
@@ -41,7 +41,7 @@ export interface StudyRun {
   readonly options: StudyOptions;
 }
 
-/** A baseline has SUMO's figures and at most its longest red. It is not checked for safety. */
+/** A baseline has SUMO's figures, its risks and at most its longest red. It is not checked for safety. */
 export type StudyFigures = RunFigures & Partial<Omit<DriveOutcome, 'recording'>>;
 
 export interface StudyResult {
@@ -49,10 +49,7 @@ export interface StudyResult {
   readonly importWarnings: readonly ImportWarning[];
 }
 
-/**
- * Receives the recording of a run, with vehicle positions for `span`. Without a recorder, a baseline
- * needs no TraCI connection, which is faster but leaves its longest red unknown.
- */
+/** Receives the recording of a run, with vehicle positions for `span`. */
 interface Recorder {
   readonly span: DriveSetup['trajectorySpan'];
   readonly onRecording: (recording: DriveOutcome['recording']) => void;
@@ -90,21 +87,20 @@ export const performRun = (
 const runBaseline = async (run: StudyRun, control: BaselineControl, recorder?: Recorder) => {
   const { file, options } = run;
   const { timeoutS } = options;
-  const setup = recorder && (await importIfPossible(run));
+  const setup = await importIfPossible(run);
   const whole = setup?.scenario ?? (await readScenario(file, { reach: options.rootDirectory }));
   const { endS, measuredFromS } = resolvePeriod(whole, options);
   const scenario = { ...whole, ...(endS !== undefined && { endS }) };
   const baseline = { ...toBaselineOptions(control, options), measuredFromS, timeoutS };
-  if (!recorder || !setup) return runBaselinePrograms(scenario, baseline);
   const signal = endS === undefined && timeoutS ? AbortSignal.timeout(1000 * timeoutS) : undefined;
   const { recording, figures } = await recordPrograms(
     scenario,
-    { intersections: setup.district.intersections, span: recorder.span },
+    { intersections: setup?.district.intersections ?? [], span: recorder?.span },
     { ...baseline, signal, programs: formatBaselinePrograms(scenario.roads, baseline) },
   ).catch((error) => {
     throw signal?.aborted ? createTimeoutError(baseline) : error;
   });
-  recorder.onRecording(recording);
+  if (setup) recorder?.onRecording(recording);
   return figures;
 };
 

@@ -41,6 +41,7 @@ import { createLampReader } from './program-recording.ts';
 import { computePercentOnGreen, Recording } from './recording.ts';
 import type { RequestOutcome, RequestSetup } from './request-types.ts';
 import { Results } from './results/results.ts';
+import { RiskMeter } from './risks/risk-meter.ts';
 import { findApproaching } from './road-users.ts';
 import type { DetectionLevel } from './simulator/detection-levels.ts';
 import {
@@ -48,6 +49,7 @@ import {
   type ScenarioStep,
   startScenario,
 } from './simulator/running-scenario.ts';
+import type { RiskCounts } from './summary/risk-counts.ts';
 import type { RunFigures } from './summary/run-figures.ts';
 import { computeWarmUpS } from './warm-up.ts';
 
@@ -112,6 +114,7 @@ export interface DriveOutcome extends FaultOutcome, LightSummary, RequestOutcome
    * at free-flow speed.
    */
   readonly arrivalsOnGreenPercent: number;
+  readonly riskCounts: RiskCounts;
   /** Percentage of intersection-seconds spent below the preferred control mode. */
   readonly fallbackPercent: number;
   readonly fallbackReasons?: readonly FallbackReason[];
@@ -183,6 +186,7 @@ const driveInDirectory = async (
   });
   const results = await Results.in(folder, scenario, {
     byIntersection: true,
+    checksJunctions: true,
     measuredFromS: options.measuredFromS,
     discardsOutputs: options.discardsOutputs,
   });
@@ -222,6 +226,7 @@ const driveInDirectory = async (
     args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
   });
   const redWaits = new RedWaitTracker();
+  const risks = new RiskMeter(scenario.roads, options.measuredFromS);
   const recording = new Recording({ intersections }, scenario.roads, trajectorySpan);
   const pedestrianWaits = new PedestrianWaits();
   const leadMs = districts.now() - scenario.beginS * 1000;
@@ -235,6 +240,7 @@ const driveInDirectory = async (
     traffic,
     lamps,
     redWaits,
+    risks,
     pedestrianWaits,
     faultEffects,
     recording,
@@ -262,7 +268,11 @@ const driveInDirectory = async (
     ...(fallback.percent > 0 && { fallbackReasons: fallback.reasons }),
     ...(notRetimed.length > 0 && { notRetimed }),
     ...(options.planChoice && { plan: { ...options.planChoice, periods: plans.periods } }),
-    arrivalsOnGreenPercent: computePercentOnGreen(recording.total(district)),
+    arrivalsOnGreenPercent: computePercentOnGreen({
+      arrivals: risks.counts.arrivals,
+      onGreen: risks.counts.arrivalsOnGreen,
+    }),
+    riskCounts: risks.counts,
     recording,
     longestRedS: redWaits.longestS,
     longestRedAt: redWaits.place,
@@ -308,6 +318,7 @@ interface RunComponents {
   readonly traffic: RunningScenario;
   readonly lamps: ReadonlyMap<string, Lamps>;
   readonly redWaits: RedWaitTracker;
+  readonly risks: RiskMeter;
   readonly pedestrianWaits: PedestrianWaits;
   readonly faultEffects: FaultEffects;
   readonly recording: Recording;
@@ -322,6 +333,7 @@ const runSteps = async (
     traffic,
     lamps,
     redWaits,
+    risks,
     pedestrianWaits,
     faultEffects,
     recording,
@@ -334,7 +346,7 @@ const runSteps = async (
   const { measuredFromS = beginS } = setup;
   const { stepS } = traffic;
   const left = district.intersections.filter(({ id }) => keptPrograms?.has(id));
-  const readProgramLamps = createLampReader(traffic, left, scenario);
+  const readProgramLamps = createLampReader(left, scenario);
   const originMs = districts.now();
   for (const { atS, act } of faults) {
     const [simulation] = districts.all;
@@ -373,12 +385,13 @@ const runSteps = async (
       traffic.step(),
       hasNextStep ? districts.run(endMs - 1).then(() => performance.now()) : performance.now(),
     ]);
-    for (const [id, current] of left.length > 0 ? await readProgramLamps() : []) {
+    for (const [id, current] of readProgramLamps(step)) {
       shown.set(id, current);
       recording.show(id, current, k * stepS * 1000);
     }
     sumoMs += performance.now() - idleMs;
     recording.observe((k + 1) * stepS * 1000, step.sightings);
+    risks.observe(step, stepS);
     redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
     if (traffic.timeS >= measuredFromS) pedestrianWaits.observe(step.people, stepS);
     if (onStep) await onStep({ districts, traffic, step, lamps: shown });

@@ -15,6 +15,7 @@ import { prepareDrive } from './drive-setup.ts';
 import type { PlanOutcome } from './plan-choice.ts';
 import type { RequestOutcome } from './request-types.ts';
 import type { EndToEnd, IntersectionDelay, MovementDelay } from './summary/output-figures.ts';
+import type { RiskCounts } from './summary/risk-counts.ts';
 import type { ClassDelay, VehicleAccount } from './summary/run-figures.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
@@ -43,10 +44,12 @@ export interface DriveResult extends RequestOutcome {
     readonly co2Kg: number;
     readonly teleports: number;
     readonly collisions: number;
-    /** False if `collisions` omits collisions inside junctions, as it does by default in SUMO. */
+    /** False if `collisions` omits collisions inside junctions. */
     readonly junctionCollisionsChecked: boolean;
     readonly emergencyStops: number;
   };
+  /** Stranded turns and the other risks at all signals, with the traffic that was exposed to them. */
+  readonly riskCounts: Readonly<RiskCounts>;
   /** The ids of the traffic lights that Greenwave controlled. */
   readonly controlledLights?: readonly string[];
   /** The lights that stayed with SUMO, because sensors should not control them. */
@@ -169,6 +172,7 @@ const toDriveResult = (
     notDue: outcome.notDue,
     unmeasured: outcome.unmeasured,
   },
+  riskCounts: outcome.riskCounts,
   controlledLights: outcome.controlledLights,
   keptPrograms: outcome.keptPrograms,
   ...(outcome.plan && { plan: outcome.plan }),

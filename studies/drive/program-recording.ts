@@ -1,6 +1,6 @@
 /**
  * Records a run in which SUMO's own programs control the signals, in the same form as a run under
- * Greenwave's control, so that the same code draws both and measures their waits.
+ * Greenwave's control, so that the same code draws both and measures their waits and risks.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -8,16 +8,19 @@ import { join } from 'node:path';
 import { placeIntersections } from '../../formats/sumo/match/place-intersections.ts';
 import { indexSignals } from '../../formats/sumo/match/signal-links.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
-import { get } from '../../formats/sumo/traci/commands.ts';
-import { trafficLight } from '../../formats/sumo/traci/variables.ts';
 import type { Lamp, Lamps } from '../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { RedWaitTracker } from '../../simulation/traffic/longest-red.ts';
 import { Recording } from './recording.ts';
 import { Results } from './results/results.ts';
+import { RiskMeter } from './risks/risk-meter.ts';
 import { findApproaching } from './road-users.ts';
-import { type RunningScenario, startScenario } from './simulator/running-scenario.ts';
+import {
+  type RunningScenario,
+  type ScenarioStep,
+  startScenario,
+} from './simulator/running-scenario.ts';
 
 export interface ProgramRecordingOptions {
   readonly seed: number;
@@ -52,6 +55,7 @@ export const recordPrograms = async (
   try {
     const results = await Results.in(folder, scenario, {
       byIntersection: true,
+      checksJunctions: true,
       measuredFromS,
       discardsOutputs: true,
     });
@@ -60,32 +64,47 @@ export const recordPrograms = async (
     const traffic = await startScenario({
       scenario: { ...results.scenario, additional: [...results.scenario.additional, programFile] },
       intersections,
-      sensing: 'vehicles',
       sights: true,
       environment: process.env,
       args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
     });
     const recording = new Recording({ intersections }, scenario.roads, span);
-    const read = createLampReader(traffic, intersections, scenario);
-    const steps = recordSteps(traffic, span && recording, { read, endS: scenario.endS, signal });
+    const read = createLampReader(intersections, scenario);
+    const risks = new RiskMeter(scenario.roads, measuredFromS);
+    const steps = recordSteps(traffic, span && recording, {
+      read,
+      risks,
+      endS: scenario.endS,
+      signal,
+    });
     const { longestS, place } = await steps.finally(traffic.close);
-    const figures = { ...(await results.read()), longestRedS: longestS, longestRedAt: place };
+    const figures = {
+      ...(await results.read()),
+      riskCounts: risks.counts,
+      ...(intersections.length > 0 && { longestRedS: longestS, longestRedAt: place }),
+    };
     return { recording, figures };
   } finally {
     await rm(folder, { recursive: true, force: true });
   }
 };
 
-type LampReader = () => Promise<ReadonlyMap<string, Lamps>>;
+type LampReader = (step: ScenarioStep) => ReadonlyMap<string, Lamps>;
 
 const recordSteps = async (
   traffic: RunningScenario,
   recording: Recording | undefined,
   {
     read,
+    risks,
     endS,
     signal,
-  }: { read: LampReader; endS: number | undefined; signal: AbortSignal | undefined },
+  }: {
+    read: LampReader;
+    risks: RiskMeter;
+    endS: number | undefined;
+    signal: AbortSignal | undefined;
+  },
 ): Promise<RedWaitTracker> => {
   const { stepS } = traffic;
   const redWaits = new RedWaitTracker();
@@ -93,33 +112,29 @@ const recordSteps = async (
   for (let k = 0; endS === undefined || traffic.timeS < endS - stepS / 2; k += 1) {
     signal?.throwIfAborted();
     const step = await traffic.step();
-    for (const [intersection, lamps] of await read()) {
+    for (const [intersection, lamps] of read(step)) {
       shown.set(intersection, lamps);
       recording?.show(intersection, lamps, k * stepS * 1000);
     }
     recording?.observe((k + 1) * stepS * 1000, step.sightings);
+    risks.observe(step, stepS);
     redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
     if (endS === undefined && step.expected === 0) break;
   }
   return redWaits;
 };
 
-/** Returns a function that reads the lamps of the last step, at the intersections where they changed. */
+/** Returns a function that reads the lamps of a step, at the intersections where they changed. */
 export const createLampReader = (
-  traffic: RunningScenario,
   intersections: readonly Intersection[],
   scenario: SumoScenario,
 ): LampReader => {
   const lights = intersections.map(indexSignals(scenario.roads).findLight);
   const shown = new Map<string, string>();
-  return async () => {
-    const states = await traffic.sumo.client.requestAll(
-      lights.map((light) => get(trafficLight, 'state', light ?? '')),
-    );
+  return ({ states }) => {
     const changed = new Map<string, Lamps>();
     intersections.forEach((intersection, k) => {
-      const outcome = states[k];
-      const state = outcome && 'value' in outcome ? outcome.value : '';
+      const state = states.get(lights[k] ?? '') ?? '';
       if (shown.get(intersection.id) === state) return;
       shown.set(intersection.id, state);
       changed.set(intersection.id, toLamps(intersection, state));

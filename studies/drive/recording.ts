@@ -95,19 +95,6 @@ export class Recording {
     });
     return { arrivals: arrivals.length, onGreen: onGreen.length };
   }
-
-  /** Sums the arrivals, and the arrivals on green, over all signal groups. */
-  total({ intersections }: District): ArrivalCounts {
-    let [arrivals, onGreen] = [0, 0];
-    for (const { id, groups } of intersections) {
-      for (const group of groups) {
-        const one = this.onGreen(id, [group.id]);
-        arrivals += one.arrivals;
-        onGreen += one.onGreen;
-      }
-    }
-    return { arrivals, onGreen };
-  }
 }
 
 export const computePercentOnGreen = ({ arrivals, onGreen }: ArrivalCounts): number =>

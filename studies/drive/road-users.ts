@@ -2,9 +2,7 @@
 import { SENSOR_RANGE_M } from '../../protocol/cabinet/sensor-readings.ts';
 import type { RoadUser } from '../../simulation/traffic/longest-red.ts';
 import type { ScenarioStep } from './simulator/running-scenario.ts';
-
-/** Speed below which a vehicle counts as stopped. */
-const STOPPED_MPS = 0.5;
+import { STOPPED_MPS } from './simulator/sightings.ts';
 
 /**
  * Returns the waiting pedestrians and the vehicles within sensor range of their next signal,

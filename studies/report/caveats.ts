@@ -28,7 +28,7 @@ export const listFindingCaveats = (pair: Pair): Content[] =>
     describeCount(pair, 'Vehicles that SUMO teleported or removed', (run) =>
       Math.max(run.teleports, run.removed),
     ),
-    describeCount(pair, 'Collisions', (run) => run.collisions),
+    describeCount(pair, 'Collisions', (run) => (run.riskCounts ? undefined : run.collisions)),
   ].filter(Boolean);
 
 const describeControlledLights = ({ after: { runs } }: Pair): Content => {

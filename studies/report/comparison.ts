@@ -1,49 +1,26 @@
 /** Compares one figure between two variants, seed by seed, and formats the comparison. */
 import {
+  type Comparison,
+  comparePaired,
   type Estimate,
-  estimateChangePercent,
-  estimateDifference,
-  estimateMean,
+  isSignificant,
 } from '../comparison/statistics.ts';
 import { html, type Markup } from './html.ts';
 import type { ReportRun, Variant } from './study.ts';
 
-export interface Pair {
-  readonly before: Variant;
-  readonly after: Variant;
+export interface Pair<Side = Variant> {
+  readonly before: Side;
+  readonly after: Side;
 }
 
-export interface Comparison {
-  readonly before: Estimate;
-  readonly after: Estimate;
-  readonly change: Estimate;
-  /** Undefined if the figure was 0 before. */
-  readonly percent: Estimate | undefined;
-}
+export type RunPair = Pair<Pick<Variant, 'runs'>>;
 
 /** Returns undefined if the run does not have the figure. */
 export type Figure = (run: ReportRun) => number | undefined;
 
 /** Uses the seeds in which both variants have the figure. Returns undefined if there are none. */
-export const compare = (pair: Pair, figure: Figure): Comparison | undefined => {
-  const afterValues = pair.after.runs.map(figure);
-  const values = pair.before.runs.map(figure).flatMap((before, k) => {
-    const after = afterValues[k];
-    return before === undefined || after === undefined ? [] : [{ before, after }];
-  });
-  if (values.length === 0) return undefined;
-  const [before, after] = [values.map((one) => one.before), values.map((one) => one.after)];
-  return {
-    before: estimateMean(before),
-    after: estimateMean(after),
-    change: estimateDifference(before, after),
-    percent: before.some((value) => value > 0) ? estimateChangePercent(before, after) : undefined,
-  };
-};
-
-/** A change is significant if its 95 % interval excludes zero. */
-export const isSignificant = ({ mean, margin }: Estimate): boolean =>
-  margin !== undefined && Math.abs(mean) > margin;
+export const compare = ({ before, after }: RunPair, figure: Figure): Comparison | undefined =>
+  comparePaired(before.runs.map(figure), after.runs.map(figure));
 
 /** The upper limits of control delay at signalised intersections in the Highway Capacity Manual. */
 export const SERVICE_LEVELS = [

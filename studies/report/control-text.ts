@@ -29,6 +29,11 @@ const DETECTION_NAMES: Readonly<Record<string, string>> = {
   'existing+advance': 'The detectors of the Synchro file, and added advance loops',
 };
 
+export const describeDetection = (sense: string): string => {
+  const [level = '', ...modifiers] = sense.split(',');
+  return `${DETECTION_NAMES[level] ?? level}; ${modifiers.join(', ') || 'no detection errors'}`;
+};
+
 export const nameConfiguration = ({ control, sense }: ConfigurationName): string => {
   const name = CONTROL_NAMES[control] ?? `${control.replace(/^./, (c) => c.toUpperCase())} control`;
   return sense === undefined ? name : `${name} (${sense.replaceAll(',', ', ')})`;
@@ -62,7 +67,6 @@ export const describeControl = (
       : 'red clearance as in the network',
   ];
   if (sense === undefined) return [['Signal times', times.join(', ')]];
-  const [level = '', ...modifiers] = sense.split(',');
   const minGreen = `minimum green ${options.minGreenS ?? DRIVE_DEFAULTS.minGreenS} s`;
   const conditions: Record<string, string | false | undefined> = {
     'Signal times':
@@ -77,7 +81,7 @@ export const describeControl = (
     Phasing: options.allowNewPhasing && 'May protect turns that the existing program only permits',
     'Conflicts between junctions':
       options.trustGeometry && 'From the geometry, where it allows (--trust-geometry)',
-    Detection: `${DETECTION_NAMES[level] ?? level}; ${modifiers.join(', ') || 'no detection errors'}`,
+    Detection: describeDetection(sense),
     'Controlled lights': options.lights?.join(', '),
     Controller: options.controller !== undefined && 'External program',
     Priority: [

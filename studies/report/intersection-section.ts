@@ -1,19 +1,18 @@
 /** Renders the level of service of each intersection and approach, and lists who loses. */
 import { joinStreets, withStreet } from '../../formats/sumo/network/approach-names.ts';
-import type { Estimate } from '../comparison/statistics.ts';
+import { LOSS_S_MIN } from '../comparison/movement-losses.ts';
+import { type Comparison, type Estimate, isSignificant } from '../comparison/statistics.ts';
 import {
-  type Comparison,
   compare,
   formatChange,
   formatEstimate,
   formatNumber,
   formatVerdict,
-  isSignificant,
   levelOfServiceOf,
   type Pair,
 } from './comparison.ts';
 import { type Content, html, type Markup, row, table } from './html.ts';
-import { compareClasses, LOSS_S_MIN, pedestrianDelayOf } from './results-section.ts';
+import { compareClasses, pedestrianDelayOf } from './results-section.ts';
 import type { ReportRun, Variant } from './study.ts';
 
 /** The table of intersections has the remaining approaches. */

@@ -33,7 +33,9 @@ import {
   renderResults,
   stopsOf,
 } from './results-section.ts';
+import { renderRisks } from './risk-section.ts';
 import type { Condition, Report, Study } from './study.ts';
+import { describeVerdict } from './verdict.ts';
 
 /** Rejects with `OperatorError`. Call `assertWritableFile` before the study, to fail early. */
 export const writeReport = async (file: string, report: Report): Promise<void> =>
@@ -94,9 +96,12 @@ const renderOverview = (chapters: readonly Chapter[]): Markup => {
 const renderChapter = (chapter: Chapter, hasSeveral: boolean): Markup => {
   const { study, after, id } = chapter;
   const invalidReason = findInvalidReason(after.runs);
+  const finding = invalidReason
+    ? renderRefusal(chapter, invalidReason)
+    : renderFinding(chapter, describeVerdict(chapter), listFindingCaveats(chapter));
   return html`<section id="${id}" class="${hasSeveral && 'new-page'}">
 <h2>${hasSeveral ? `${study.name}: ${after.name}` : 'Results'}</h2>
-${invalidReason ? renderRefusal(chapter, invalidReason) : renderFinding(chapter, listFindingCaveats(chapter))}
+${finding}
 ${renderImportWarnings(chapter)}
 ${!invalidReason && renderActuatedComparison(study.actuatedRuns ?? [], after)}
 ${[...(study.notes ?? []), ...(after.notes ?? [])].map((note) => html`<p class="remark">${note}</p>`)}
@@ -112,6 +117,7 @@ ${renderDiagrams(chapter)}</div>
 
 const renderComparisons = (pair: Pair): Markup => html`<h3>Delay and stops</h3>
 ${renderResults(pair)}
+${renderRisks(pair)}
 <h3>Who loses</h3>
 ${renderLosers(pair)}
 <h3>Level of service</h3>

@@ -1,17 +1,16 @@
 /** Renders the results for the whole network: the finding, the figures and the vehicle classes. */
 
-import { estimateMean } from '../comparison/statistics.ts';
+import { type Comparison, estimateMean, isSignificant } from '../comparison/statistics.ts';
 import { describeFallbackReasons } from '../drive/fallback-time.ts';
 import {
-  type Comparison,
   compare,
   type Figure,
   formatChange,
   formatEstimate,
   formatNumber,
   formatVerdict,
-  isSignificant,
   type Pair,
+  type RunPair,
 } from './comparison.ts';
 import { type Content, html, type Markup, row, table } from './html.ts';
 import type { ReportRun, Variant } from './study.ts';
@@ -24,9 +23,6 @@ interface Measure {
   /** The row is omitted if the figure is 0 in every run. */
   readonly isOptional?: true;
 }
-
-/** A smaller increase in delay is not reported as a loss. */
-export const LOSS_S_MIN = 1;
 
 export const delayOf: Figure = (run) => run.meanDelayS;
 export const stopsOf: Figure = (run) => run.meanStops;
@@ -106,7 +102,7 @@ const renderEndToEnd = (pair: Pair): Content => {
 };
 
 /** Compares the delay of each vehicle class. */
-export const compareClasses = (pair: Pair) => {
+export const compareClasses = (pair: RunPair) => {
   const names = pair.after.runs.flatMap(({ classes }) => classes.map((one) => one.vehicleClass));
   return [...new Set(names)].flatMap((name) => {
     const find = (run: ReportRun) => run.classes.find((one) => one.vehicleClass === name);
@@ -137,9 +133,8 @@ const describeSafety = (pair: Pair): string => {
     describeLongestWaits(pair),
     fallback >= 0.05 && `Time in a fallback mode: ${formatNumber(fallback, 1)} %.`,
     ...describeFallbackReasons(runs).map((text) => `Fallback ${text}.`),
-    runs.every((run) => run.junctionCollisionsChecked)
-      ? 'Collisions inside junctions were checked.'
-      : 'Collisions inside junctions were not checked.',
+    !runs.every((run) => run.junctionCollisionsChecked) &&
+      'Collisions inside junctions were not checked.',
     unmeasured > 0 && `The scenario excludes up to ${unmeasured} vehicles from measurement.`,
   ]
     .filter(Boolean)
@@ -155,17 +150,21 @@ ${violations > 0 && html`<p class="worse">The signals violated a safety rule ${v
 A comparison of these runs would say nothing about the control.</p></div>`;
 };
 
-/** States the result in words, and claims no change that the seeds do not support. */
-export const renderFinding = (pair: Pair, caveats: readonly Content[]): Content => {
-  const [delay, stops] = [compare(pair, delayOf), compare(pair, stopsOf)];
-  if (!delay || !stops) return undefined;
-  const losers = listSignificantLosers(pair);
-  return html`<div class="finding">
-<p><strong>${describeChange('Delay per vehicle', delay, { digits: 1, unit: ' s' })}</strong>
-${describeChange('The number of stops per vehicle', stops, { digits: 2, unit: '' })}</p>
-${caveats.map((caveat) => html`<p><strong>${caveat}</strong></p>`)}
-${losers.length > 0 && html`<p>Delay rises significantly for: ${losers.join(', ')}.</p>`}
-${renderBars(pair, delay)}</div>`;
+export const renderFinding = (
+  pair: Pair,
+  [gains, losses, assumptions]: readonly string[],
+  caveats: readonly Content[],
+): Content => {
+  const delay = compare(pair, delayOf);
+  return (
+    delay &&
+    html`<div class="finding">
+<p><strong>${gains}</strong></p>
+<p><strong>${losses}</strong></p>
+<p>${assumptions}</p>
+${renderBars(pair, delay)}</div>
+${caveats.map((caveat) => html`<p class="remark"><strong>${caveat}</strong></p>`)}`
+  );
 };
 
 /** Follows the finding, because a gain over fixed times overstates the gain over simple actuation. */
@@ -175,49 +174,32 @@ export const renderActuatedComparison = (runs: readonly ReportRun[], after: Vari
   return (
     delay &&
     html`<div class="finding">
-<p><strong>${describeChange(`Compared with ${pair.before.name}, delay per vehicle`, delay, { digits: 1, unit: ' s' })}</strong>
+<p><strong>${describeChange(`Compared with ${pair.before.name}, delay per vehicle`, delay, { digits: 1, unit: ' s' })}.</strong>
 That control replaces the fixed greens of the existing program,
 and keeps its phases, ambers and clearances. ${describeLongestWaits(pair)}</p>
 ${renderBars(pair, delay)}</div>`
   );
 };
 
-/** The mean per vehicle can hide a loss for people, so the finding names such losses. */
-const listSignificantLosers = (pair: Pair): string[] => {
-  const classes = compareClasses(pair);
-  const groups = [
-    {
-      name: 'people in vehicles on average',
-      delay: compare(pair, (run) => run.meanOccupantDelayS),
-    },
-    { name: 'pedestrians', delay: compare(pair, pedestrianDelayOf) },
-    ...(classes.length > 1
-      ? classes.map(({ name, delay }) => ({ name: `class ${name}`, delay }))
-      : []),
-  ];
-  return groups.flatMap(({ name, delay }) =>
-    delay && delay.change.mean >= LOSS_S_MIN && isSignificant(delay.change) ? [name] : [],
-  );
-};
-
-const describeChange = (
+/** Returns a sentence without its full stop. */
+export const describeChange = (
   subject: string,
   { before, after, change, percent }: Comparison,
   { digits, unit }: { digits: number; unit: string },
 ): string => {
   const [from, to] = [before, after].map(({ mean }) => `${formatNumber(mean, digits)}${unit}`);
-  if (change.mean === 0 && !change.margin) return `${subject} stays at ${from}.`;
+  if (change.mean === 0 && !change.margin) return `${subject} stays at ${from}`;
   if (!isSignificant(change)) {
     const reason =
       change.margin === undefined
         ? 'but one seed cannot show whether that is chance'
         : 'which is not a statistically significant difference';
-    return `${subject} is ${from} before and ${to} after, ${reason}.`;
+    return `${subject} is ${from} before and ${to} after, ${reason}`;
   }
   const size = percent
     ? `, by ${formatNumber(Math.abs(percent.mean), 1)} ± ${formatNumber(percent.margin ?? 0, 1)} %`
     : '';
-  return `${subject} ${change.mean < 0 ? 'falls' : 'rises'} from ${from} to ${to}${size}.`;
+  return `${subject} ${change.mean < 0 ? 'falls' : 'rises'} from ${from} to ${to}${size}`;
 };
 
 /** Draws the delay before and after as bars from zero, with their intervals. */

@@ -11,6 +11,8 @@ import type { Markup } from './html.ts';
 
 /** The figures of one run. Of the additional fields, a baseline has only `longestRedS`. */
 export interface ReportRun extends RunFigures, CheckedRun {
+  /** The detection, as `--detection` states it. */
+  readonly sense?: string;
   readonly controlledLights?: readonly string[];
   readonly lightCount?: number;
   readonly longestRedS?: number;

@@ -8,7 +8,9 @@ import { compareWithBaseline, computeMeans } from '../comparison/means.ts';
 import { roundNumbers } from '../comparison/rounded-figures.ts';
 import type { StudyOptions } from '../comparison/study-run.ts';
 import { describePlans } from '../drive/plan-history.ts';
+import { describeVerdict } from '../report/verdict.ts';
 import { type ReportedStudy, runReportedStudy } from './reported-study.ts';
+import { formatRiskTable } from './risk-table.ts';
 import { formatSecondChange, formatStudyTables } from './study-table.ts';
 
 export interface DriveStudy extends Omit<ReportedStudy, 'files' | 'configurationsOf'> {
@@ -35,18 +37,25 @@ export const runDriveStudy = async ({
     ],
   });
   const means = computeMeans(rows).map(roundNumbers);
-  const sumoActuated = compareWithBaseline(actuated, rows.slice(-study.seeds.length));
-  const { plan } = rows.at(-study.seeds.length) ?? {};
+  const [existing, own] = [rows.slice(0, study.seeds.length), rows.slice(-study.seeds.length)];
+  const sumoActuated = compareWithBaseline(actuated, own);
+  const { plan } = own[0] ?? {};
+  const verdict = means.at(-1)?.notCompared
+    ? undefined
+    : describeVerdict({ before: { runs: existing }, after: { runs: own } });
   const summary = {
     settings: { ...settings, seed: undefined, seeds: study.seeds },
+    verdict,
     means,
     sumoActuated,
     plan,
   };
   const text = [
+    ...(verdict ? [...verdict, ''] : []),
     ...(plan ? [`plan: ${describePlans(plan)}`] : []),
     formatStudyTables(computeMeans([...rows, ...actuated]), rows),
     ...(sumoActuated ? formatSecondChange(control, sumoActuated) : []),
+    ...formatRiskTable(means.at(-1) ?? {}),
   ];
   createPrinter()(study.json ? JSON.stringify(summary) : text.join('\n'));
   return rows.every(({ unsafe = 0 }) => unsafe === 0);

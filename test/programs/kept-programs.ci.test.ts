@@ -69,7 +69,7 @@ describe.skipIf(!canRun)('two lights with no room between them', () => {
   test('stay with SUMO, and the summary begins with the comparison', async () => {
     const { stdout, stderr } = await run('drive street.sumocfg');
     expect(stdout).toMatch(
-      /^delay per vehicle: \S+ s with Greenwave, \S+ s with the existing program \(\S+ %\)\nGreenwave controlled 1 of 3 .*--lights all.*\n.*clearly worse.*\n.*one seed/,
+      /^Delay per vehicle .*one seed.*\n.*this one run.*\nThe study is .*\n\ndelay per vehicle: \S+ s with Greenwave, \S+ s with the existing program \(\S+ %\)\nGreenwave controlled 1 of 3 .*--lights all.*\n.*clearly worse.*\n.*one seed/,
     );
     expect(stderr.match(/^warning: x\d: .*/gm)).toEqual([
       expect.stringMatching(/x0: has no room .* x1.*SUMO keeps control/),

@@ -132,6 +132,25 @@ export const signalsAhead: ValueType<SignalAhead[]> = compound(
     })),
 );
 
+/** A collision that lasts in the current step. The victim may be a person. */
+export interface Collision {
+  readonly collider: string;
+  readonly victim: string;
+  readonly lane: string;
+}
+
+export const collisions: ValueType<Collision[]> = compound('a list of collisions', (reader) =>
+  repeat(readCountComponent(reader, 57), () => {
+    const [collider, victim] = [readValue(reader, text), readValue(reader, text)];
+    // Skip the types and speeds of both, and the kind of collision.
+    for (const type of [text, text, double, double, text]) readValue<unknown>(reader, type);
+    const lane = readValue(reader, text);
+    // Skip the position.
+    readValue(reader, double);
+    return { collider, victim, lane };
+  }),
+);
+
 /** The lanes of a vehicle's remaining stops, including the one at which it stands. */
 export const stopLanes: ValueType<string[]> = compound('a list of upcoming stops', (reader) =>
   repeat(readCountComponent(reader, 42), () => {

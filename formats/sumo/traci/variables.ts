@@ -8,6 +8,7 @@
  * use 0x80 and 0x90.
  */
 import {
+  collisions,
   controlledLinks,
   double,
   integer,
@@ -161,6 +162,7 @@ export const junction = domain('junction', 0x9, {
  * last simulation step.
  */
 export const simulation = domain('simulation', 0xb, {
+  collisions: variable(0x23, collisions),
   timeS: variable(0x66, double),
   stopStarted: variable(0x69, texts),
   stopEnded: variable(0x6b, texts),

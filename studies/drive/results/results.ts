@@ -28,6 +28,7 @@ import {
 import type { SumoScenario } from '../../../formats/sumo/scenario.ts';
 import type { Discards, TripDetails } from '../summary/output-figures.ts';
 import { accountForVehicles, type RunFigures } from '../summary/run-figures.ts';
+import { checksJunctionCollisions, selectCollisionOptions } from './collision-checks.ts';
 import { createDiscardsReader } from './discards.ts';
 import { createEndToEndMeter } from './end-to-end.ts';
 import { locateEntryWaits } from './entry-waits.ts';
@@ -59,6 +60,8 @@ export interface ResultsOptions {
   readonly measuredFromS?: number | undefined;
   /** Measures delay and queues by intersection, approach and movement. */
   readonly byIntersection?: boolean | undefined;
+  /** Makes SUMO report collisions inside junctions, unless the scenario would act on them. */
+  readonly checksJunctions?: boolean | undefined;
   /**
    * Discards the output files that the scenario specifies, so that concurrent runs of one scenario
    * do not write to the same files.
@@ -131,6 +134,7 @@ export class Results {
       // Force XML output, because in SUMO 1.24 and later a scenario can select a tabular format.
       ...(values.has('output.format') && { 'output.format': 'xml' }),
       ...(Number(precision) < PRECISION_MIN && { precision: `${PRECISION_MIN}` }),
+      ...this.#collisionOptions,
       ...(this.#hasRouteCopies && { 'route-files': routes.join(',') }),
       ...(this.#options.discardsOutputs && {
         'output-prefix': `${PATH_TO_ROOT}${resolve(this.#folder).replace(/^(\w:)?[\\/]/, '')}/`,
@@ -180,10 +184,17 @@ export class Results {
       }),
       ...readStatistics(text),
       ...(endToEnd && { endToEnd }),
-      junctionCollisionsChecked: checksJunctionCollisions(this.#scenario),
+      junctionCollisionsChecked: checksJunctionCollisions(
+        new Map([...values, ...Object.entries(this.#collisionOptions)]),
+        roads,
+      ),
       intersections: await this.#readIntersections(trips.details, discards.end()),
       ...(movements && { movements }),
     };
+  }
+
+  get #collisionOptions(): Readonly<Record<string, string>> {
+    return this.#options.checksJunctions ? selectCollisionOptions(this.#scenario.values) : {};
   }
 
   /** The street whose movements are measured. */
@@ -314,13 +325,6 @@ const listRemovals = (values: SumoScenario['values']): string[] => [
   ...(isEnabled(values.get('time-to-teleport.remove')) ? ['teleport'] : []),
   ...(values.get('collision.action') === 'remove' ? ['collision'] : []),
 ];
-
-const checksJunctionCollisions = ({ values, roads }: SumoScenario): boolean =>
-  isEnabled(values.get('collision.check-junctions')) &&
-  values.get('collision.action') !== 'none' &&
-  !isEnabled(values.get('ignore-accidents')) &&
-  !isEnabled(values.get('no-internal-links')) &&
-  roads.connections.some(({ via }) => via !== undefined);
 
 /** Removes the steps that the scenario's `summary-output.period` omits. */
 const filterSummary = (text: string, { values, beginS }: SumoScenario): string => {

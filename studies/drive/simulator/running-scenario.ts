@@ -27,6 +27,7 @@ import {
 import type { Command, Outcome } from '../../../formats/sumo/traci/commands.ts';
 import { get } from '../../../formats/sumo/traci/commands.ts';
 import { createSubscription } from '../../../formats/sumo/traci/observations.ts';
+import type { Collision } from '../../../formats/sumo/traci/value-types.ts';
 import { simulation, trafficLight, vehicle } from '../../../formats/sumo/traci/variables.ts';
 import type { Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type {
@@ -43,7 +44,7 @@ import { type DetectionLevel, isExistingLevel, sensingOf } from './detection-lev
 import { selectExistingDetectors } from './existing-detection.ts';
 import { createPedestrianSensor, type PedestrianSensor } from './pedestrian-sensor.ts';
 import { createSensors, type Sensors } from './sensors.ts';
-import { createSightingSensor, type SightingSensor } from './sightings.ts';
+import { createSightingSensor, type SightingSensor, type TrueVehicles } from './sightings.ts';
 import { SumoTrafficLight } from './traffic-light.ts';
 
 export interface RunningScenarioOptions
@@ -51,7 +52,8 @@ export interface RunningScenarioOptions
   readonly scenario: SumoScenario;
   /** The intersections whose lamps are set and whose sensors are read. */
   readonly intersections: readonly PlacedIntersection[];
-  readonly sensing: DetectionLevel;
+  /** The vehicle sensors. Without them, there are no `readings` and no `reads`. */
+  readonly sensing?: DetectionLevel;
   /** The range of the sensors. Default: `SENSOR_RANGE_M`. */
   readonly rangeM?: number | undefined;
   /**
@@ -80,6 +82,10 @@ export interface ScenarioStep {
    * in the options.
    */
   readonly sightings: readonly VehicleObservation[];
+  /** All vehicles, also those before a light that is no intersection. Empty if `sightings` are off. */
+  readonly vehicles: TrueVehicles;
+  /** The link states that each traffic light of the network showed during the step. */
+  readonly states: ReadonlyMap<string, string>;
   /**
    * The pedestrians waiting at signalised crossings, regardless of which vehicle sensors are
    * simulated.
@@ -92,6 +98,7 @@ export interface ScenarioStep {
   readonly teleported: readonly string[];
   readonly emergencyStopping: readonly string[];
   readonly colliding: readonly string[];
+  readonly collisions: readonly Collision[];
   /** Number of vehicles that are running or have yet to depart. */
   readonly expected: number;
   /** Error messages for the commands that SUMO rejected and the values that it could not return. */
@@ -120,13 +127,14 @@ export interface RunningScenario {
 const simulationSubscription = createSubscription(simulation, [
   ...(['timeS', 'departed', 'arrived', 'teleportStarted'] as const),
   ...(['emergencyStopping', 'colliding', 'expected', 'stopStarted', 'stopEnded'] as const),
+  'collisions',
 ]);
 const stateSubscription = createSubscription(trafficLight, ['state']);
 
 /** Starts a scenario. Rejects with `SumoError` after stopping SUMO and removing temporary files. */
 export const startScenario = async (options: RunningScenarioOptions): Promise<RunningScenario> => {
   const { scenario, intersections, sights } = options;
-  const sensing = sensingOf(options.sensing);
+  const sensing = options.sensing && sensingOf(options.sensing);
   let lights: readonly MatchedLight[] = [];
   const sensors = selectSensors(options, () => lights);
   const people = createPedestrianSensor(intersections, scenario.roads);
@@ -137,7 +145,7 @@ export const startScenario = async (options: RunningScenarioOptions): Promise<Ru
   });
   try {
     lights = await queryLights(sumo, options);
-    const start = await initialiseSubscriptions(sumo, { sensors, people, spotter, lights });
+    const start = await initialiseSubscriptions(sumo, { sensors, people, spotter });
     return createRunningScenario({ sumo, sensing, sensors, people, spotter, lights, ...start });
   } catch (error) {
     await sumo.close();
@@ -145,10 +153,13 @@ export const startScenario = async (options: RunningScenarioOptions): Promise<Ru
   }
 };
 
+const NO_SENSORS: Sensors = { begin: () => [], read: () => new Map(), next: () => [] };
+
 const selectSensors = (
   { scenario, intersections, sensing: level, rangeM }: RunningScenarioOptions,
   lights: () => readonly MatchedLight[],
 ): Sensors => {
+  if (level === undefined) return NO_SENSORS;
   if (!isExistingLevel(level))
     return createSensors(level, { intersections, network: scenario.roads, rangeM }, lights);
   const { sites } = selectExistingDetectors({
@@ -195,21 +206,17 @@ const queryLights = async (
 
 const initialiseSubscriptions = async (
   { client }: Sumo,
-  {
-    sensors,
-    people,
-    spotter,
-    lights,
-  }: Pick<ScenarioComponents, 'sensors' | 'people' | 'spotter' | 'lights'>,
+  { sensors, people, spotter }: Pick<ScenarioComponents, 'sensors' | 'people' | 'spotter'>,
 ): Promise<{ timeS: number; stepS: number }> => {
-  const [timeS, stepS, vehicleIds] = await Promise.all([
+  const [timeS, stepS, vehicleIds, lightIds] = await Promise.all([
     client.request(get(simulation, 'timeS')),
     client.request(get(simulation, 'stepS')),
     client.request(get(vehicle, 'ids')),
+    client.request(get(trafficLight, 'ids')),
   ]);
   const subscriptions: Command<unknown>[] = [
     simulationSubscription.on(''),
-    ...lights.map(({ light }) => stateSubscription.on(light)),
+    ...lightIds.map(stateSubscription.on),
     ...sensors.begin(vehicleIds),
     ...people.begin(),
     ...(spotter?.begin(vehicleIds) ?? []),
@@ -231,7 +238,7 @@ const unwrapOutcomes = <T>(outcomes: readonly Outcome<T>[]): T[] => {
 
 interface ScenarioComponents {
   readonly sumo: Sumo;
-  readonly sensing: Sensing;
+  readonly sensing: Sensing | undefined;
   readonly sensors: Sensors;
   readonly people: PedestrianSensor;
   readonly spotter: SightingSensor | undefined;
@@ -271,9 +278,10 @@ const createRunningScenario = ({
     const status = simulationSubscription.in(observations).get('');
     if (!status) throw new SumoError('SUMO did not report the simulation time');
     nowS = status.timeS;
-    const shown = stateSubscription.in(observations);
+    const states = new Map<string, string>();
+    for (const [light, { state }] of stateSubscription.in(observations)) states.set(light, state);
     for (const sumoLight of trafficLights.values())
-      sumoLight.checkState(shown.get(sumoLight.light)?.state);
+      sumoLight.checkState(states.get(sumoLight.light));
     const { departed, arrived, teleportStarted, emergencyStopping, colliding, expected } = status;
     for (const id of status.stopStarted) atPlannedStop.add(id);
     for (const id of [...status.stopEnded, ...arrived]) atPlannedStop.delete(id);
@@ -286,7 +294,7 @@ const createRunningScenario = ({
     const waiting = people.observe(observations);
     const pedestrianReadings = people.readingsOf(waiting);
     const edges = sensors.edges?.(nowS);
-    const buildFrame = (id: string, list: readonly Reading[]): SensorFrame => {
+    const buildFrame = (id: string, list: readonly Reading[], sensing: Sensing): SensorFrame => {
       const [calls, detectorEdges] = [pedestrianReadings.get(id), edges?.get(id)];
       const frame = sensors.frameOf?.(id);
       // Simulated pedestrians call through the frame, and not through the lamp driver.
@@ -302,8 +310,11 @@ const createRunningScenario = ({
     return {
       timeS: nowS,
       readings,
-      reads: new Map([...readings].map(([id, list]) => [id, buildFrame(id, list)])),
-      sightings: spotter?.observe(observations, driving) ?? [],
+      reads: new Map(
+        sensing && [...readings].map(([id, list]) => [id, buildFrame(id, list, sensing)]),
+      ),
+      ...(spotter?.observe(observations, driving) ?? { vehicles: new Map(), sightings: [] }),
+      states,
       people: waiting,
       atPlannedStop,
       departed,
@@ -311,6 +322,7 @@ const createRunningScenario = ({
       teleported: teleportStarted,
       emergencyStopping,
       colliding,
+      collisions: status.collisions,
       expected,
       errors: [...observations.refused.map(({ message }) => message), ...observations.errors],
     };

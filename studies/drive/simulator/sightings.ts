@@ -6,9 +6,20 @@
 import type { MatchedLight } from '../../../formats/sumo/signal-heads.ts';
 import type { Command } from '../../../formats/sumo/traci/commands.ts';
 import { createSubscription, type Observations } from '../../../formats/sumo/traci/observations.ts';
-import { vehicle } from '../../../formats/sumo/traci/variables.ts';
+import { type ValuesOf, vehicle } from '../../../formats/sumo/traci/variables.ts';
 import type { Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { VehicleObservation } from '../../../simulation/traffic/vehicle-observation.ts';
+
+/** Speed below which a vehicle counts as stopped. */
+export const STOPPED_MPS = 0.5;
+
+const VARIABLES = ['signalsAhead', 'speedMps', 'lane'] as const;
+
+/** What SUMO reports of each vehicle in the network, by id. */
+export type TrueVehicles = ReadonlyMap<
+  string,
+  ValuesOf<typeof vehicle.variables, (typeof VARIABLES)[number]>
+>;
 
 export interface SightingSensor {
   /**
@@ -22,17 +33,20 @@ export interface SightingSensor {
    * Returns each vehicle's next signal and its distance after a simulation step. `departed` lists
    * the vehicles that departed in that step and are still in the network.
    */
-  observe(observations: Observations, departed: readonly string[]): VehicleObservation[];
+  observe(
+    observations: Observations,
+    departed: readonly string[],
+  ): { vehicles: TrueVehicles; sightings: VehicleObservation[] };
 }
 
-const vehicleSubscription = createSubscription(vehicle, ['signalsAhead', 'speedMps']);
+const vehicleSubscription = createSubscription(vehicle, VARIABLES);
 
 /**
  * Creates a sensor that tracks all vehicles. The `lights` callback is first called after SUMO has
  * started.
  */
 export const createSightingSensor = (
-  sensing: Sensing,
+  sensing: Sensing | undefined,
   lights: () => readonly MatchedLight[],
 ): SightingSensor => {
   // If connected-vehicle sensors are simulated, they have already subscribed to each vehicle's
@@ -51,7 +65,8 @@ export const createSightingSensor = (
       if (!isSubscribed) pendingIds = departed;
       lightsById ??= new Map(lights().map((one) => [one.light, one]));
       const sightings: VehicleObservation[] = [];
-      for (const [id, { signalsAhead, speedMps }] of vehicleSubscription.in(observations)) {
+      const vehicles = vehicleSubscription.in(observations);
+      for (const [id, { signalsAhead, speedMps }] of vehicles) {
         const [next] = signalsAhead;
         const light = next && lightsById.get(next.light);
         const group = next && light?.heads[next.link]?.group;
@@ -66,7 +81,7 @@ export const createSightingSensor = (
           speedMps,
         });
       }
-      return sightings;
+      return { vehicles, sightings };
     },
   };
 };

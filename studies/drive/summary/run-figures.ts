@@ -13,6 +13,7 @@ import type {
   Trips,
   VehicleCounts,
 } from './output-figures.ts';
+import type { RiskCounts } from './risk-counts.ts';
 
 /** `loaded` is the sum of `vehicles`, `skipped`, `notDue` and `unmeasured`. */
 export interface VehicleAccount {
@@ -46,8 +47,10 @@ export interface RunFigures extends Trips, Statistics, VehicleAccount {
   readonly meanOccupantDelayS?: number;
   /** Present if vehicles travelled the street that passes the most traffic lights. */
   readonly endToEnd?: EndToEnd;
-  /** False if `collisions` omits collisions inside junctions, as it does by default in SUMO. */
+  /** False if `collisions` omits collisions inside junctions. */
   readonly junctionCollisionsChecked: boolean;
+  /** Absent if SUMO ran alone, as in a retiming. */
+  readonly riskCounts?: RiskCounts;
   /** Empty unless the breakdown by intersection was requested. */
   readonly intersections: readonly IntersectionDelay[];
   /** Present with that breakdown, if the scenario was built from a Synchro file. */

@@ -61,7 +61,6 @@ test('arrivals on green are distinguished from arrivals on red', () => {
   const times = ids.flatMap((id) => record.arrivalsAt(id, ['W-s']));
   expect(times.map((ms) => Math.round(ms / 1000))).toEqual([7, 27, 47]);
   expect(ids.map((id) => record.onGreen(id, ['W-s']).onGreen)).toEqual([1, 0, 1]);
-  expect(record.total(district)).toEqual({ arrivals: 3, onGreen: 2 });
 });
 
 test('a vehicle has one trajectory from the first approach to the last stop line, with its speed as the slope', () => {

@@ -112,7 +112,9 @@ test('approaches, classes and pedestrians that lose are listed despite an overal
   expect(losers).toContain('Pedestrians 5 20.0 50.0 +30.0 worse');
   expect(losers).toContain('Class bus 10 10.0 25.0 +15.0 worse');
   expect(losers).toContain('A0, from N 10 10.0 25.0 +15.0 worse');
-  expect(text).toContain('Delay rises significantly for: pedestrians, class bus.');
+  expect(text).toContain(
+    'Significantly worse: the delay of pedestrians (20.0 → 50.0 s), the delay of class bus (10.0 → 25.0 s) and the delay of approach N at A0 (10.0 → 25.0 s).',
+  );
   expect(losers).not.toMatch(/from W|passenger/);
   expect(text).toMatch(/A0 100 61.0 ± 12.7 E 20.5 ± 6.4 C/);
 });

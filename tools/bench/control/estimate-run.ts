@@ -53,12 +53,13 @@ export const judgeEstimates = async (
     environment: process.env,
     args: ['--seed', `${seed}`],
   });
-  const readChanges = createLampReader(traffic, intersections, scenario);
+  const readChanges = createLampReader(intersections, scenario);
   const shown = new Map<string, Lamps>();
   try {
     while (traffic.timeS < scenario.beginS + durationS) {
-      const { reads, sightings, timeS } = await traffic.step();
-      for (const [id, lamps] of await readChanges()) shown.set(id, lamps);
+      const step = await traffic.step();
+      const { reads, sightings, timeS } = step;
+      for (const [id, lamps] of readChanges(step)) shown.set(id, lamps);
       for (const { intersection, observe, detections } of sites) {
         const [frame, lamps] = [reads.get(intersection.id), shown.get(intersection.id)];
         if (!frame || !lamps) continue;

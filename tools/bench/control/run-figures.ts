@@ -1,10 +1,11 @@
 /** The figures of one run that a table can show. A run without such a figure gives undefined. */
 import { sumOf } from '../../../protocol/arithmetic.ts';
-import type { MeasuredRun } from './measure-run.ts';
+import { RISK_MEASURES, type RiskKey } from '../../../studies/comparison/risk-measures.ts';
+import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
 import type { Network } from './networks.ts';
 
 /** The delay per vehicle on all side approaches together. */
-const computeSideDelayS = ({ intersections }: MeasuredRun, network: Network) => {
+const computeSideDelayS = ({ intersections }: StudyFigures, network: Network) => {
   if (!('mainApproaches' in network)) return undefined;
   const sides = intersections
     .flatMap(({ approaches }) => approaches)
@@ -18,10 +19,10 @@ export const RUN_FIGURES = {
   sideDelayS: computeSideDelayS,
   stops: (run) => run.meanStops,
   endToEndStops: (run) => run.endToEnd?.meanStops,
-  strandedTurns: (run) => run.junctionEvents?.strandedTurns,
-  signalCollisions: ({ junctionEvents }) =>
-    junctionEvents && sumOf(Object.values(junctionEvents.signalCollisions)),
-  otherCollisions: (run) => run.junctionEvents?.otherCollisions,
+  strandedTurns: (run) => run.riskCounts?.strandedTurns,
+  caughtChanges: (run) => run.riskCounts?.caughtChanges,
+  signalCollisions: (run) => run.riskCounts?.signalCollisions,
+  otherCollisions: (run) => run.riskCounts?.otherCollisions,
   collisions: (run) => run.collisions,
   teleports: (run) => run.teleports,
   keptLights: ({ lightCount, controlledLights }) =>
@@ -29,18 +30,23 @@ export const RUN_FIGURES = {
   leaderlessS: (run) => run.leaderlessS,
   flashingS: ({ flashing }) => flashing && sumOf(flashing.map(({ forS }) => forS)),
   longestRedS: (run) => run.longestRedS,
-} satisfies Record<string, (run: MeasuredRun, network: Network) => number | undefined>;
+} satisfies Record<string, (run: StudyFigures, network: Network) => number | undefined>;
 
-export type RunFigure = keyof typeof RUN_FIGURES;
+export type RunFigure = keyof typeof RUN_FIGURES | RiskKey;
+
+const isRisk = (name: RunFigure): name is RiskKey => name in RISK_MEASURES;
+
+const readFigure = (name: RunFigure, run: StudyFigures, network: Network) =>
+  isRisk(name) ? RISK_MEASURES[name].figure(run) : RUN_FIGURES[name](run, network);
 
 /** Returns each figure for all seeds, and omits one that a run lacks. */
 export const listFigures = (
-  runs: readonly MeasuredRun[],
+  runs: readonly StudyFigures[],
   network: Network,
   names: readonly RunFigure[],
 ): Partial<Record<RunFigure, number[]>> =>
   Object.fromEntries(
     names
-      .map((name) => [name, runs.flatMap((run) => RUN_FIGURES[name](run, network) ?? [])] as const)
+      .map((name) => [name, runs.flatMap((run) => readFigure(name, run, network) ?? [])] as const)
       .filter(([, values]) => values.length === runs.length),
   );

@@ -19,10 +19,6 @@ export interface Folders {
 /** The demand period of a pretimed corridor, which gives automatic retiming time to converge. */
 export const PRETIMED_DEMAND_S = 5400;
 
-/** A collision is only counted, because a teleport after it would look like a jam. */
-const COLLISION_OPTIONS =
-  '<collision.check-junctions value="true"/><collision.action value="warn"/>';
-
 export const readCorridor = ({ file, signals }: Corridor, data: string) =>
   readSynchroInput(join(data, file), { signals: signals.map(String) });
 
@@ -35,12 +31,7 @@ export const prepareScenario = async (
   const folder = join(folders.work, isRetimed ? 'retimed' : 'scenarios', network.name);
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
-  const file = await writeFiles(network, folder, { data: folders.data, isRetimed });
-  // Maps run as a newcomer brings them.
-  if (network.kind === 'map' || network.kind === 'generated map') return file;
-  const text = await readFile(file, 'utf8');
-  await writeFile(file, text.replace(/<\/\w*configuration>/i, `${COLLISION_OPTIONS}$&`));
-  return file;
+  return writeFiles(network, folder, { data: folders.data, isRetimed });
 };
 
 /** Writes the district that `greenwave import --signals` writes, and returns its path and its text. */

@@ -3,11 +3,13 @@
 import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { findInvalidReason } from '../../../studies/comparison/invalid-run.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
+import { compareRisks } from '../../../studies/comparison/risk-changes.ts';
+import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
 import { findUnservedCounts } from '../../../studies/comparison/unserved-counts.ts';
 import type { WorkerPool } from '../../../studies/runner/worker-pool.ts';
 import type { RunCache } from '../run-cache.ts';
 import { digestRunCode, digestScenario } from './digests.ts';
-import type { MeasuredRun, RunRequest } from './measure-run.ts';
+import type { RunRequest } from './measure-run.ts';
 import type { Network } from './networks.ts';
 import type { Row } from './results.ts';
 import { listFigures } from './run-figures.ts';
@@ -21,7 +23,7 @@ export interface Measurement extends Folders {
   readonly durationS: number | undefined;
   readonly jobs: number;
   readonly memoise: RunCache;
-  readonly pool: WorkerPool<RunRequest, MeasuredRun>;
+  readonly pool: WorkerPool<RunRequest, StudyFigures>;
 }
 
 export const measureStudyTable = async (
@@ -51,9 +53,7 @@ export const measureStudyTable = async (
   const requests = rows.flatMap((row) => seeds.map((seed) => ({ ...row, seed })));
   const runs = await runInParallel([...requests.entries()], jobs, ([index, request]) => {
     const { network, control, file, scenario, district, settings, seed } = request;
-    // SUMO runs the existing program alone, so all builds share those runs.
-    const code = settings.options.control === 'filed' ? null : build;
-    return memoise(JSON.stringify([code, scenario, district?.text, settings, seed]), async () => {
+    return memoise(JSON.stringify([build, scenario, district?.text, settings, seed]), async () => {
       const startedMs = performance.now();
       const options = { ...settings.options, seed, districtFile: district?.path };
       const run = await pool.perform({ file, ...settings, options });
@@ -65,8 +65,10 @@ export const measureStudyTable = async (
       return run;
     });
   });
+  const runsOf = (k: number) => runs.slice(k * seeds.length, (k + 1) * seeds.length);
   return rows.map(({ network, control, settings }, k) => {
-    const own = runs.slice(k * seeds.length, (k + 1) * seeds.length);
+    const own = runsOf(k);
+    const baseline = runsOf(rows.findIndex((row) => row.network === network));
     const unserved = settings.options.control === 'filed' ? findUnservedCounts(own) : [];
     return {
       table,
@@ -74,6 +76,7 @@ export const measureStudyTable = async (
       control,
       figures: listFigures(own, network, figures),
       unservedCounts: unserved.length > 0 ? unserved : undefined,
+      worstMovement: table === 'corridors' ? compareRisks(baseline, own).worstMovement : undefined,
       problem: findInvalidReason(own),
     };
   });

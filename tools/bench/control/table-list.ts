@@ -3,6 +3,7 @@
  * so that each release measures them again.
  */
 
+import { RISK_KEYS } from '../../../studies/comparison/risk-measures.ts';
 import type { StudyOptions } from '../../../studies/comparison/study-run.ts';
 import type { Control } from './measure-run.ts';
 import {
@@ -45,10 +46,10 @@ export const STUDY_TABLES = {
   corridors: {
     networks: CORRIDORS,
     controls: {
-      Existing: { ...EXISTING, countsEvents: true },
+      Existing: EXISTING,
       Retimed: { ...EXISTING, isRetimed: true },
-      [WITH_EXISTING]: { ...asInstalled(), countsEvents: true },
-      [WITH_ADVANCE]: { ...asInstalled({ sensing: 'existing+advance' }), countsEvents: true },
+      [WITH_EXISTING]: asInstalled(),
+      [WITH_ADVANCE]: asInstalled({ sensing: 'existing+advance' }),
     },
     seedCount: 5,
     figures: [
@@ -57,6 +58,8 @@ export const STUDY_TABLES = {
       'strandedTurns',
       'signalCollisions',
       'otherCollisions',
+      'caughtChanges',
+      ...RISK_KEYS,
       'teleports',
     ],
   },
@@ -64,7 +67,7 @@ export const STUDY_TABLES = {
     // The corridor with the most nodes, and a busy one that served for no tuning.
     networks: CORRIDORS.filter(({ name }) => ['university-25', 'kyrene-180'].includes(name)),
     controls: {
-      None: { ...asInstalled(), countsEvents: true },
+      None: asInstalled(),
       'The leader dies and restarts': asInstalled({ killNodes: ['leader@600'] }),
       'A node stays dead': asInstalled({ killNodes: ['n2@600..'] }),
       'All links stay cut': asInstalled({ cutLinks: ['all@600..'] }),

@@ -1,6 +1,18 @@
 /** Formats the rows of each traffic table as Markdown. A significant rise is bold. */
 
-import { computeMean, estimateMean } from '../../../studies/comparison/statistics.ts';
+import { nameMovement } from '../../../studies/comparison/movement-losses.ts';
+import {
+  RISK_KEYS,
+  RISK_MEASURES,
+  type RiskKey,
+  type RiskMeasure,
+} from '../../../studies/comparison/risk-measures.ts';
+import {
+  comparePaired,
+  computeMean,
+  type Estimate,
+  estimateMean,
+} from '../../../studies/comparison/statistics.ts';
 import { formatChangePercent, formatEstimate, formatNumber, formatTable } from '../markdown.ts';
 import {
   type Comparison,
@@ -228,7 +240,8 @@ const tabulateCorridorDelays = (rows: readonly Row[]): string => {
   );
 };
 
-const tabulateCorridorEvents = (rows: readonly Row[]): string => {
+/** Has a row for each corridor and kind of detection. */
+const tabulateByDetection = (rows: readonly Row[], columns: Record<string, Cell>): string => {
   const changes = ADAPTIVE_CONTROLS.flatMap(({ control }) =>
     compareControls(rows, { before: 'Existing', after: control }),
   );
@@ -241,12 +254,50 @@ const tabulateCorridorEvents = (rows: readonly Row[]): string => {
         one.after.control === ADAPTIVE_CONTROLS[0]?.control ? markedName(one) : '',
       Detection: ({ after }) =>
         ADAPTIVE_CONTROLS.find(({ control }) => control === after.control)?.legend ?? '',
-      'Stops from end to end': bothMeans('endToEndStops', 2),
-      'Stranded turns': bothMeans('strandedTurns', 1),
-      'Collisions at signals': bothMeans('signalCollisions', 1),
-      'Collisions elsewhere': bothMeans('otherCollisions', 1),
+      ...columns,
     },
   );
+};
+
+/** The mean of the baseline, and the paired change with its interval. A significant loss is bold. */
+const riskChange =
+  (key: RiskKey): Cell =>
+  (one) => {
+    const { digits, isMoreBetter }: RiskMeasure = RISK_MEASURES[key];
+    const comparison = comparePaired(valuesOf(one.before, key), valuesOf(one.after, key));
+    if (!comparison) return '';
+    const text = formatPairedChange(comparison.before.mean, comparison.change, digits);
+    return (isMoreBetter ? falls : rises)(one, key) ? `**${text}**` : text;
+  };
+
+const formatPairedChange = (
+  before: number,
+  { mean, margin }: Omit<Estimate, 'n'>,
+  digits: number,
+): string =>
+  `${before.toFixed(digits)} → ${(before + mean).toFixed(digits)} ` +
+  `(${formatNumber(mean, digits, '+')}${margin === undefined ? '' : ` ± ${margin.toFixed(digits)}`})`;
+
+const worstMovement: Cell = ({ after: { worstMovement: worst } }) =>
+  worst
+    ? `${nameMovement(worst)}: ${formatPairedChange(worst.before, { mean: worst.change, margin: worst.changeMargin }, 1)}`
+    : 'None';
+
+/** Returns no table for results that were measured without the risks. */
+const tabulateCorridorRisks = (rows: readonly Row[]): string[] => {
+  const keys = RISK_KEYS.filter((key) => rows.some(({ figures }) => figures[key]));
+  const columns = keys.map((key) => {
+    const { name, unit } = RISK_MEASURES[key];
+    return [`${name.replace(/^./, (c) => c.toUpperCase())} (${unit})`, riskChange(key)];
+  });
+  return keys.length > 0
+    ? [
+        tabulateByDetection(rows, {
+          ...Object.fromEntries(columns),
+          'Movement that loses most (s)': worstMovement,
+        }),
+      ]
+    : [];
 };
 
 const formatCorridors: Format = (rows) =>
@@ -255,7 +306,13 @@ const formatCorridors: Format = (rows) =>
     ...ADAPTIVE_CONTROLS.flatMap((one) => summariseAdaptive(rows, one)),
     ...describeOverloads(rows),
     describeJams(rows),
-    tabulateCorridorEvents(rows),
+    tabulateByDetection(rows, {
+      'Stops from end to end': bothMeans('endToEndStops', 2),
+      'Stranded turns': bothMeans('strandedTurns', 1),
+      'Collisions at signals': bothMeans('signalCollisions', 1),
+      'Collisions elsewhere': bothMeans('otherCollisions', 1),
+    }),
+    ...tabulateCorridorRisks(rows),
   ].join('\n\n');
 
 const formatFailures: Format = (rows) =>

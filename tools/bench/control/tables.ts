@@ -11,9 +11,10 @@ import { integerInRange, jobsOption, parseSeconds } from '../../../cli/options/o
 import { findSumo } from '../../../formats/sumo/io/executables.ts';
 import { VERSION } from '../../../runtime/version.ts';
 import { runInParallel } from '../../../studies/comparison/parallel-runs.ts';
+import type { StudyFigures } from '../../../studies/comparison/study-run.ts';
 import { WorkerPool } from '../../../studies/runner/worker-pool.ts';
 import { openRunCache } from '../run-cache.ts';
-import type { MeasuredRun, RunRequest } from './measure-run.ts';
+import type { RunRequest } from './measure-run.ts';
 import { type Network, RETIMED_CORRIDORS } from './networks.ts';
 import { compareWithRelease, readReleasedRows } from './release-comparison.ts';
 import { RESULTS_FILE, type Row, readResults, replaceTables, writeResults } from './results.ts';
@@ -62,7 +63,7 @@ const versionText = execFileSync(findSumo('sumo', process.env), ['--version'], {
 });
 const sumo = /\d+\.\d+\.\d+/.exec(versionText)?.[0] ?? 'unknown';
 const memoise = openRunCache(join(work, `runs-sumo-${sumo}`));
-const pool = new WorkerPool<RunRequest, MeasuredRun>(
+const pool = new WorkerPool<RunRequest, StudyFigures>(
   fileURLToPath(new URL('run-worker.js', import.meta.url)),
 );
 

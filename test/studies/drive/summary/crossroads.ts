@@ -17,6 +17,8 @@ export const FROM_WEST = 'from="left0A0" to="A0right0"';
 interface Crossroads {
   readonly routes: string;
   readonly additional?: string;
+  /** Further arguments of `netgenerate`. */
+  readonly network?: readonly string[];
   readonly options?: Readonly<Record<string, string | number>>;
 }
 
@@ -33,13 +35,22 @@ export const formatConfiguration = (options: Crossroads['options']): string => {
 };
 
 /** Returns the configuration file, in a directory that is removed after the test. */
-export const makeCrossroads = ({ routes, additional = '', options }: Crossroads): string => {
+export const makeCrossroads = ({
+  routes,
+  additional = '',
+  network = [],
+  options,
+}: Crossroads): string => {
   const folder = mkdtempSync(join(tmpdir(), 'greenwave-crossroads-'));
   onTestFinished(() => removeFolder(folder));
   const grid = '--grid --grid.number 1 --grid.attach-length 150 --tls.set A0 --no-turnarounds';
-  execFileSync(findSumo('netgenerate', process.env), [...grid.split(' '), '-o', 'town.net.xml'], {
-    cwd: folder,
-  });
+  execFileSync(
+    findSumo('netgenerate', process.env),
+    [...grid.split(' '), ...network, '-o', 'town.net.xml'],
+    {
+      cwd: folder,
+    },
+  );
   writeFileSync(join(folder, 'town.rou.xml'), `<routes>${routes}</routes>`);
   writeFileSync(join(folder, 'town.add.xml'), `<additional>${additional}</additional>`);
   writeFileSync(join(folder, 'town.sumocfg'), formatConfiguration(options));
