@@ -11,6 +11,7 @@
 import { join } from 'node:path';
 import type { District } from '../protocol/district/resolved-district.ts';
 import { messageOf } from '../protocol/error-message.ts';
+import { ignoreErrors } from '../protocol/ignore-errors.ts';
 import type { JournalLine } from '../protocol/journal/journal.ts';
 import { latchFolder } from './files/state-folder.ts';
 import { checkWritableFolder } from './files/system-errors.ts';
@@ -95,14 +96,6 @@ export const handleCrashes = ({
     recordLine: (line) => lines.add(line),
     reportFailure: (reason) => save('failSafe', reason),
   };
-};
-
-const ignoreErrors = <T>(action: () => T): T | undefined => {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
 };
 
 /** Maximum number of journal lines in a crash report. */

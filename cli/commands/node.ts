@@ -27,7 +27,6 @@ import {
 } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
 import { waitForRelease } from '../../runtime/io/supervision.ts';
-import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { lampsAt } from '../../runtime/lamp-driver/lamp-driver-client.ts';
 import { findOrStartLampDriver } from '../../runtime/lamp-driver/lamp-driver-process.ts';
 import {
@@ -36,12 +35,8 @@ import {
 } from '../../runtime/lamp-driver/stored-description.ts';
 import type { NetworkOptions } from '../../runtime/network-options.ts';
 import { retryUntilAvailable } from '../../runtime/start-up-retry.ts';
-import {
-  type DataOptions,
-  dataOption,
-  noDataOption,
-  selectDataFolder,
-} from '../options/data-options.ts';
+import { type DataOptions, selectDataFolder } from '../../runtime/store/default-store.ts';
+import { dataOption, noDataOption } from '../options/data-options.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
   contentsOption,
@@ -73,7 +68,7 @@ const EXIT_CODES = { failed: 1, refused: 2, duplicate: 3 } as const;
 
 const FILE_ONLY_OPTIONS = ['data', 'wait-for-district', 'lamps', 'expect-sensors', 'event-log'];
 
-interface Options extends DataOptions, KeyOptions, NetworkOptions, TimingWarningOptions {
+interface Options extends DataOptions, NetworkOptions, TimingWarningOptions {
   readonly ttl: number;
   readonly port?: number;
   readonly waitForDistrict?: true;
@@ -136,6 +131,8 @@ export const nodeCommand: DocumentedCommand = new DocumentedCommand('node')
       'If the host does not have the address of `--interface` yet, or stored key records cannot be ' +
         'read, the node reports the cause and tries again. A node whose store holds the district’s ' +
         'log, or whose file names no other node, runs its signals without its address.',
+      'At real lamps, the node needs `--key-file` or `--insecure`. Otherwise it sends them no ' +
+        'command, and exits with code 2.',
       'Nodes find each other by multicast. On a network without multicast, give every node and ' +
         'every command a few seed peers, for example `--interface 10.0.0.2 --peers ' +
         '10.0.0.1,x3.example.net`. See docs/operate/networks.md.',
@@ -301,7 +298,7 @@ const runUntilStopped = async (
     fileProblem,
     id,
     ...toHostOptions(options),
-    ...(data !== undefined && { data }),
+    data: data ?? false,
     waitForDistrict: options.waitForDistrict === true,
     lamps: lampsAt({
       door: { path: lamps.path },

@@ -14,7 +14,7 @@ import { type Contact, contactController } from '../../gateways/ntcip/first-cont
 import { buildTimingDistrict } from '../../gateways/ntcip/monitoring/timing-district.ts';
 import { runNtcip } from '../../gateways/ntcip/run-ntcip.ts';
 import type { DetectorLengths } from '../../gateways/ntcip/steering/sensor-frames.ts';
-import { findSteeringProblems } from '../../gateways/ntcip/steering-check.ts';
+import { assertMaySteer, findSteeringProblems } from '../../gateways/ntcip/steering-check.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { NumberedIntersection } from '../../protocol/district/district.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
@@ -28,12 +28,8 @@ import { readStartUpDistrict } from '../../runtime/files/start-up-district.ts';
 import type { RunNodeOptions } from '../../runtime/host/run-node-options.ts';
 import { createLivePrinter, liveJsonPrinter, printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import {
-  type DataOptions,
-  dataOption,
-  noDataOption,
-  selectDataFolder,
-} from '../options/data-options.ts';
+import { type DataOptions, selectDataFolder } from '../../runtime/store/default-store.ts';
+import { dataOption, noDataOption } from '../options/data-options.ts';
 import { detectorLengthOption } from '../options/detector-length-option.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
@@ -128,7 +124,8 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
       'By default, the command only reads: phases, pedestrian signals, overlaps and detectors, ' +
         'up to ten times a second. With --steer, it replaces `greenwave node` and `greenwave lamps` at ' +
         'the intersection, and places calls, holds, force-offs and omits. It steers only while ' +
-        'the controller’s backup time is between 1 and 10 s, and it answers four polls a second.',
+        'the controller’s backup time is between 1 and 10 s, and it answers four polls a second. ' +
+        'Steering a controller on another host needs `--key-file` or `--insecure`.',
       'No real controller has confirmed this command yet. Try it with `greenwave ' +
         'virtual-controller`, and then on a bench. See docs/connect/ntcip.md.',
     ],
@@ -156,6 +153,7 @@ export const ntcipCommand: DocumentedCommand = new DocumentedCommand('ntcip')
     const endpoint = parseEndpoint(address);
     const credentials = readCredentials(options);
     checkArguments(file, options);
+    if (options.steer) assertMaySteer(endpoint, options);
     const configured = file === undefined ? undefined : await readIntersection(file, options);
     const contact = await contactController({
       endpoint,
@@ -305,9 +303,8 @@ const run = async (site: Site & { contact: Contact; name: string }, options: Opt
     printError(`greenwave: ${reason}`);
     exit(EXIT_CODES[why]);
   };
-  const { keyFile, insecure, ttl, peers } = options;
+  const { keyFile, insecure, ttl, peers, data } = options;
   const id = nodesOf(intersection)[0] ?? intersection.id;
-  const data = selectDataFolder(options, district, id);
   const node = {
     interface: options.interface,
     ended,

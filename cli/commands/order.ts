@@ -77,7 +77,7 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
         '`stage` replace each other, and the command names what it replaces. A timed override only ' +
         'suspends the `flash` or `dark` of another author, which returns afterwards.',
       '**If people are working in the intersection:** `flash` and `dark` stay active until ' +
-        'they expire or until any operator ends them. They survive a leader failure, a ' +
+        'they expire or until any operator ends them; with `--insecure`, anyone who can reach a node is an operator. They survive a leader failure, a ' +
         'restart of a node or its host, and a power cut. Without `--for` or `--until`, only ' +
         'another operator command ends them. An override does not take effect immediately: ' +
         'each current green first runs for its minimum time, followed by amber and red ' +

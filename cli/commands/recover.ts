@@ -8,8 +8,8 @@ import { restoreOwnership } from '../../cabinet/host/file-owner.ts';
 import { intersectionOf } from '../../protocol/district/queries.ts';
 import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
-import { storeFolder } from '../../runtime/files/state-folder.ts';
 import { loadOptionalKeyring } from '../../runtime/keys/keyring.ts';
+import { locateDefaultStore } from '../../runtime/store/default-store.ts';
 import { assertCanRecover } from '../../runtime/store/operator-key-pin.ts';
 import { recoverStore } from '../../runtime/store/recovery.ts';
 import { dataOption } from '../options/data-options.ts';
@@ -50,7 +50,8 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
       'Never run a recovery while a majority of the voters is merely unreachable. Those ' +
         'voters would keep running as a separate cluster, with its own orders and plan, ' +
         'until they discover the recovered cluster.',
-      'If the node ran with `--key-file`, `--yes` requires a key with the permission `recover`. Pass it with `--key-file`.',
+      'If the node ran with `--key-file`, `--yes` requires a key with the permission `recover`. Pass it with `--key-file`. ' +
+        'Without `--data`, the default store of a node that ran with a key or `--insecure` is found only with one of these options.',
       'Use `--by-file` for configuration changes that cannot be applied to a running ' +
         'district: stop all nodes, update all district files, recover one node with this ' +
         'option, and start all nodes.',
@@ -65,7 +66,7 @@ export const recoverCommand: DocumentedCommand = new DocumentedCommand('recover'
   })
   .action(async (file: string, node: string, given: Options) => {
     const district = readDistrict(file);
-    const options = { ...given, data: given.data ?? storeFolder(district, node) };
+    const options = { ...given, data: given.data ?? locateDefaultStore(given, district, node) };
     if (!intersectionOf(district, node)) throw new OperatorError(`${file} has no node ${node}`);
     if (options.yes)
       assertCanRecover(options.data, loadOptionalKeyring(district.name, options), options);

@@ -199,8 +199,8 @@ export const keyFileArguments = ({ keyFile }: KeyOptions): string[] =>
 export const insecureOption = (): Option =>
   new Option(
     '--insecure',
-    'run without authentication on a shared network; anyone on that network can issue ' +
-      'commands',
+    'run without authentication at real signals or on a shared network; anyone on this host or ' +
+      'that network can issue commands',
   );
 
 /** Creates the options shared by all operator commands that act on a running district. */

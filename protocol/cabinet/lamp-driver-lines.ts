@@ -10,8 +10,10 @@
  * Rejected alternative: a single schedule for the whole intersection. It does not work for a shared
  * intersection, which has several nodes.
  */
+
 import { GROUPS_MAX, idSchema } from '../district/district.ts';
 import { processMetricsSchema } from '../host-status.ts';
+import { tryParseJson } from '../json.ts';
 import { recordOf, type Static, Type } from '../schema.ts';
 import { schemaCheck } from '../schema-check.ts';
 import {
@@ -668,11 +670,3 @@ export const parseLineFromDriver = (text: string): LineFromDriver | undefined =>
 /** Serialises a message as one line, including the trailing newline. */
 export const serialiseLampLine = (message: LineFromNode | LineFromDriver): string =>
   `${JSON.stringify(message)}\n`;
-
-const tryParseJson = (text: string): unknown => {
-  try {
-    return JSON.parse(text);
-  } catch {
-    return undefined;
-  }
-};

@@ -68,7 +68,12 @@ const assertValid = (options: object, validator: Pick<SchemaCheck, 'errors'>): v
 /** Options for {@link joinCluster}. */
 export interface JoinClusterOptions
   extends KeyOptions,
-    Pick<RunNodeOptions, 'interface' | 'peers' | 'data'> {
+    Pick<RunNodeOptions, 'interface' | 'peers'> {
+  /**
+   * The directory of the member's store. If omitted, the member loses its state when the process
+   * exits, and rejoins as a new voter.
+   */
+  readonly data?: string;
   /** The name of the application's own cluster, or a district to observe without voting. */
   readonly cluster: string | District;
   /** An id that is unique in the cluster. */

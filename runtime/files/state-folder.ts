@@ -17,7 +17,3 @@ export const stateFolder = (): string => {
 
 export const latchFolder = ({ name, discovery }: District): string =>
   join(stateFolder(), digestOf([name, discovery.address, discovery.port]));
-
-/** Returns the default data directory of a node. */
-export const storeFolder = (district: District, node: string): string =>
-  join(`${latchFolder(district)}.stores`, encodeURIComponent(node));

@@ -1,5 +1,6 @@
 /** Connects each incarnation of a cabinet's node to its lamps, its sensors and its network. */
 import { realClock } from '../../actors/bus/clock.ts';
+import type { OpenLamps } from '../../actors/io/lamps.ts';
 import type { OpenSensors } from '../../actors/io/sensors.ts';
 import type { NodeOptions } from '../../actors/node/node.ts';
 import { cabinetSocket, sensorSocket } from '../../cabinet/host/address.ts';
@@ -8,12 +9,14 @@ import { intersectionOf } from '../../protocol/district/queries.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { hasWiringTable, withExpectedSensors } from '../expected-sensors.ts';
 import { isSupervised } from '../io/supervision.ts';
+import { isTrial } from '../keys/keyring.ts';
 import { lampsAt } from '../lamp-driver/lamp-driver-client.ts';
 import { canRunCutOff, withLateAddress } from '../late-address.ts';
 import { sensorsAt } from '../sockets/sensor-socket.ts';
 import { HazardAlarm } from './hazard-alarm.ts';
 import type { Host, IncarnationIo } from './node-host.ts';
 import type { RunNodeOptions } from './run-node-options.ts';
+import { refuseRealLamps } from './trial-lamps.ts';
 
 export class CabinetIo {
   /** The latest contents of the district file. */
@@ -39,7 +42,7 @@ export class CabinetIo {
       options.sensors ??
       withExpectedSensors(sensorsAt(sensorSocket(district, intersection.id), report), {
         // The sensors of `greenwave up` are simulated, and its next run may have none.
-        data: isSupervised() || host.firstStore.isVolatile ? undefined : options.data,
+        data: isSupervised() || host.firstStore.isVolatile ? undefined : host.options.data,
         isExpected:
           options.expectSensors === true ||
           (!isSupervised() && hasWiringTable(options.file, intersection.id)),
@@ -53,7 +56,7 @@ export class CabinetIo {
     transport: sockets,
     restart,
   }: IncarnationIo): Pick<NodeOptions, 'district' | 'transport' | 'lamps' | 'sensors'> {
-    const { district, id, tcpPort, lamps, through, clock = realClock } = this.#options;
+    const { district, id, tcpPort, through } = this.#options;
     this.close();
     this.#addressWait = new AbortController();
     this.awaitsAddress = false;
@@ -70,15 +73,20 @@ export class CabinetIo {
     return {
       district: this.district,
       transport: through?.(transport) ?? transport,
-      lamps: this.hazards.observe(
-        lamps ??
-          lampsAt({
-            door: { path: cabinetSocket(district, this.#intersection.id) },
-            now: clock.now,
-          }),
-      ),
+      lamps: this.hazards.observe(this.#selectLamps()),
       sensors: this.#sensors,
     };
+  }
+
+  #selectLamps(): OpenLamps {
+    const { district, id, ended, clock = realClock } = this.#options;
+    const lamps =
+      this.#options.lamps ??
+      lampsAt({ door: { path: cabinetSocket(district, this.#intersection.id) }, now: clock.now });
+    if (!isTrial(this.#options)) return lamps;
+    return refuseRealLamps(lamps, (reason) =>
+      ended({ why: 'refused', reason: `${id} cannot run: ${reason}` }),
+    );
   }
 
   /** Ends the wait for the host's address. */

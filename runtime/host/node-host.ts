@@ -42,7 +42,9 @@ export interface HostOptions
   extends KeyOptions,
     HostSystem,
     Pick<NodeOptions, 'id' | 'district' | 'isObserver'>,
-    Pick<RunNodeOptions, 'interface' | 'ttl' | 'peers' | 'tcpPort' | 'data' | 'ended'> {
+    Pick<RunNodeOptions, 'interface' | 'ttl' | 'peers' | 'tcpPort' | 'ended'> {
+  /** The directory of the store, if the node has one. */
+  readonly data?: string | undefined;
   readonly warn: (message: string) => void;
   /** Tells the user how to get a key, if one is required. Defaults to the advice for a district. */
   readonly keyAdvice?: string | undefined;

@@ -8,7 +8,7 @@ import type { NodeReporter } from './node-reporter.ts';
 
 interface Options extends KeyOptions {
   readonly id: string;
-  readonly data?: string;
+  readonly data?: string | undefined;
   readonly isObserver?: boolean;
 }
 

@@ -39,10 +39,10 @@ export interface RunNodeOptions extends KeyOptions {
   /** The first TCP port to try. Defaults to the district's `discovery.tcpPort`. */
   readonly tcpPort?: number;
   /**
-   * The directory of the node's store. If omitted, the node loses its state when the process exits,
-   * and rejoins as a new voter.
+   * The directory of the node's store. Defaults to one for this district and node in the user's state
+   * directory. With `false`, the node loses its state when the process exits, and rejoins as a new voter.
    */
-  readonly data?: string;
+  readonly data?: string | false;
   /**
    * If true, the node offers no file and shows no green until it has once compared its file with the
    * running district, and never bootstraps a cluster. Set it if several new boards start together,
@@ -52,6 +52,7 @@ export interface RunNodeOptions extends KeyOptions {
   /**
    * Connects the node to its lamps. By default, the node connects to the lamp driver (`runLamps` or
    * `greenwave lamps`) on the intersection's socket, and retries until the driver is available.
+   * Real lamps require `keyFile` or `insecure`.
    */
   readonly lamps?: OpenLamps;
   /**

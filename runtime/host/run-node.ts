@@ -11,6 +11,7 @@ import { createNode } from '../create-node.ts';
 import { watchDistrictFile } from '../district-watch.ts';
 import { isSupervised } from '../io/supervision.ts';
 import { serveStartup } from '../sockets/startup-socket.ts';
+import { selectDataFolder } from '../store/default-store.ts';
 import { checkStoreLocation } from '../store/store-location.ts';
 import { CabinetIo } from './cabinet-io.ts';
 import { createCabinetMonitoring } from './cabinet-monitoring.ts';
@@ -32,21 +33,23 @@ import { watchTimeZoneRules } from './time-zone-rules.ts';
  * const running = await runNode({
  *   district: readDistrict('district.json'),
  *   id: 'n1',
- *   data: 'data/n1',
+ *   keyFile: 'n1.key',
  *   ended: ({ reason }) => console.error(reason),
  * });
  * process.on('SIGTERM', () => void running.stop());
  * ```
  */
 export const runNode = async (options: RunNodeOptions): Promise<RunningNode> => {
-  const { district, id, data, journal, began, ended } = options;
+  const { district, id, journal, began, ended } = options;
   const intersection = intersectionOf(district, id);
   if (!intersection) {
     const message = `${id} is not a node of any intersection in ${district.name}`;
     throw new ConfigError([{ path: ['id'], message }]);
   }
+  const data = selectDataFolder(options, district, id);
   const host = await openHost({
     ...options,
+    data,
     warn: (message) => journal?.({ t: Date.now(), node: id, kind: 'error', message }),
   });
   const { keyring, reporter } = host;

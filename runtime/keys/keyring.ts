@@ -23,7 +23,10 @@ import type { KeySet } from './shared/shared-keyring.ts';
 export interface KeyOptions {
   /** The path of the district's key file, or `-` to read it from standard input. */
   readonly keyFile?: string;
-  /** Allows running without a key on a non-loopback interface. Cannot be combined with `keyFile`. */
+  /**
+   * Allows running without a key at real lamps, or on a non-loopback interface. Cannot be combined
+   * with `keyFile`.
+   */
   readonly insecure?: true;
 }
 
@@ -60,7 +63,14 @@ export const INSECURE_WARNING =
 export const isInsecure = (address: string, { keyFile }: KeyOptions): boolean =>
   keyFile === undefined && !isLoopbackAddress(address);
 
-const DISTRICT_KEY_ADVICE =
+/**
+ * Returns true for a node that has neither a key nor the consent to do without one. Every local user
+ * can command such a node, so it controls no real signals, and does not share their default store.
+ */
+export const isTrial = ({ keyFile, insecure }: KeyOptions): boolean =>
+  keyFile === undefined && !insecure;
+
+export const DISTRICT_KEY_ADVICE =
   'pass the key of this board or person with --key-file (`greenwave key init` and ' +
   '`greenwave key add` create them), or use --insecure';
 

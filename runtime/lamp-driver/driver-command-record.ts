@@ -1,6 +1,7 @@
 /** Keeps the command record of real lamps in a file beside their last description. */
 import type { CommandRecord, CommandRecordStore } from '../../cabinet/command-record.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
+import { messageOf } from '../../protocol/error-message.ts';
 import { recordOf, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
 import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
@@ -46,7 +47,7 @@ export class DriverCommandRecord implements CommandRecordStore {
       this.#write();
     } catch (error) {
       this.#record = { hasRun: true };
-      const cause = error instanceof Error ? error.message : String(error);
+      const cause = messageOf(error);
       this.#report(`${this.#file} is unusable, so the lamps count as having run before: ${cause}`);
     }
   }

@@ -3,6 +3,7 @@
  * its pins before still starts, so that the signals are not left off: it uses the description of its
  * last start, and only shows the fault display. That description is never used for a green.
  */
+
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { basename, extname, join, resolve } from 'node:path';
@@ -16,6 +17,7 @@ import { CabinetError } from '../../cabinet/host/address.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { ignoreErrors } from '../../protocol/ignore-errors.ts';
 import { selectIntersections } from '../files/intersection-selection.ts';
 import type { ParsedFile } from '../files/json-text.ts';
 import { OperatorError, UnavailableError } from '../files/operator-error.ts';
@@ -151,7 +153,7 @@ const findLastStart = ({ ids, latch, pins }: DriverFiles): District | undefined 
   const folders = latch === undefined ? listFolder(stateFolder()) : [locateDescriptions(latch)];
   const starts = folders
     .flatMap(listFolder)
-    .flatMap((path) => attempt(() => readStart(path, pins, latch)) ?? [])
+    .flatMap((path) => ignoreErrors(() => readStart(path, pins, latch)) ?? [])
     .filter(({ intersection }) => ids.length === 0 || ids.includes(intersection.id))
     .sort((a, b) => b.storedMs - a.storedMs);
   const newest = starts.filter(
@@ -185,12 +187,4 @@ const isDescriptionWithoutStart = (path: string): boolean =>
   !existsSync(join(path, '..', basename(path, '.description') + START_EXTENSION));
 
 const listFolder = (folder: string): string[] =>
-  attempt(() => readdirSync(folder).map((name) => join(folder, name))) ?? [];
-
-const attempt = <T>(action: () => T): T | undefined => {
-  try {
-    return action();
-  } catch {
-    return undefined;
-  }
-};
+  ignoreErrors(() => readdirSync(folder).map((name) => join(folder, name))) ?? [];

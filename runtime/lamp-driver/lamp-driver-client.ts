@@ -40,7 +40,7 @@ export interface LampDriverAddress {
  * @example
  * ```ts
  * const lamps = lampsAt({ door: { path: '/run/greenwave/lamps.sock' } });
- * await runNode({ district, id: 'n1', lamps, ended: console.error });
+ * await runNode({ district, id: 'n1', keyFile: 'n1.key', lamps, ended: console.error });
  * ```
  */
 export const lampsAt =

@@ -39,6 +39,27 @@ test('a node keeps a dark order across a crash without any option', async () => 
   expect(list.stdout).toMatch(/x1.*dark/);
 });
 
+test('a trial without keys does not share the default store of the real node', async () => {
+  const listOrders = async () => {
+    const list = start('order town.json');
+    expect(await list.ended(60_000)).toBe(0);
+    return list.stdout;
+  };
+  start('lamps town.json');
+  const real = await startNode('--insecure');
+  expect(await start('order x1 dark town.json').ended(90_000)).toBe(0);
+  real.signal('SIGKILL');
+  await real.ended();
+  expect(await start('recover town.json n1').ended()).toBe(2);
+  expect(await start('recover town.json n1 --insecure').ended()).toBe(0);
+  const trial = await startNode();
+  expect(await listOrders()).not.toMatch(/x1.*dark/);
+  trial.signal('SIGKILL');
+  await trial.ended();
+  await startNode('--insecure');
+  expect(await listOrders()).toMatch(/x1.*dark/);
+});
+
 test('a dark order stays pending at a node without a store', async () => {
   start('lamps town.json');
   await startNode('--no-data');
@@ -51,6 +72,6 @@ test('a dark order stays pending at real lamps whose store is in memory', {
   const folder = mkdtempSync('/dev/shm/greenwave-test-');
   onTestFinished(() => removeFolder(folder));
   start('lamps town.json --driver files:pins');
-  await startNode(`--data ${folder}`);
+  await startNode(`--data ${folder} --insecure`);
   await expectPending();
 });

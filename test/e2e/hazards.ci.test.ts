@@ -45,7 +45,17 @@ const install = (description: Intersection) => {
 const startLamps = (driver = 'files:pins') =>
   sandbox.start('lamps', 'town.json', '--driver', driver, '--latch', 'latch', '--json');
 const startNode = () =>
-  sandbox.start('node', 'town.json', 'n1', '--lamps', 'own', '--data', 'store', '--json');
+  sandbox.start(
+    'node',
+    'town.json',
+    'n1',
+    '--insecure',
+    '--lamps',
+    'own',
+    '--data',
+    'store',
+    '--json',
+  );
 const run = async (command: Process) =>
   `${await command.ended()} ${command.stdout}${command.stderr}`;
 const hasShown = ({ lines }: Process, lamp: string) =>

@@ -149,7 +149,7 @@ test('a driver refuses to start if bulb files are missing, and lists them', asyn
 
 test('a node with --lamps own waits for its intersection’s driver instead of starting one', async () => {
   const { file, drive } = start();
-  const node = sandbox.start('node', file, 'n1', '--lamps', 'own', '--json');
+  const node = sandbox.start('node', file, 'n1', '--insecure', '--lamps', 'own', '--json');
   await node.fact('lamps.lost');
   // Starting a lamp driver here proves that the node did not start one itself, because the socket
   // would then be in use.

@@ -190,6 +190,21 @@ describe.concurrent('greenwave ntcip', { timeout: 240_000 * ROUNDS }, () => {
     },
   );
 
+  test('has a store by default', async (context) => {
+    const { address, start, writeDistrict } = await setUp(context);
+    const file = await writeDistrict();
+    const steering = start('ntcip', address, file, '--steer', '--json');
+    const { node } = await steering.until(
+      'a fact',
+      () =>
+        steering.findFact('enrolment.enrolled') &&
+        steering.lines.find(({ kind }) => kind === 'fact'),
+    );
+    steering.signal('SIGTERM');
+    expect(await steering.ended()).toBe(0);
+    expect(await start('recover', file, `${node}`).ended()).toBe(0);
+  });
+
   test.for(['SIGKILL', 'SIGSTOP', 'a cut link'] as const)(
     'leaves the controller on its own program within the backup time after %s',
     async (fault, context) => {

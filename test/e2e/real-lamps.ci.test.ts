@@ -14,7 +14,7 @@ afterEach(() => sandbox.clear());
 
 const start = (words: string) => sandbox.start(...words.split(' '));
 const startReal = () => start('lamps town.json --driver files:pins --latch latch --json');
-const startNode = () => start('node town.json n1 --data store --json');
+const startNode = () => start('node town.json n1 --insecure --data store --json');
 const listShown = ({ lines }: Process) =>
   lines.flatMap((line) => (line.kind === 'lamps' ? Object.values(line.lamps) : []));
 const waitForLamp = (child: Process, lamp: string) =>
@@ -49,6 +49,18 @@ test('simulated lamps give way to the first driver of real ones', LINUX, async (
   await waitForLamp(startReal(), 'green');
 });
 
+test('without a key or --insecure, a node sends real lamps no command', LINUX, async () => {
+  const driver = startReal();
+  await waitForLamp(driver, 'red');
+  const refused = start('node town.json n1');
+  expect(await refused.ended(60_000)).toBe(2);
+  expect(refused.stderr).toMatch(/a key is required because the lamps are real.*--key-file/s);
+  expect(listShown(driver)).not.toContain('green');
+  // The lamps still count as new, so a node with an empty store does not wait.
+  startNode();
+  await waitForLamp(driver, 'green');
+});
+
 test('where real lamps have run, simulated ones need another socket', LINUX, async () => {
   await driveOnce();
   const refused = start('lamps town.json --driver memory');
@@ -58,12 +70,15 @@ test('where real lamps have run, simulated ones need another socket', LINUX, asy
 });
 
 test('real lamps that have run show no green once their store is gone', LINUX, async () => {
-  const first = [startReal(), start('node town.json n1 --data store --lamps own --json')] as const;
+  const first = [
+    startReal(),
+    start('node town.json n1 --insecure --data store --lamps own --json'),
+  ] as const;
   await waitForLamp(first[0], 'green');
   for (const child of first) child.signal('SIGTERM');
   await Promise.all(first.map((child) => child.ended(60_000)));
   const driver = startReal();
-  const node = start('node town.json n1 --data empty --lamps own --json');
+  const node = start('node town.json n1 --insecure --data empty --lamps own --json');
   await node.until('the wait', () => node.stdout.includes('damagedStore'), 60_000);
   // A node that does not wait shows its first green well within this time.
   const endMs = Date.now() + 15_000;
@@ -81,7 +96,7 @@ test('real lamps that are ordered dark stay dark while their driver restarts', L
   const first = startReal();
   await waitForLamp(first, 'red');
   await expect.poll(listLit, { timeout: 30_000 }).not.toEqual([]);
-  await start('node town.json n1 --lamps own --json').fact('enrolment.enrolled');
+  await start('node town.json n1 --insecure --lamps own --json').fact('enrolment.enrolled');
   expect(await start('order x1 dark town.json').ended(90_000)).toBe(0);
   first.signal('SIGTERM');
   await first.ended();

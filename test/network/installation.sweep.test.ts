@@ -59,6 +59,7 @@ const followTutorial = async (cabinet: Container, root = ROOT) => {
     'unreviewed',
     'cat > pins.sh',
     'cat > wiring',
+    'key init',
     'systemctl enable',
   ])
     await cabinet.run(

@@ -8,7 +8,11 @@ import { hostClock, hostTimestamp } from '../../cabinet/host/host-clock.ts';
 import { toEndpoint } from '../../cabinet/host/local-socket.ts';
 import { memoryLatch } from '../../cabinet/latch.ts';
 import { openCabinet } from '../../cabinet/server.ts';
-import { DRIVER_FEATURES, findNeededFeatures } from '../../protocol/cabinet/driver-features.ts';
+import {
+  DRIVER_FEATURES,
+  findNeededFeatures,
+  REAL_LAMPS,
+} from '../../protocol/cabinet/driver-features.ts';
 import {
   LAMP_LINE_BYTES_MAX,
   serialiseLampLine,
@@ -172,6 +176,29 @@ test('a node whose lamps announce nothing exits without a command', async () => 
     reason: expect.stringMatching(/^n1 cannot run: .* does not support intergreens, which/),
   });
   expect(show).not.toHaveBeenCalled();
+});
+
+test('a program without a key exits at real lamps, and has a store by default', async () => {
+  const [show, flash, ended, began] = [vi.fn(), vi.fn(), vi.fn(), vi.fn()];
+  const lamps: OpenLamps = (_, handlers) => {
+    const features = [...DRIVER_FEATURES, REAL_LAMPS];
+    setImmediate(() => {
+      for (const boundMs of [20, 10]) handlers.ready({ boundMs, features });
+      handlers.shown({});
+    });
+    return { show, flash, leave: () => {}, close: () => {} };
+  };
+  const checked = checkDistrict({ name: `keyless-${process.pid}`, intersections: [TIMED] });
+  assert('district' in checked);
+  const options = { ...checked, id: 'n1', lamps, ended, began, through: () => NO_NETWORK };
+  const running = await runNode(options);
+  await waitFor(() => expect(ended).toHaveBeenCalled()).finally(running.stop);
+  expect(ended.mock.calls).toEqual([
+    [{ why: 'refused', reason: expect.stringMatching(/^n1 cannot run: a key is required/) }],
+  ]);
+  expect([...show.mock.calls, ...flash.mock.calls]).toEqual([]);
+  await (await runNode({ ...options, data: false })).stop();
+  expect(began.mock.calls.map(([, store]) => store.isVolatile === true)).toEqual([false, true]);
 });
 
 test('a line fits three greens for each signal group of the largest intersection', () => {

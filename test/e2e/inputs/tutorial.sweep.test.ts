@@ -82,13 +82,14 @@ test('the tutorial leads to a crossing that serves its button, also after a rebo
     pins,
     lampTest = '',
     wiring,
+    keys,
     start,
     eventLog,
     stop,
     install,
     status = '',
   ] = blocks;
-  expect(blocks).toHaveLength(10);
+  expect(blocks).toHaveLength(11);
 
   await run(describe);
   // Keeps this district apart from those of other tests.
@@ -102,6 +103,7 @@ test('the tutorial leads to a crossing that serves its button, also after a rebo
   await run(pins);
   expect(await run(lampTest)).toContain('x1: every output read back as commanded');
   expect(await run(wiring)).toContain('x1: 1 channel');
+  await run(keys);
   await run(start);
 
   await vi.waitFor(() => expect(isLit(PINS.walkGreen)).toBe(true), WAIT);

@@ -187,7 +187,7 @@ test('a lamp fault raises an alarm that stays active until an operator clears th
   await lamps.until('the lamp driver to start', () =>
     lamps.stdout.includes('controlling the lamps'),
   );
-  const node = sandbox.start('node', file, 'n1', '--lamps', 'own', '--json');
+  const node = sandbox.start('node', file, 'n1', '--insecure', '--lamps', 'own', '--json');
   const { url } = await startMetrics(file);
   const waitForAlarm = (alarmStatus: string) =>
     node.until(`an alarm with status ${alarmStatus}`, () =>

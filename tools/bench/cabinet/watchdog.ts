@@ -70,7 +70,7 @@ const prepareCabinet = async (onLine: (line: Line) => void = () => {}) => {
   const startNode = () =>
     new MeasuredProcess(process.execPath, [
       ...[cli, 'node', file, first.node, '--lamps', 'own', '--port', `${port}`, ...common],
-      ...['--data', join(folder, 'store')],
+      ...['--insecure', '--data', join(folder, 'store')],
     ]);
   return { start, startNode, green, lastEdgeMs: () => statSync(join(watchdog, 'value')).mtimeMs };
 };
