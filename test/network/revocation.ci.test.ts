@@ -120,7 +120,11 @@ describe.skipIf(isSkipped('revocation', missingForHosts))('five hosts with their
     const watcher = launch(THIEF, 'watch town.json --interface HERE --key-file laptop.key --json');
     await watcher.until('the first lines', () => watcher.lines.length > 0);
 
-    const { code, json } = await administer('key revoke laptop --wait 2');
+    expect(await administer('key revoke laptop')).toMatchObject({
+      code: 2,
+      text: expect.stringMatching(/not revoked yet.*flash.*--keep-all/s),
+    });
+    const { code, json } = await administer('key revoke laptop --keep-all --wait 2');
     expect({ code, ...json() }).toMatchObject({
       code: 1,
       keptCommands: [{ text: expect.stringContaining('flash') }],

@@ -19,6 +19,7 @@ import { printResult } from '../../output/result.ts';
 interface Options extends AdministrationOptions {
   readonly voidSince?: number;
   readonly voidAll?: true;
+  readonly keepAll?: true;
   readonly dryRun?: true;
   readonly json?: true;
 }
@@ -36,6 +37,12 @@ export const revokeCommand: DocumentedCommand = new DocumentedCommand('revoke')
       .conflicts('voidAll'),
   )
   .option('--void-all', 'void all its commands, and its grants except those of boards')
+  .addOption(
+    new Option(
+      '--keep-all',
+      'keep its commands and grants, because nobody else has used the key',
+    ).conflicts(['voidSince', 'voidAll']),
+  )
   .option('--dry-run', 'only show the warnings, and what would stay valid')
   .addOption(offlineOption())
   .addOptions(sessionOptions("an administrator's key, or the root"))
@@ -45,7 +52,8 @@ export const revokeCommand: DocumentedCommand = new DocumentedCommand('revoke')
         'cabinet that was off gets it when it returns. Repeat the command to see who has confirmed.',
       'The output starts with a warning if the district loses its majority, or if commands become ' +
         'void because no leader was reached. `--dry-run` shows the same warnings.',
-      'The grants and commands of the key that the district knows stay valid, and are printed. ' +
+      'If the key has signed commands or grants that still count, the command lists them, and ' +
+        'revokes nothing until you add `--keep-all`, `--void-since` or `--void-all`. ' +
         'A cabinet keeps a voided override that is already in force, with an alarm, until an ' +
         'operator replaces it.',
       'With `--offline`, no command stays valid, and the revocation spreads when this computer ' +

@@ -29,7 +29,8 @@ import {
 } from './key-session.ts';
 import { findMajorityLoss, type MajorityLoss } from './majority-loss.ts';
 import {
-  type Exclusions,
+  assertDecided,
+  type Decision,
   planRevocation,
   type RevocationPlan,
   signRetirement,
@@ -202,7 +203,7 @@ const isOnlyKeyOfRetiredNode = ({ registry }: Keyring, { role, name }: Holder, s
 export const revokeHolder = (
   district: District,
   name: string,
-  options: AdministrationOptions & Exclusions & { readonly dryRun?: true },
+  options: AdministrationOptions & Decision & { readonly dryRun?: true },
 ): Promise<Revocation> => {
   const keyring = loadHolderKeyring(district, options);
   const { registry } = keyring;
@@ -220,7 +221,14 @@ export const revokeHolder = (
           'computer does not know: run the command on the network of the district',
       );
     }
+    if (options.keepAll && !state && !holder.isRevoked) {
+      throw new OperatorError(
+        `without a leader, the commands of ${holder.name} cannot be kept, so nothing was changed: ` +
+          'repeat this when the district has one, or omit --keep-all to void them now',
+      );
+    }
     const plan = planRevocation(keyring, holder, state, options);
+    if (!options.dryRun) assertDecided(plan, options);
     const isRetirement = state !== undefined && isOnlyKeyOfRetiredNode(keyring, holder, state);
     const record = isRetirement ? signRetirement(keyring, holder) : plan.record;
     const nodes = listDistrictNodes(district, state ?? NO_STATE);

@@ -1,6 +1,6 @@
 /**
  * Decides what a revocation keeps, and signs it. A revocation can be narrowed by a later one but
- * never widened, so it keeps everything that the district knows unless the operator excludes it.
+ * never widened, so the operator must decide what it keeps of the key's commands and grants.
  */
 import { listSignedCommands } from '../../../actors/wire/command-signature.ts';
 import { readAudit } from '../../../protocol/cluster/audit.ts';
@@ -16,7 +16,7 @@ import {
   listRetirementSigners,
 } from '../holders/retirement-mark.ts';
 import { signRecord } from '../holders/signed-record.ts';
-import { listValidHolders } from './holder-names.ts';
+import { labelOf, listValidHolders } from './holder-names.ts';
 import { requireKeyPair } from './key-issuing.ts';
 
 /** What the operator distrusts. */
@@ -25,6 +25,11 @@ export interface Exclusions {
   readonly sinceMs?: number | undefined;
   /** Excludes all commands, and all grants except those of boards. */
   readonly isAll?: boolean;
+}
+
+export interface Decision extends Exclusions {
+  /** The operator trusts everything that the key has signed so far. */
+  readonly keepAll?: true;
 }
 
 export interface SignedCommandSummary {
@@ -50,6 +55,24 @@ export const summariseCommands = (state: State, key: string): SignedCommandSumma
     const { atMs } = readAudit('by' in command && command.by);
     return { digest, text: formatLogCommand(command), ...(atMs !== undefined && { atMs }) };
   });
+
+/** Throws if a first revocation would keep what a thief may have signed, and nobody has decided that. */
+export const assertDecided = (
+  { holder, keptCommands, keptGrants }: RevocationPlan,
+  { sinceMs, isAll, keepAll }: Decision,
+): void => {
+  if (holder.isRevoked || keepAll || isAll || sinceMs !== undefined) return;
+  const signed = [
+    ...keptCommands.map(({ text }) => text),
+    // No option voids the grant of a board.
+    ...keptGrants.filter(({ role }) => role !== 'board').map((one) => `the key of ${labelOf(one)}`),
+  ];
+  if (signed.length === 0) return;
+  throw new OperatorError(
+    `the key of ${holder.name} is not revoked yet, because it has signed:\n  ${signed.join('\n  ')}\n` +
+      'If someone else may have used it, add --void-since TIME or --void-all; otherwise add --keep-all.',
+  );
+};
 
 const assertRevocable = ({ registry, holder: issuer }: Keyring, holder: Holder): void => {
   if (holder.role === 'root') throw new OperatorError('the root cannot be revoked');

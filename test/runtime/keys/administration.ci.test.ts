@@ -20,7 +20,7 @@ import {
 import { labelOf, resolveHolder } from '../../../runtime/keys/administration/holder-names.ts';
 import { reviewAnnouncements } from '../../../runtime/keys/administration/key-announcements.ts';
 import type { GrantRequest } from '../../../runtime/keys/administration/key-issuing.ts';
-import { planRevocation } from '../../../runtime/keys/administration/revocation.ts';
+import { assertDecided, planRevocation } from '../../../runtime/keys/administration/revocation.ts';
 import { newKeyPair } from '../../../runtime/keys/holders/key-pair.ts';
 import { recordFolder } from '../../../runtime/keys/registry-file.ts';
 
@@ -129,6 +129,27 @@ describe('revoking keys', () => {
     registry.add([plan.record ?? '']);
     const revoked = registry.holders.filter(({ isRevoked }) => isRevoked);
     expect(revoked.map(({ name }) => name)).toEqual(names);
+  });
+
+  test('a key that has signed more than the grants of boards needs a decision', async () => {
+    await add('all boards');
+    await add([{ name: 'bob', role: 'administrator' }], 'root');
+    const plan = () => {
+      const keyring = keyringOf('bob');
+      return planRevocation(keyring, resolveHolder(keyring.registry, 'admin'), undefined);
+    };
+    expect(() => assertDecided(plan(), {})).not.toThrow();
+    await add([ANN]);
+    expect(() => assertDecided(plan(), {})).toThrow(/the key of ann.*--void-all.*--keep-all/s);
+    for (const decision of [{ keepAll: true }, { isAll: true }, { sinceMs: 0 }] as const)
+      expect(() => assertDecided(plan(), decision)).not.toThrow();
+  });
+
+  test('without a leader, --keep-all revokes nothing instead of voiding all', async () => {
+    await add([ANN]);
+    const options = { ...optionsOf('admin'), keepAll: true } as const;
+    await expect(revokeHolder(district, 'ann', options)).rejects.toThrow(/cannot be kept/);
+    expect(keyringOf('ann').holder?.isRevoked).toBe(false);
   });
 
   test.each([
