@@ -93,7 +93,7 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
   )
   .option(
     '--state <dir>',
-    'directory in which alarms and buffered messages persist across gateway restarts',
+    'directory in which alarms and buffered messages persist across gateway restarts (default: one for this district and primary supervisor in the state directory)',
   )
   .option('--ca <file>', 'enable TLS and trust the CA certificates in this file')
   .option('--cert <file>', 'TLS client certificate of this gateway')

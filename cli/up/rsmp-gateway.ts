@@ -3,6 +3,7 @@
  * gateway is read-only. To accept commands from a supervisor, run `greenwave rsmp` separately.
  */
 import type { ChildProcess } from 'node:child_process';
+import { join } from 'node:path';
 import { startGreenwave } from '../../runtime/io/process-io.ts';
 import { supervisedEnvironment } from '../../runtime/io/supervision.ts';
 import { keyFileArguments, networkArguments } from '../options/options.ts';
@@ -22,12 +23,16 @@ export interface GatewayOptions
   readonly supervisor: readonly SocketAddress[];
 }
 
+type Files = Pick<DistrictFiles, 'file' | 'data'>;
+
 const formatHostPort = ({ host, port }: SocketAddress): string =>
   host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 
-const gatewayArguments = (file: string, options: GatewayOptions): string[] => [
+const gatewayArguments = ({ file, data }: Files, options: GatewayOptions): string[] => [
   'rsmp',
   file,
+  '--state',
+  join(data, 'rsmp-state'),
   ...options.supervisor.flatMap((address) => ['--supervisor', formatHostPort(address)]),
   ...networkArguments(options),
   ...keyFileArguments(options),
@@ -45,12 +50,8 @@ export class RsmpGateway {
    * Starts the gateway process. `onExit` is called with the reason whenever it exits unexpectedly;
    * the district keeps running.
    */
-  constructor(
-    { file }: Pick<DistrictFiles, 'file'>,
-    options: GatewayOptions,
-    onExit: (message: string) => void,
-  ) {
-    this.#args = gatewayArguments(file, options);
+  constructor(files: Files, options: GatewayOptions, onExit: (message: string) => void) {
+    this.#args = gatewayArguments(files, options);
     this.#onExit = onExit;
     this.#start();
   }

@@ -1,11 +1,13 @@
 /** Validates the options of the RSMP gateway, and converts them to the settings of its sites. */
 
+import { join } from 'node:path';
 import type { ConnectionOptions } from 'node:tls';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { numbersOf } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
 import { readInputFile } from '../../../runtime/files/file-content.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
+import { latchFolder } from '../../../runtime/files/state-folder.ts';
 import { checkWritableFolder } from '../../../runtime/files/system-errors.ts';
 import { commands } from '../exchange-list/commands.ts';
 import { statuses } from '../exchange-list/statuses.ts';
@@ -105,6 +107,10 @@ export interface SiteOptions {
   readonly reconnect: number;
 }
 
+/** Gateways for different supervisors serve the same sites, and must not share their buffers. */
+const locateDefaultState = (district: District, [primary]: readonly Address[]): string =>
+  join(`${latchFolder(district)}.rsmp`, encodeURIComponent(`${primary?.host}:${primary?.port}`));
+
 export const READ_ONLY_REASON = 'without TLS the supervisor has read-only access';
 
 /**
@@ -117,7 +123,7 @@ export const resolveSiteSettings = (
   options: SiteOptions & { readonly intersections: readonly Intersection[] },
   onUnencrypted: () => void,
 ): Omit<SiteSettings, 'onEvent'> => {
-  const { sxl, core, siteId, supervisor, allow, codes, insecure, keep, state } = options;
+  const { sxl, core, siteId, supervisor, allow, codes, insecure, keep } = options;
   const sxlVersion = parseSxlVersion(sxl);
   if (!sxlVersion)
     throw new OperatorError(
@@ -135,7 +141,8 @@ export const resolveSiteSettings = (
   const allowed = new Set(allow.includes('all') ? Object.keys(commands) : allow);
   const isUnencrypted = allowed.size > 0 && !tls;
   if (isUnencrypted) onUnencrypted();
-  const folderError = state === undefined ? undefined : checkWritableFolder(state, 0o700);
+  const state = options.state ?? locateDefaultState(district, supervisor);
+  const folderError = checkWritableFolder(state, 0o700);
   if (folderError !== undefined) throw new OperatorError(folderError);
   return {
     district,
@@ -152,7 +159,7 @@ export const resolveSiteSettings = (
     codes: codes === undefined ? undefined : new SecurityCodes(codes),
     forcedMs: options.forcedFor * 60_000,
     bufferedStatuses: new Set(keep.includes('all') ? Object.keys(statuses) : keep),
-    ...(state !== undefined && { state }),
+    state,
   };
 };
 

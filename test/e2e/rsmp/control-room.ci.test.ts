@@ -3,7 +3,7 @@
  * commands are executed, and a malicious supervisor does not affect the lamps.
  */
 
-import { chmodSync } from 'node:fs';
+import { chmodSync, readdirSync, readFileSync } from 'node:fs';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { createSafetyChecker } from '../../../protocol/cabinet/lamp-safety-checker.ts';
@@ -78,6 +78,19 @@ test('a supervisor’s override stays active until the supervisor ends it, even 
   gateway('--allow', 'all', '--codes', codes, '--insecure');
   await waitForOutput(room, /S0020 .*controlmode control/);
   expectSafeLamps();
+});
+
+test('without --state, a gateway stores what must survive its restart', async () => {
+  const room = supervisor('command M0023 status=7 securityCode=two');
+  const first = gateway('--allow', 'all', '--codes', codes, '--insecure');
+  await waitForOutput(room, /M0023 status 7/);
+  for (const one of [first, room]) one.signal('SIGTERM');
+  await Promise.all([first.ended(), room.ended()]);
+  const file = readdirSync(sandbox.path('state'), { recursive: true, encoding: 'utf8' }).find(
+    (path) => /\.rsmp.*\.json$/.test(path),
+  );
+  const stored = JSON.parse(readFileSync(sandbox.path(`state/${file}`), 'utf8'));
+  expect(stored.bandTimeout).toEqual({ minutes: 7 });
 });
 
 test('the history names the supervisor that gave the overrides', async () => {
