@@ -24,6 +24,11 @@ interface TimeRange {
   readonly since: number;
   /** End of the range, in milliseconds since the Unix epoch. */
   readonly untilMs?: number;
+  /**
+   * If true, `since` is where a poller has stopped. Every event after that moment counts, even if the
+   * end of daylight saving time gives it an earlier local time.
+   */
+  readonly isPoll?: boolean;
 }
 
 export interface CabinetLog {
@@ -57,7 +62,7 @@ export const openCabinetLog = ({
   return {
     device,
     phases: [...new Set(numbers?.groups.values())].sort((one, other) => one - other),
-    async *read({ since, untilMs = Number.POSITIVE_INFINITY }) {
+    async *read({ since, untilMs = Number.POSITIVE_INFINITY, isPoll = false }) {
       const options = { sinceMs: since - TIME_ZONE_MARGIN_MS, startOffsets, note };
       const records = await openCabinetRecords(folder, id, options).catch((error) => {
         const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
@@ -67,10 +72,13 @@ export const openCabinetLog = ({
             : formatReadError(folder, error),
         );
       });
+      let firstMs = Number.POSITIVE_INFINITY;
       for await (const events of mergeRecords(records)) {
         yield events.flatMap((event) => {
           const at = toLocalTime(event.at);
-          return event.at < untilMs && at >= since ? [{ ...event, at, device }] : [];
+          if (isPoll && at >= since) firstMs = Math.min(firstMs, event.at);
+          const isWanted = event.at < untilMs && (at >= since || event.at >= firstMs);
+          return isWanted ? [{ ...event, at, device }] : [];
         });
       }
     },

@@ -91,7 +91,7 @@ async function* streamXml(log: CabinetLog, since: number): AsyncGenerator<string
   const untilMs = Date.now() - LATE_MS_MAX;
   let firstId = 1;
   let prefix = MAXTIME_BEGIN;
-  for await (const events of log.read({ since, untilMs })) {
+  for await (const events of log.read({ since, untilMs, isPoll: true })) {
     yield prefix + formatMaxtimeEvents(events, firstId);
     prefix = '';
     firstId += events.length;

@@ -118,3 +118,20 @@ describe.each<[string, Period[]]>([
     expect(await readFiles(files)).toEqual(await readFiles([csv]));
   });
 });
+
+test('a poller misses no event at the end of daylight saving time', async () => {
+  const start = '2026-10-24T23:30';
+  const { log, count } = createLog([[start, 180]]);
+  const received = new Set<string>();
+  let since = Number.NEGATIVE_INFINITY;
+  for (let minutes = 10; minutes <= 180; minutes += 10) {
+    const untilMs = Date.parse(`${start}Z`) + minutes * 60_000;
+    const events: LogEvent[] = [];
+    for await (const batch of log.read({ since, untilMs, isPoll: true })) events.push(...batch);
+    // A response ends with the latest event, so its place gives each event's true time.
+    for (const [k, { at }] of events.toReversed().entries())
+      received.add(`${untilMs - (k + 1) * STEP_MS} ${at}`);
+    since = Math.max(since, ...events.map(({ at }) => at));
+  }
+  expect(received.size).toBe(count);
+});
