@@ -1,7 +1,7 @@
 /**
  * A node's connection to an inspector. It reconnects automatically, and limits the data buffered
  * for an inspector that is not reading. The stream is one-way: messages from the inspector are
- * ignored.
+ * ignored. A server gets nothing unless it identifies itself as the inspector.
  */
 import { createRequire } from 'node:module';
 import type WebSocket from 'ws';
@@ -18,6 +18,8 @@ export const INSPECTOR_URL = `ws://127.0.0.1:${INSPECTOR_PORT}`;
  * cannot impersonate a node.
  */
 export const NODE_HEADER = 'greenwave-node';
+/** The header of the handshake's response that identifies the inspector. */
+export const INSPECTOR_HEADER = 'greenwave-inspector';
 
 /** The delay before reconnecting, and the timeouts for connecting and closing. */
 const RECONNECT_DELAY_MS = 2000;
@@ -100,7 +102,15 @@ export class InspectorStream implements InspectorOutput {
       perMessageDeflate: false,
     });
     this.#socket = socket;
+    let isInspector = false;
+    socket.on('upgrade', ({ headers }) => {
+      isInspector = INSPECTOR_HEADER in headers;
+    });
     socket.on('open', () => {
+      if (!isInspector) {
+        this.#reportLoss('the server there is not the inspector of this release');
+        return socket.terminate();
+      }
       this.#hasReportedLoss = false;
       this.#state = 'open';
       if (this.#inspector) this.send(this.#inspector.describeAll());

@@ -22,7 +22,8 @@ import {
   requestTimeouts,
   sendRejection,
 } from '../../runtime/http/local-http.ts';
-import { NODE_HEADER } from '../../runtime/inspector-client.ts';
+import { checkLocalUser } from '../../runtime/http/local-user.ts';
+import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/inspector-client.ts';
 import { CLIENT_PATH, GREETING } from '../../xstate-tools/inspector-client/messages.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
 import { type ApplicationListener, prefixActorIds } from './application-messages.ts';
@@ -116,6 +117,7 @@ export class InspectorServer {
       clientTracking: false,
       maxPayload: this.#acceptsApplications ? APPLICATION_PAYLOAD_BYTES_MAX : PAYLOAD_BYTES_MAX,
     });
+    this.#webSockets.on('headers', (headers) => headers.push(`${INSPECTOR_HEADER}: 1`));
     const { bytesMax } = options;
     this.#replaysHistory = bytesMax !== undefined;
     this.#history =
@@ -189,10 +191,11 @@ export class InspectorServer {
     const isViewer = node === undefined && !isLocalPage && !isClient;
     const isFull = isViewer ? this.#viewers.size >= VIEWERS_MAX : this.#nodes.size >= NODES_MAX;
     const originRefusal = isLocalPage ? undefined : checkRequestOrigin(request);
+    const userRefusal = isViewer ? checkLocalUser(request.socket) : undefined;
     const isUnwanted = isClient && !this.#acceptsApplications;
     const refusal = isUnwanted
       ? `a program uses greenwave/inspect; ${ACCEPT_HINT}`
-      : (originRefusal ?? (isFull ? 'too many connections' : undefined));
+      : (originRefusal ?? userRefusal ?? (isFull ? 'too many connections' : undefined));
     if (refusal !== undefined) {
       this.#reportRefusal(refusal);
       rejectUpgrade(socket, `refused: ${refusal}`);

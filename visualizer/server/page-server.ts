@@ -22,6 +22,7 @@ import {
   sendRejection,
   startLocalServer,
 } from '../../runtime/http/local-http.ts';
+import { checkLocalUser } from '../../runtime/http/local-user.ts';
 import { CLIENT_MESSAGE_BYTES_MAX, STREAM_PATH } from '../model/stream-messages.ts';
 
 const HOST = '127.0.0.1';
@@ -95,7 +96,7 @@ export const servePage = async (
   });
   http.server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
     socket.on('error', () => socket.destroy());
-    const refusal = checkUpgrade(request, hosts);
+    const refusal = checkUpgrade(request, hosts) ?? checkLocalUser(request.socket);
     if (refusal !== undefined) rejectUpgrade(socket, refusal);
     else if (!routes.upgrade(request, socket, head))
       rejectUpgrade(socket, `the stream is at ${STREAM_PATH}`);

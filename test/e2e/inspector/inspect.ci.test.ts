@@ -11,6 +11,7 @@ import { afterEach, beforeEach, expect, test } from 'vitest';
 import { WebSocketServer } from 'ws';
 import { type AnyMachineSnapshot, createMachine } from 'xstate';
 import { nodeMachine, nodeMachines } from '../../../machines/node.ts';
+import { INSPECTOR_HEADER } from '../../../runtime/inspector-client.ts';
 import { crossroads, relaxedCrossroads } from '../crossroads.ts';
 import { startDistrict } from '../district.ts';
 import { beatsOf, expectBeats } from '../heartbeats.ts';
@@ -147,6 +148,7 @@ test('a port in use and an invalid URL are reported as user errors, with a remed
 const startFakeInspector = async (onConnection: (socket: import('ws').WebSocket) => void) => {
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
   await once(server, 'listening');
+  server.on('headers', (headers) => headers.push(`${INSPECTOR_HEADER}: 1`));
   server.on('connection', (socket) => {
     socket.on('error', () => {});
     onConnection(socket);
