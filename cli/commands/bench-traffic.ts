@@ -4,7 +4,10 @@
  * use the same amber, red clearance and minimum green times.
  */
 
+import { basename } from 'node:path';
 import { type Command, InvalidArgumentError, Option } from 'commander';
+import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import { CONTROLS } from '../../protocol/district/district.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { createPrinter } from '../../runtime/io/process-io.ts';
@@ -12,8 +15,8 @@ import { computeMeans } from '../../studies/comparison/means.ts';
 import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
 import type { AnyControl } from '../../studies/comparison/study-run.ts';
 import type { DetectionSpec } from '../../studies/drive/detection/detection-spec.ts';
-import { DRIVE_DEFAULTS } from '../../studies/drive/drive-options.ts';
 import { DRIVE_CONTROLS } from '../../studies/drive/request-options.ts';
+import { selectDefaultDetection } from '../../studies/drive/scenario-defaults.ts';
 import {
   BASELINE_CONTROLS,
   isBaselineControl,
@@ -24,9 +27,10 @@ import type { Configuration } from '../../studies/runner/run-study.ts';
 import { formatStudyTables } from '../../studies/runner/study-table.ts';
 import { detectionOption, parseDetectionOption } from '../options/detection-option.ts';
 import {
-  asFiledOption,
+  asFiledOptions,
   assertComparable,
   districtOption,
+  fromNetworkOption,
   lightsOption,
   newPhasingOption,
   summariseDistrictOptions,
@@ -146,18 +150,19 @@ export const benchTrafficCommand: DocumentedCommand = new DocumentedCommand('ben
       .default({ of: new Map() }, 'from each network'),
   )
   .addOptions(signalTimeOptions())
-  .addOption(asFiledOption())
+  .addOptions(asFiledOptions())
   .addOption(newPhasingOption())
   .addOption(trustGeometryOption())
   .addOption(teleportOption())
   .addOption(districtOption())
+  .addOption(fromNetworkOption())
   .addOption(lightsOption())
   .addOption(scenarioRootOption())
   .addOption(reportOption())
   .option('--json', 'print each run and the means as JSON lines')
   .document({
     notes: [
-      'Repeat `--detection` to compare kinds of detection; the default is `vehicles`. `filed` is the ' +
+      'Repeat `--detection` to compare kinds of detection. `filed` is the ' +
         'scenario’s own programs, and `--controller` adds your controller to the comparison.',
     ],
     examples: [
@@ -200,30 +205,36 @@ const run = async (folder: string, options: Options, command: Command): Promise<
           onGenerated: (name) => printError(`generated ${name}`),
         });
   assertComparable(command, files.length);
+  const scenarios = new Map<string, SumoScenario>();
+  for (const file of files)
+    scenarios.set(
+      file,
+      await asOperatorError(() => readScenario(file, { reach: options.scenarioRoot })),
+    );
   const { rows } = await runReportedStudy({
     report: options.report,
     files,
     seeds: options.seeds,
     jobs: options.jobs,
     json: options.json,
-    configurationsOf: (scenario) => listConfigurations(scenario, command),
+    configurationsOf: (file) => {
+      const scenario = scenarios.get(file);
+      return scenario ? listConfigurations(scenario, command) : [];
+    },
   });
   const means = computeMeans(rows);
-  const settings = summariseSettings(command);
+  const settings = summariseSettings(command, [...scenarios.values()]);
   const print = createPrinter();
   if (options.json) print(JSON.stringify({ settings, means: means.map(roundNumbers) }));
   else print(`${formatCaption(settings)}\n${formatStudyTables(means, rows)}`);
   return rows.every(({ unsafe = 0 }) => unsafe === 0);
 };
 
-/** Lists each baseline once, and each of Greenwave's control modes with each kind of detection. */
-const listConfigurations = (scenario: string, command: Command): Configuration[] => {
+const toRunOptions = ({ file }: SumoScenario, command: Command) => {
   const options = command.opts<Options>();
-  const { controller, ...requests } = toRequestOptions(options);
-  const amberS = options.amber.of.get(scenario) ?? options.amber.everywhere;
-  const common = {
-    ...requests,
-    amberS,
+  return {
+    ...toRequestOptions(options),
+    amberS: options.amber.of.get(basename(file, '.sumocfg')) ?? options.amber.everywhere,
     redClearanceS: options.redClearance,
     minGreenS: options.minGreen,
     teleportAfterS: options.teleport,
@@ -231,8 +242,19 @@ const listConfigurations = (scenario: string, command: Command): Configuration[]
     rootDirectory: options.scenarioRoot,
     ...toDistrictOptions(command),
   };
-  const { seeds: _, senses, ambersS, ...shared } = summariseSettings(command);
-  const settings = { ...shared, amberS: amberS ?? shared.amberS, forecasts: true, diagrams: [] };
+};
+
+/** Lists each baseline once, and each of Greenwave's control modes with each kind of detection. */
+const listConfigurations = (scenario: SumoScenario, command: Command): Configuration[] => {
+  const options = command.opts<Options>();
+  const { controller, ...common } = toRunOptions(scenario, command);
+  const { seeds: _, senses, ambersS, ...shared } = summariseSettings(command, [scenario]);
+  const settings = {
+    ...shared,
+    amberS: common.amberS ?? shared.amberS,
+    forecasts: true,
+    diagrams: [],
+  };
   const withSenses = (control: string, own: Configuration['options']): Configuration[] =>
     senses.map((sense) => ({
       control,
@@ -252,9 +274,14 @@ const listConfigurations = (scenario: string, command: Command): Configuration[]
   ];
 };
 
-const summariseSettings = (command: Command) => {
+const summariseSettings = (command: Command, scenarios: readonly SumoScenario[]) => {
   const options = command.opts<Options>();
-  const { detection: senses = [DRIVE_DEFAULTS.sensing], amber, redClearance, minGreen } = options;
+  const { amber, redClearance, minGreen } = options;
+  const senses = options.detection ?? [...new Set(scenarios.map(selectDefaultDetection))];
+  const runs = scenarios.map((scenario) => ({
+    scenario,
+    options: toRunOptions(scenario, command),
+  }));
   return {
     sense: senses[0],
     senses,
@@ -265,7 +292,7 @@ const summariseSettings = (command: Command) => {
     teleportS: options.teleport,
     seeds: options.seeds,
     ...summariseRequestSettings(options),
-    ...summariseDistrictOptions(command),
+    ...summariseDistrictOptions(command, runs),
   };
 };
 

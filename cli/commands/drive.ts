@@ -8,6 +8,7 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { ImportWarning } from '../../formats/import/import-result.ts';
 import { formatImportWarnings } from '../../formats/import/import-warnings.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
+import { readScenario, type SumoScenario } from '../../formats/sumo/scenario.ts';
 import { formatSumoWarning } from '../../formats/sumo/warnings.ts';
 import { INTERSECTIONS_MAX } from '../../protocol/district/district.ts';
 import { parseDuration } from '../../protocol/time-span.ts';
@@ -28,14 +29,16 @@ import { DRIVE_DEFAULTS, type DriveOptions, SEED_MAX } from '../../studies/drive
 import { type DriveSetup, drive } from '../../studies/drive/drive-run.ts';
 import { prepareDrive } from '../../studies/drive/drive-setup.ts';
 import { DRIVE_CONTROLS } from '../../studies/drive/request-options.ts';
+import { selectDefaultDetection } from '../../studies/drive/scenario-defaults.ts';
 import { describeVerdict } from '../../studies/report/verdict.ts';
 import { runDriveStudy } from '../../studies/runner/drive-study.ts';
 import { formatRiskTable } from '../../studies/runner/risk-table.ts';
 import { detectionOption } from '../options/detection-option.ts';
 import {
-  asFiledOption,
+  asFiledOptions,
   assertComparable,
   districtOption,
+  fromNetworkOption,
   lightsOption,
   newPhasingOption,
   summariseDistrictOptions,
@@ -67,7 +70,8 @@ import {
 } from '../output/drive-text.ts';
 import { createProgressReporter } from '../output/progress.ts';
 
-interface Options extends DriveSettings {
+interface Options extends Omit<DriveSettings, 'detection'> {
+  readonly detection?: DriveSettings['detection'];
   readonly seeds?: readonly number[];
   readonly report?: string;
   readonly plan?: string;
@@ -110,12 +114,13 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
       .default(DRIVE_DEFAULTS.control),
   )
   .addOption(districtOption())
+  .addOption(fromNetworkOption())
   .option(
     '--plan <id>',
-    'plan of the district to run (default: the one that is due in the hour of the scenario’s counts, or else at SUMO’s time)',
+    'plan of the district to run (default: the one of the scenario’s counted hour or Synchro file, or else that of SUMO’s time)',
   )
   .addOption(lightsOption())
-  .addOption(detectionOption().default(DRIVE_DEFAULTS.sensing))
+  .addOption(detectionOption())
   .option('--no-forecasts', 'ignore the neighbours’ arrival forecasts and reports of full links')
   .addOption(
     new Option(
@@ -131,7 +136,7 @@ export const driveCommand: DocumentedCommand = new DocumentedCommand('drive')
     parseSeconds,
   )
   .addOptions(signalTimeOptions())
-  .addOption(asFiledOption())
+  .addOptions(asFiledOptions())
   .addOption(newPhasingOption())
   .addOption(trustGeometryOption())
   .optionsGroup('Priority:')
@@ -231,7 +236,7 @@ greenwave drive town.sumocfg --district edited.json`,
         does: 'Run the district of a Synchro file on the scenario of the same file',
         run: `greenwave import examples/corridor/UTDF.csv -o corridor.json
 greenwave scenario examples/corridor/UTDF.csv -o corridor
-greenwave drive corridor/corridor.sumocfg --district corridor.json --detection existing --until 1m`,
+greenwave drive corridor/corridor.sumocfg --district corridor.json --until 1m`,
         needs: 'SUMO',
       },
       {
@@ -271,9 +276,24 @@ greenwave drive corridor/corridor.sumocfg --district corridor.json --detection e
     process.exitCode = code ?? ((await run(file, options, command)) ? 0 : 1);
   });
 
-const compare = (file: string, seeds: readonly number[], command: Command): Promise<boolean> => {
+const summariseSettings = (command: Command, scenario: SumoScenario) => {
+  const options = command.opts<Options>();
+  const { detection = selectDefaultDetection(scenario) } = options;
+  const run = { scenario, options: { ...toRunOptions(options), ...toDistrictOptions(command) } };
+  return {
+    ...summariseDriveSettings({ ...options, detection }),
+    ...summariseDistrictOptions(command, [run]),
+  };
+};
+
+const compare = async (
+  file: string,
+  seeds: readonly number[],
+  command: Command,
+): Promise<boolean> => {
   const options = command.opts<Options>();
   assertComparable(command, 1);
+  const scenario = await asOperatorError(() => readScenario(file, { reach: options.scenarioRoot }));
   return runDriveStudy({
     file,
     seeds,
@@ -283,7 +303,7 @@ const compare = (file: string, seeds: readonly number[], command: Command): Prom
     span: options.span,
     json: options.json,
     options: { ...toRunOptions(options), ...toDistrictOptions(command) },
-    settings: { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) },
+    settings: summariseSettings(command, scenario),
   });
 };
 
@@ -295,7 +315,8 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
       printImportWarnings,
     ),
   );
-  const diagrams = prepareDiagrams(setup, options);
+  const settings = summariseSettings(command, setup.scenario);
+  const diagrams = prepareDiagrams(setup, { ...options, detection: settings.sense });
   const outcome = await asOperatorError(() =>
     drive({ ...setup, gui: options.gui, trajectorySpan: diagrams?.span }),
   );
@@ -308,7 +329,6 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
     outcome,
   );
   const print = createPrinter();
-  const settings = { ...summariseDriveSettings(options), ...summariseDistrictOptions(command) };
   const verdict =
     existing && comparison.notCompared === undefined
       ? describeVerdict({
@@ -321,7 +341,10 @@ const run = async (file: string, options: Options, command: Command): Promise<bo
       JSON.stringify({
         scenario: file,
         ...settings,
-        warmUpS: options.warmUp,
+        warmUpS:
+          setup.measuredFromS === undefined
+            ? options.warmUp
+            : setup.measuredFromS - setup.scenario.beginS,
         ...toJsonResults(outcome, diagramFiles),
         ...roundNumbers({ ...comparison, existingRiskCounts: existing?.riskCounts }),
         verdict,

@@ -23,5 +23,5 @@ export const detectionOption = (): Option =>
     '--detection <level[,modifier…]>',
     `vehicle detection available to the nodes: ${DETECTION_LEVELS.join(', ')} (existing is what the scenario’s Synchro file states); with the modifiers ` +
       `${DETECTION_MODIFIERS}; SENSORS is a number, or group, approach or lane with an optional ` +
-      ':NAME',
+      ':NAME (default: existing if the scenario knows the detectors, otherwise vehicles)',
   ).argParser(parseDetectionOption);

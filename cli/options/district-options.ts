@@ -3,14 +3,17 @@
  * unchanged.
  */
 import { type Command, Option } from 'commander';
+import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { DriveOptions } from '../../studies/drive/drive-options.ts';
+import { selectOwnDistrict } from '../../studies/drive/scenario-defaults.ts';
 import { commaSeparatedList } from './list-option.ts';
 
 interface DistrictArguments {
   readonly district?: string;
   readonly lights?: readonly string[];
-  readonly asFiled?: true;
+  readonly fromNetwork?: true;
+  readonly asFiled?: boolean;
   readonly newPhasing?: true;
   readonly trustGeometry?: true;
 }
@@ -18,6 +21,7 @@ interface DistrictArguments {
 type DistrictOptions = Pick<
   DriveOptions,
   | 'districtFile'
+  | 'fromNetwork'
   | 'lights'
   | 'control'
   | 'redClearanceS'
@@ -31,7 +35,13 @@ export const districtOption = (): Option =>
   new Option(
     '--district <file>',
     'district file from the network or its Synchro file, with its own signal times, plans and control modes; traffic lights ' +
-      'that it omits keep SUMO’s program (default: import the network)',
+      'that it omits keep SUMO’s program (default: the district that greenwave scenario wrote, or else an import of the network)',
+  );
+
+export const fromNetworkOption = (): Option =>
+  new Option(
+    '--from-network',
+    'import the network even if the scenario has its own district, as the options that change signal times or phasing do',
   );
 
 export const lightsOption = (): Option =>
@@ -40,12 +50,13 @@ export const lightsOption = (): Option =>
     'control only these traffic lights, as in a pilot; the others keep SUMO’s program; "all" includes those that keep it by default',
   ).argParser(commaSeparatedList());
 
-export const asFiledOption = (): Option =>
+export const asFiledOptions = (): Option[] => [
   new Option(
     '--as-filed',
-    'keep the network’s pedestrian clearances and minimum reds even if they are too short, so ' +
-      'that a comparison with the existing program has equal conditions',
-  );
+    'give the nodes the existing program’s pedestrian clearances and minimum reds, which is the default',
+  ),
+  new Option('--no-as-filed', 'lengthen those that are too short, but only for the nodes'),
+];
 
 export const mainStreetPriorityOption = (): Option =>
   new Option(
@@ -72,9 +83,10 @@ const isGiven = (command: Command, name: string): boolean =>
 
 /** Returns the library's options. With a district file, the command's defaults do not apply. */
 export const toDistrictOptions = (command: Command): DistrictOptions => {
-  const { district, lights, asFiled, newPhasing, trustGeometry } =
+  const { district, fromNetwork, lights, asFiled, newPhasing, trustGeometry } =
     command.opts<DistrictArguments>();
   const common = {
+    fromNetwork,
     lights,
     keepClearanceTimes: asFiled,
     allowNewPhasing: newPhasing,
@@ -92,21 +104,27 @@ export const toDistrictOptions = (command: Command): DistrictOptions => {
   };
 };
 
-/** Returns the settings to print with the results, where they differ from those of a plain run. */
-export const summariseDistrictOptions = (command: Command) => {
+const DISTRICT_TIMES = { amberS: 'district', redClearanceS: 'district', minGreenS: 'district' };
+
+/** Returns the settings to print with the results of runs of these scenarios under these options. */
+export const summariseDistrictOptions = (
+  command: Command,
+  runs: readonly {
+    readonly scenario: SumoScenario;
+    readonly options: Omit<DriveOptions, 'control'>;
+  }[],
+) => {
   const { district, lights, asFiled, newPhasing, trustGeometry } =
     command.opts<DistrictArguments>();
   const hasOwnControl = command.getOptionValueSource('control') === 'default';
+  const runsOwnDistricts = runs.every(({ scenario, options }) =>
+    selectOwnDistrict(scenario, options),
+  );
   return {
-    ...(district !== undefined && {
-      district,
-      ...(hasOwnControl && { control: 'district' }),
-      amberS: 'district',
-      redClearanceS: 'district',
-      minGreenS: 'district',
-    }),
+    ...(district !== undefined && { district, ...(hasOwnControl && { control: 'district' }) }),
+    ...((district !== undefined || runsOwnDistricts) && DISTRICT_TIMES),
     ...(lights && { lights }),
-    ...(asFiled && { asFiled }),
+    ...(asFiled !== undefined && { asFiled }),
     ...(newPhasing && { newPhasing }),
     ...(trustGeometry && { trustGeometry }),
   };

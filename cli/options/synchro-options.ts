@@ -41,7 +41,7 @@ export const synchroOptions = (): Option[] => [
   ).argParser(collect),
   new Option(
     '--days <days>',
-    'use the mean of these weekdays or dates of the counts, such as tue..thu or 2026-10-13 (default: the busiest day)',
+    'use the mean of these weekdays or dates of the counts, such as tue..thu or 2026-10-13, or `busiest` for the busiest day (default: Tuesday to Thursday of the latest count)',
   ).argParser(commaSeparatedList()),
   new Option(
     '--period <range>',

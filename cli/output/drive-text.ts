@@ -33,7 +33,7 @@ interface DistrictSettings {
   readonly redClearanceS: number | string;
   readonly minGreenS: number | string;
   readonly lights?: readonly string[];
-  readonly asFiled?: true;
+  readonly asFiled?: boolean;
   readonly newPhasing?: true;
   readonly trustGeometry?: true;
 }
@@ -43,7 +43,7 @@ export const formatImportSettings = ({
   newPhasing,
   trustGeometry,
 }: Pick<DistrictSettings, 'asFiled' | 'newPhasing' | 'trustGeometry'>): string =>
-  (asFiled ? ', pedestrian clearance and minimum red as in the network' : '') +
+  (asFiled === false ? ', short pedestrian clearances and reds lengthened' : '') +
   (newPhasing ? ', new phasing' : '') +
   (trustGeometry ? ', conflicts and intergreens from the geometry' : '');
 

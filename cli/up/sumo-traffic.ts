@@ -43,6 +43,7 @@ import {
 import { reviewDetection } from '../../studies/drive/detection/detection-notes.ts';
 import { findPlanOfHour } from '../../studies/drive/plan-choice.ts';
 import { Results } from '../../studies/drive/results/results.ts';
+import { selectDefaultDetection } from '../../studies/drive/scenario-defaults.ts';
 import type { DetectionLevel } from '../../studies/drive/simulator/detection-levels.ts';
 import {
   type RunningScenario,
@@ -72,12 +73,13 @@ export const setUpSumo = async (
   districtFile: string | undefined,
   given: Options,
 ): Promise<DistrictSetup> => {
-  const { seed, detection = 'vehicles', gui, scenarioRoot } = given;
+  const { seed, gui, scenarioRoot } = given;
   const scenario = await asOperatorError(async () => {
     // Check that SUMO is installed before writing any file.
     findSumo(gui ? 'sumo-gui' : 'sumo', process.env);
     return readScenario(sumocfg, { reach: scenarioRoot });
   });
+  const { detection = selectDefaultDetection(scenario) } = given;
   const file =
     districtFile ?? (await asOperatorError(async () => writeTemporaryDistrict(scenario)));
   const { district, list } = readDistrictFile(file);

@@ -25,7 +25,7 @@ export interface LoopPart {
 export interface LoopSite extends LoopPart {
   readonly intersection: string;
   readonly place: 'stopLine' | 'advance';
-  /** Loops on other lanes that are wired in parallel with this one, and report as one sensor. */
+  /** Further loops that are wired in parallel with this one, and report as one sensor. */
   readonly parallel?: readonly LoopPart[];
   readonly distanceM: number;
   /** The length that a wiring table would state, of which `lengthM` may be only one part. */

@@ -19,6 +19,11 @@ const ZONE_M_MIN = 1.8;
 /** SUMO aborts if the floating-point sum of a loop's position and length exceeds its lane's length. */
 const LANE_END_GAP_M = 0.01;
 const TOLERANCE_M = 0.5;
+/**
+ * After a lane change or an insertion, a loop ignores a vehicle whose rear is past the loop's start
+ * (`MSInductLoop::notifyEnter`). A zone therefore consists of loops that are shorter than a car.
+ */
+const LOOP_M_MAX = 4;
 
 export interface LaidLane {
   readonly recorded: RecordedLane;
@@ -56,7 +61,7 @@ export const fitToCabinet = (
   return [{ positionM: 0, lengthM: zoneM }, ...advance.slice(0, 1)];
 };
 
-/** Returns one SUMO loop for each lane of the approach that the detector covers. */
+/** Returns adjacent SUMO loops that cover the detector, on each lane of the approach that it touches. */
 const divideDetector = (
   id: string,
   { stretches }: ApproachLane,
@@ -65,7 +70,7 @@ const divideDetector = (
   const touched = stretches.filter(({ endM }) => endM <= farEndOf(detector));
   const covered = touched.filter(({ endM, lane }) => detector.positionM < endM + lane.lengthM);
   // A short loop inside the junction at the start of a bay moves to the lane that follows.
-  return (covered.length > 0 ? covered : touched.slice(-1)).map(({ lane, endM }, k) => {
+  return (covered.length > 0 ? covered : touched.slice(-1)).flatMap(({ lane, endM }, k) => {
     const positionAt = (distanceM: number) =>
       roundToHundredths(
         Math.min(
@@ -73,9 +78,19 @@ const divideDetector = (
           Math.max(LANE_START_MARGIN_M, endM + lane.lengthM - distanceM),
         ),
       );
-    const positionM = positionAt(farEndOf(detector));
-    const lengthM = roundToHundredths(positionAt(detector.positionM) - positionM);
-    return { id: `${id}~${k}`, lane: lane.id, positionM, ...(lengthM > 0 && { lengthM }) };
+    const [fromM, toM] = [positionAt(farEndOf(detector)), positionAt(detector.positionM)];
+    const count = Math.max(1, Math.ceil((toM - fromM) / LOOP_M_MAX));
+    const startOf = (part: number) => roundToHundredths(fromM + ((toM - fromM) * part) / count);
+    return Array.from({ length: count }, (_, part) => {
+      const positionM = startOf(part);
+      const lengthM = roundToHundredths(startOf(part + 1) - positionM);
+      return {
+        id: `${id}~${k}~${part}`,
+        lane: lane.id,
+        positionM,
+        ...(lengthM > 0 && { lengthM }),
+      };
+    });
   });
 };
 

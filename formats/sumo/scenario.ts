@@ -30,6 +30,8 @@ export interface SumoScenario extends SumoConfig {
   readonly fleet?: Fleet;
   /** Set if `greenwave scenario` has built the scenario from a Synchro file. */
   readonly street?: StreetRecord;
+  /** The absolute path of the district file that `street` names. */
+  readonly districtFile?: string;
   /** The files whose vehicle parameters decide which vehicles SUMO's outputs cover. */
   readonly filesWithDeviceParameters?: ReadonlySet<string>;
   /** The state from which the scenario starts. `beginS` and the offsets in `roads` reflect it. */
@@ -89,14 +91,14 @@ export const readScenario = async (
   const merged = mergePrograms([...roads.programs, ...additionalPrograms], { ...config, beginS });
   const programs = state ? resumePrograms(merged, state, beginS) : merged;
   const streetFile = isForPrograms ? undefined : config.streetFile;
-  const street = streetFile === undefined ? undefined : await readStreet(path(streetFile));
+  const recorded = streetFile !== undefined && (await readStreet(path(streetFile), scope));
   const paths = { file: scope.file, network, additional, routes };
   return {
     ...config,
     ...paths,
     ...demand,
     ...(state && { state }),
-    ...(street && { street }),
+    ...recorded,
     beginS,
     roads: { ...roads, programs },
   };
@@ -141,10 +143,15 @@ export const readNetworkFile = async (
   return reader.end();
 };
 
-const readStreet = (file: string): Promise<StreetRecord> =>
+const readStreet = (
+  file: string,
+  scope: FileScope,
+): Promise<Pick<SumoScenario, 'street' | 'districtFile'>> =>
   withFileContext(file, async () => {
     if (!existsSync(file)) throw new SumoError(MISSING_RECORD_MESSAGE);
-    return parseStreetRecord(await readConfigText(file));
+    const street = parseStreetRecord(await readConfigText(file));
+    const { district } = street;
+    return { street, ...(district && { districtFile: scope.resolveInput(district, file) }) };
   });
 
 const readState = (file: string, { scope, fleet }: FileContext): Promise<SavedState> =>

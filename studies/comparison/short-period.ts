@@ -3,13 +3,14 @@
  * a period gets a warning and a warm-up.
  */
 
+import { computeFillTimeS } from '../drive/scenario-defaults.ts';
+
 export interface Period {
   readonly beginS: number;
   readonly endS: number;
 }
 
 const PERIOD_S_MIN = 1800;
-const WARM_UP_S_MAX = 300;
 
 export const isShort = ({
   beginS,
@@ -19,9 +20,9 @@ export const isShort = ({
   readonly endS?: number;
 }): boolean => endS !== undefined && endS - beginS < PERIOD_S_MIN;
 
-/** Returns the time at the start of a period that is not measured. */
+/** Returns the time at the start of a short period that is not measured. */
 export const computeWarmUpS = (period: Period): number =>
-  isShort(period) ? Math.min(WARM_UP_S_MAX, Math.floor((period.endS - period.beginS) / 3)) : 0;
+  isShort(period) ? computeFillTimeS(period) : 0;
 
 export const listPeriodWarnings = (
   period: Parameters<typeof isShort>[0],

@@ -26,22 +26,30 @@ export interface DriveOptions extends RequestOptions {
   /** The signal control strategy. Default: `'adaptive'`. */
   readonly control?: DriveControl | undefined;
   /**
-   * The path of a district file to run instead of an import of the network. It may come from the
+   * The path of a district file to run. It may come from the
    * network, or from the Synchro file of the scenario. Its offsets count from SUMO time 0.
    * Traffic lights that it omits keep SUMO's program. `control`, if given, replaces the
-   * file's control modes; the options that change signal times are refused.
+   * file's control modes; the options that change signal times are refused. Default: the district
+   * that `greenwave scenario` wrote, under adaptive control, or else an import of the network.
    */
   readonly districtFile?: string | undefined;
   /**
+   * Imports the network even if the scenario has its own district. The options that change signal
+   * times or phasing imply this. Default: false.
+   */
+  readonly fromNetwork?: boolean | undefined;
+  /**
    * The id of the district's plan to run throughout. Default: the plan that is due in the hour of the
-   * scenario's counts, or else the schedule, with SUMO time as the time of day.
+   * scenario's counts, or the plan of its Synchro file. In other scenarios, the schedule applies, with
+   * SUMO time as the time of day.
    */
   readonly plan?: string | undefined;
   /** The ids of the traffic lights to control. The others keep SUMO's program. Default: all. */
   readonly lights?: readonly string[] | undefined;
   /**
    * The level of detail of the vehicle detectors and their imperfections, in the syntax of
-   * `--detection`, such as `'existing'` or `'loops,missed=10%'`. Default: `'vehicles'`.
+   * `--detection`, such as `'existing'` or `'loops,missed=10%'`. Default: `'existing'` if the scenario
+   * knows the street's detectors, and otherwise `'vehicles'`.
    */
   readonly sensing?: DetectionSpec | undefined;
   /** The random seed of SUMO and of the nodes, from 0 to 2³¹ − 1. Default: 1. */
@@ -54,7 +62,7 @@ export interface DriveOptions extends RequestOptions {
   readonly minGreenS?: number | undefined;
   /**
    * Keeps the programs' pedestrian clearances, ambers and minimum reds even where they are short, so
-   * that a comparison with those programs has equal conditions. Default: false.
+   * that a comparison with those programs has equal conditions. Default: true.
    */
   readonly keepClearanceTimes?: boolean | undefined;
   /**
@@ -77,7 +85,10 @@ export interface DriveOptions extends RequestOptions {
   readonly maxDistrictSize?: number | undefined;
   /** The SUMO time at which the run ends. Default: the scenario's end time. */
   readonly endS?: number | undefined;
-  /** The figures of trips omit those that are due in this first part of the run. Default: 0. */
+  /**
+   * The figures of trips omit those that are due in this first part of the run. Default: a third of
+   * the run, at most 300, if the scenario was built from a Synchro file, and otherwise 0.
+   */
   readonly warmUpS?: number | undefined;
   /** The directory that all files of the scenario must be in. Default: the scenario's directory. */
   readonly rootDirectory?: string | undefined;
@@ -95,7 +106,7 @@ export interface DriveOptions extends RequestOptions {
 
 export const DRIVE_DEFAULTS = {
   control: 'adaptive',
-  sensing: 'vehicles',
+  keepClearanceTimes: true,
   seed: 1,
   redClearanceS: 'network',
   minGreenS: 5,

@@ -21,6 +21,7 @@ import type { DriveSetup } from './drive-run.ts';
 import { parseFaults } from './fault-script.ts';
 import { restrictDistrict } from './pilot.ts';
 import { toRequestSetup, withNodeControl, withRequestFields } from './request-options.ts';
+import { selectDefaultDetection, selectDefaultWarmUpS } from './scenario-defaults.ts';
 import { importScenarioDistrict, validateScenarioDistrict } from './scenario-district.ts';
 import { sensingOf } from './simulator/detection-levels.ts';
 
@@ -38,7 +39,7 @@ export const prepareDrive = async (
   const { maxDistrictSize, killNodes = [], cutLinks = [] } = options;
   const scenario = await readScenario(file, { reach: options.rootDirectory });
   const period = resolvePeriod(scenario, options);
-  const { sensing = DRIVE_DEFAULTS.sensing, control = DRIVE_DEFAULTS.control } = given;
+  const { sensing = selectDefaultDetection(scenario), control = DRIVE_DEFAULTS.control } = given;
   const detection = parseDetection(sensing);
   const settings = {
     control: options.control ?? DRIVE_DEFAULTS.control,
@@ -47,7 +48,7 @@ export const prepareDrive = async (
     amber: options.amberS,
     redClearance: options.redClearanceS ?? DRIVE_DEFAULTS.redClearanceS,
     minGreen: options.minGreenS ?? DRIVE_DEFAULTS.minGreenS,
-    keepsExistingTimes: options.keepClearanceTimes,
+    keepsExistingTimes: options.keepClearanceTimes ?? DRIVE_DEFAULTS.keepClearanceTimes,
     allowsNewPhasing: options.allowNewPhasing,
     trustsGeometry: options.trustGeometry,
     forecasts: options.useForecasts ?? DRIVE_DEFAULTS.useForecasts,
@@ -104,12 +105,16 @@ const splitDistrict = (
 
 /** Throws `OperatorError` if the options leave no time to measure. */
 export const resolvePeriod = (
-  { beginS, endS: scenarioEndS }: SumoScenario,
-  { endS: untilS, warmUpS }: Pick<DriveOptions, 'endS' | 'warmUpS'>,
+  scenario: SumoScenario,
+  {
+    endS: untilS,
+    warmUpS = selectDefaultWarmUpS(scenario, untilS),
+  }: Pick<DriveOptions, 'endS' | 'warmUpS'>,
 ): Pick<DriveSetup, 'endS' | 'measuredFromS'> => {
+  const { beginS } = scenario;
   if (untilS !== undefined && untilS <= beginS)
     throw new OperatorError(`--until must be later than the scenario's begin time of ${beginS} s`);
-  const endS = untilS ?? scenarioEndS;
+  const endS = untilS ?? scenario.endS;
   if (!warmUpS) return { endS };
   if (endS !== undefined && warmUpS >= endS - beginS)
     throw new OperatorError(`--warm-up must be shorter than the run of ${endS - beginS} s`);

@@ -1,13 +1,16 @@
 /**
  * Chooses the plan of a run: the one that the user names, or else the one that is due in the hour
- * of the scenario's counts. The demand is constant, so that plan applies to the whole run. Without
- * either, the district keeps its schedule, and SUMO time is the time of day (`scenario-time.ts`).
+ * of the scenario's counts, or else the one that its Synchro file has for its volumes. The demand is
+ * constant, so that plan applies to the whole run. In any other scenario, the district keeps
+ * its schedule, and SUMO time is the time of day (`scenario-time.ts`).
  */
 
 import { type CountedHour, formatCountedHour } from '../../formats/sumo/io/counted-hour.ts';
+import type { RecordedPlan, StreetRecord } from '../../formats/sumo/io/street-record.ts';
 import { parseMinuteOfDay, WEEKDAYS } from '../../protocol/district/calendar.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
+import type { Plan } from '../../protocol/district/plan.ts';
 import { followsPlan } from '../../protocol/district/queries.ts';
 import {
   findScheduledPlan,
@@ -20,8 +23,11 @@ import { createDailyTimetable, MINUTES_PER_DAY, SCENARIO_DAY } from './scenario-
 
 /** How the plan of a run is selected. */
 export interface PlanChoice {
-  /** `option` is `--plan`, `counts` the hour of the counts, and `time` the scenario's own time. */
-  readonly selectedBy: 'option' | 'counts' | 'time';
+  /**
+   * `option` is `--plan`, `counts` the hour of the counts, `timing` the timing of the scenario's
+   * Synchro file, and `time` the scenario's own time.
+   */
+  readonly selectedBy: 'option' | 'counts' | 'timing' | 'time';
   /** The start of the hour of the counts, such as `tue 07:15`, if that selects the plan. */
   readonly countedHour?: string;
   /** The plan that is selected for the whole run, if any. */
@@ -40,6 +46,7 @@ export interface PlanOutcome extends PlanChoice {
 interface ChoiceOptions {
   readonly plan: string | undefined;
   readonly countedHour?: CountedHour | undefined;
+  readonly street?: Pick<StreetRecord, 'plan'> | undefined;
 }
 
 export interface PlannedDistrict {
@@ -50,10 +57,10 @@ export interface PlannedDistrict {
 
 const HOUR_MINUTES = 60;
 
-/** Throws `OperatorError` if the district has no plan of that name. */
+/** Throws `OperatorError` if the district has no plan of that name, or none for the scenario's period. */
 export const choosePlan = (
   district: DistrictFile,
-  { plan, countedHour }: ChoiceOptions,
+  { plan, countedHour, street }: ChoiceOptions,
 ): PlannedDistrict => {
   const ids = (district.plans ?? []).map(({ id }) => id);
   if (plan !== undefined) {
@@ -63,6 +70,17 @@ export const choosePlan = (
     }
     const choice = { selectedBy: 'option', selected: plan } as const;
     return { district: holdPlan(district, plan), choice, warnings: [] };
+  }
+  if (!countedHour && street && ids.length > 1 && usesPlans(district)) {
+    const selected = street.plan && findRecordedPlan(district.plans ?? [], street.plan)?.id;
+    if (selected !== undefined) {
+      const choice = { selectedBy: 'timing', selected } as const;
+      return { district: holdPlan(district, selected), choice, warnings: [] };
+    }
+    if (district.timetable || district.plans?.some(({ hours }) => hours))
+      throw new OperatorError(
+        `the scenario does not say which of the district’s plans belongs to its volumes; add --plan with one of ${formatList(ids)}`,
+      );
   }
   if (!countedHour) {
     const days = district.plans?.some(({ hours }) => hours?.days) || hasWeeklyTimetable(district);
@@ -77,6 +95,19 @@ export const choosePlan = (
     choice: { selectedBy: 'counts', countedHour: hour, ...(due && { selected: due }) },
     warnings: changes ? [warning] : [],
   };
+};
+
+/** Prefers the same cycles and offsets to the same id, because an import may rename a plan. */
+const findRecordedPlan = (plans: readonly Plan[], recorded: RecordedPlan): Plan | undefined => {
+  const hasTiming = (plan: Plan) => {
+    const matches = plan.intersections.flatMap(({ id, cycleS = plan.cycleS, offsetS }) => {
+      const own = recorded.intersections.find((one) => one.id === id);
+      return own ? own.cycleS === cycleS && own.offsetS === offsetS : [];
+    });
+    return matches.length > 0 && matches.every(Boolean);
+  };
+  const same = plans.filter(hasTiming);
+  return (same.length > 0 ? same : plans).find(({ id }) => id === recorded.id) ?? same[0];
 };
 
 /** True if a plan has an effect on some intersection. */

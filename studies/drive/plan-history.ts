@@ -42,6 +42,7 @@ export const describePlans = ({ selectedBy, selected, countedHour, periods }: Pl
   const reason = {
     option: 'as --plan names it',
     counts: selected === undefined ? `since no plan is due ${hour}` : `which is due ${hour}`,
+    timing: 'as in the scenario’s Synchro file',
     time: 'with SUMO time as the time of day',
   }[selectedBy];
   const isUnused = selected !== undefined && first?.plan !== selected;

@@ -34,6 +34,7 @@ import { type KeptPrograms, selectLeftLights } from './left-lights.ts';
 import { selectLights } from './pilot.ts';
 import { choosePlan, findIgnoredPlans, type PlanChoice, usesPlans } from './plan-choice.ts';
 import { findReplacedClearances } from './replaced-clearances.ts';
+import { selectOwnDistrict } from './scenario-defaults.ts';
 import { alignWithScenario } from './scenario-time.ts';
 import { findUnkeptTimes } from './unkept-times.ts';
 import { findUnusedPriority } from './unused-priority.ts';
@@ -66,7 +67,10 @@ export const buildScenarioDistrict = (
     scenario,
   );
 
-type Scenario = Pick<SumoScenario, 'roads' | 'network' | 'beginS' | 'countedHour'>;
+type Scenario = Pick<
+  SumoScenario,
+  'roads' | 'network' | 'beginS' | 'countedHour' | 'street' | 'districtFile'
+>;
 /** The options of a run, with a control mode that nodes can run. */
 type GivenOptions = Omit<DriveOptions, 'control'> & { readonly control?: Control | undefined };
 type WarningListener = (warnings: readonly Warning[]) => void;
@@ -84,7 +88,10 @@ export const importScenarioDistrict = (
 ): { district: DistrictFile; left: KeptPrograms; planChoice?: PlanChoice } => {
   const programs = original.roads.programs.map(withoutUncalledCrossings);
   const scenario = { ...original, roads: { ...original.roads, programs } };
-  const { districtFile, lights } = options;
+  const { lights } = options;
+  assertNoImportOptions(options);
+  const ownFile = selectOwnDistrict(scenario, options);
+  const districtFile = options.districtFile ?? ownFile;
   const signals = indexSignals(scenario.roads);
   const {
     district: whole,
@@ -92,7 +99,10 @@ export const importScenarioDistrict = (
     keptPrograms,
   } = districtFile === undefined
     ? importWithSettings(scenario, settings, lights ? CITY_INTERSECTIONS_MAX : INTERSECTIONS_MAX)
-    : loadDistrictFile(districtFile, scenario, { ...options, signals });
+    : loadDistrictFile(districtFile, scenario, {
+        signals,
+        control: ownFile === undefined ? options.control : settings.control,
+      });
   const source = districtFile ?? scenario.network;
   const selected = lights ? selectLights(whole, lights, { signals, source }) : whole;
   const { district, warnings: unfavoured } = options.useMainStreetPriority
@@ -113,7 +123,7 @@ export const importScenarioDistrict = (
   }));
   const configured = { ...district, intersections };
   const planned = choosePlan(configured, { ...scenario, plan: options.plan });
-  const hasOwnPlans = (districtFile ?? options.plan) !== undefined;
+  const hasOwnPlans = (options.districtFile ?? options.plan) !== undefined;
   const isPlanned = hasOwnPlans && usesPlans(configured);
   const planWarnings = [
     ...(hasOwnPlans ? findIgnoredPlans(configured, options.plan) : []),
@@ -162,6 +172,7 @@ const importWithSettings = (scenario: Scenario, settings: SignalSettings, lights
   const times: TimingOverrides = {
     ...(amber !== undefined && { amberS: amber }),
     ...((keepsExistingTimes || control === 'fixed') && { keepsExistingTimes: true }),
+    replacesPlaceholders: control !== 'fixed',
     ...((!runsProgram || minGreen !== DRIVE_DEFAULTS.minGreenS) && { minGreenS: minGreen }),
     ...(settings.allowsNewPhasing && { allowsNewPhasing: true }),
   };
@@ -190,31 +201,37 @@ const IMPORT_OPTIONS = [
   ['amberS', '--amber'],
   ['redClearanceS', '--red-clearance'],
   ['minGreenS', '--min-green'],
-  ['keepClearanceTimes', '--as-filed'],
+  ['fromNetwork', '--from-network'],
   ['allowNewPhasing', '--new-phasing'],
   ['trustGeometry', '--trust-geometry'],
 ] as const;
 
+const assertNoImportOptions = ({ districtFile, ...options }: GivenOptions): void => {
+  const flags = [
+    ...IMPORT_OPTIONS.flatMap(([option, flag]) =>
+      (options[option] ?? false) === false ? [] : flag,
+    ),
+    ...(options.keepClearanceTimes === false ? ['--no-as-filed'] : []),
+  ];
+  if (districtFile === undefined || flags.length === 0) return;
+  throw new OperatorError(
+    `${flags.join(' and ')} cannot be used with --district, because ${districtFile} sets the signal times and stages; ` +
+      'edit the file, or create it again with greenwave import',
+  );
+};
+
 const loadDistrictFile = (
   file: string,
   scenario: Scenario,
-  { signals, ...options }: GivenOptions & { readonly signals: SignalIndex },
+  { signals, control }: { readonly signals: SignalIndex; readonly control: Control | undefined },
 ): ImportedNetwork => {
-  const ignored = IMPORT_OPTIONS.filter(([option]) => (options[option] ?? false) !== false);
-  if (ignored.length > 0) {
-    const flags = ignored.map(([, flag]) => flag).join(' and ');
-    throw new OperatorError(
-      `${flags} cannot be used with --district, because ${file} sets the signal times and stages; ` +
-        `edit the file, or create it with greenwave import and ${flags}`,
-    );
-  }
   const { district, warnings } = readEditedDistrict(file, {
     scenario,
     signals,
     importIntersections: () =>
       importNetworkFile(scenario, { skipsRecall: true, lightsMax: CITY_INTERSECTIONS_MAX }).district
         .intersections,
-    control: options.control,
+    control,
   });
   return {
     district,

@@ -57,7 +57,7 @@ const nameSetting = (
 export const describeControl = (
   { control, sense }: ConfigurationName,
   options: StudyOptions,
-  district: District,
+  { district, isOwnDistrict }: { readonly district: District; readonly isOwnDistrict: boolean },
 ): Condition[] => {
   const { amberS, redClearanceS, districtFile, killNodes = [], cutLinks = [] } = options;
   const times = [
@@ -66,16 +66,18 @@ export const describeControl = (
       ? `red clearance ${redClearanceS} s`
       : 'red clearance as in the network',
   ];
-  if (sense === undefined) return [['Signal times', times.join(', ')]];
+  const ownTimes = isOwnDistrict ? 'As in the Synchro file' : undefined;
+  if (sense === undefined) return [['Signal times', ownTimes ?? times.join(', ')]];
   const minGreen = `minimum green ${options.minGreenS ?? DRIVE_DEFAULTS.minGreenS} s`;
   const conditions: Record<string, string | false | undefined> = {
     'Signal times':
       districtFile === undefined
-        ? [...times, minGreen].join(', ')
+        ? (ownTimes ?? [...times, minGreen].join(', '))
         : `As in the network before, and as in ${basename(districtFile)} after`,
     'Pedestrian clearance and minimum red':
       districtFile === undefined &&
-      (options.keepClearanceTimes || options.control === 'fixed'
+      !isOwnDistrict &&
+      (options.keepClearanceTimes !== false || options.control === 'fixed'
         ? 'As in the network'
         : 'Lengthened where too short, but not in the existing program'),
     Phasing: options.allowNewPhasing && 'May protect turns that the existing program only permits',

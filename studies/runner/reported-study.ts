@@ -1,6 +1,5 @@
 /** Runs the study of `drive` or `bench-traffic`, and writes its report if one is requested. */
 
-import { basename } from 'node:path';
 import { withStreet } from '../../formats/sumo/network/approach-names.ts';
 import { asOperatorError } from '../../formats/sumo/operator-errors.ts';
 import { assert } from '../../protocol/assert.ts';
@@ -17,6 +16,7 @@ import { listRelaxableIntersections } from '../drive/assumptions.ts';
 import { selectControlled } from '../drive/controlled-lights.ts';
 import { prepareDrive } from '../drive/drive-setup.ts';
 import { describePlans } from '../drive/plan-history.ts';
+import { selectOwnDistrict } from '../drive/scenario-defaults.ts';
 import { isBaselineControl } from '../drive/simulator/baseline-programs.ts';
 import {
   describeAssumptions,
@@ -46,10 +46,10 @@ export const runReportedStudy = async (plan: ReportedStudy): Promise<StudyRows> 
   const { report, seeds } = plan;
   if (report === undefined) return runStudy(plan);
   assertWritableFile(report);
-  const configurationsOf = (scenario: string) => withReference(plan.configurationsOf(scenario));
+  const configurationsOf = (file: string) => withReference(plan.configurationsOf(file));
   const scenarios: PreparedScenario[] = [];
   for (const file of plan.files) {
-    scenarios.push(await prepare(file, configurationsOf(basename(file, '.sumocfg')), plan));
+    scenarios.push(await prepare(file, configurationsOf(file), plan));
   }
   const { rows, actuated } = await runStudy({
     ...plan,
@@ -112,9 +112,11 @@ const prepare = async (
   );
   const { endS, teleportS } = setup;
   const scenario = { ...setup.scenario, ...(endS !== undefined && { endS }) };
+  const isOwnDistrict = selectOwnDistrict(scenario, options) !== undefined;
   return {
     file,
     configurations,
+    isOwnDistrict,
     street: scenario.street,
     district: setup.district,
     view: selectReportView(setup.district, scenario, view),
@@ -125,7 +127,7 @@ const prepare = async (
     period: { beginS: scenario.beginS, ...(endS !== undefined && { endS }) },
     notes: control === 'fixed' ? [] : describeFixedSignals(selectControlled(setup)),
     relaxable:
-      options.districtFile === undefined
+      options.districtFile === undefined && !isOwnDistrict
         ? listRelaxableIntersections(setup.district, scenario.roads)
         : [],
   };
@@ -141,7 +143,16 @@ const describeFixedSignals = ({ intersections }: District): string[] => {
 };
 
 const toStudy = (
-  { configurations, street, district, conditions, period, notes, relaxable }: PreparedScenario,
+  {
+    configurations,
+    street,
+    district,
+    isOwnDistrict,
+    conditions,
+    period,
+    notes,
+    relaxable,
+  }: PreparedScenario,
   rows: readonly RecordedRow[],
   seeds: readonly number[],
 ): Study => {
@@ -155,7 +166,7 @@ const toStudy = (
       runs,
       timeSpace: runs[0]?.timeSpace,
       conditions: [
-        ...describeControl(configuration, configuration.options, district),
+        ...describeControl(configuration, configuration.options, { district, isOwnDistrict }),
         ...(plan ? [['Signal plan', describePlans(plan)] as const] : []),
       ],
       // The notes say why a light keeps its program.

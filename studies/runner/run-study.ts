@@ -31,7 +31,7 @@ export interface Configuration extends ConfigurationName {
 
 export interface Study {
   readonly files: readonly string[];
-  readonly configurationsOf: (scenario: string) => readonly Configuration[];
+  readonly configurationsOf: (file: string) => readonly Configuration[];
   readonly seeds: readonly number[];
   readonly jobs: number;
   /** Whether to print each run as a JSON line. The lines keep the order of the study. */
@@ -70,7 +70,7 @@ export const runStudy = async (study: Study): Promise<StudyRows> => {
   const { files, seeds, jobs } = study;
   const runs: (Configuration & { file: string; seed: number; warmUpS: number })[] = [];
   for (const file of files) {
-    const configurations = study.configurationsOf(basename(file, '.sumocfg'));
+    const configurations = study.configurationsOf(file);
     const { warmUpS, warnings } = await planPeriod(file, configurations[0]?.options);
     for (const warning of warnings) printError(`warning: ${nameScenario(file, files)}: ${warning}`);
     const timedLights = await findTimedLights(file, configurations);

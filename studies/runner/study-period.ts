@@ -6,6 +6,7 @@ import { computeWarmUpS, listPeriodWarnings } from '../comparison/short-period.t
 import type { StudyOptions } from '../comparison/study-run.ts';
 import { DRIVE_DEFAULTS } from '../drive/drive-options.ts';
 import { resolvePeriod } from '../drive/drive-setup.ts';
+import { selectDefaultWarmUpS } from '../drive/scenario-defaults.ts';
 import { findDemandPeriod } from '../retime-sumo/measured-trips.ts';
 import { runWithTrips } from '../retime-sumo/plain-run.ts';
 
@@ -14,7 +15,7 @@ interface StudyPeriod {
   readonly warnings: readonly string[];
 }
 
-/** From this length on, every trip counts by default, as in published benchmarks. */
+/** From this length on, a comparison has the warm-up of a single run. */
 const WHOLE_PERIOD_S_MIN = 1200;
 
 /** Throws `OperatorError`. */
@@ -29,7 +30,7 @@ export const planPeriod = (file: string, options: StudyOptions = {}): Promise<St
 
 const findDefaultWarmUpS = async (scenario: SumoScenario): Promise<number> => {
   const { beginS, endS = Number.POSITIVE_INFINITY } = scenario;
-  if (endS - beginS >= WHOLE_PERIOD_S_MIN) return 0;
+  if (scenario.street || endS - beginS >= WHOLE_PERIOD_S_MIN) return selectDefaultWarmUpS(scenario);
   // The demand may begin late or end early, which only a run shows.
   const { seed, teleportAfterS: teleportS } = DRIVE_DEFAULTS;
   const demand = findDemandPeriod(scenario, await runWithTrips(scenario, { seed, teleportS }));

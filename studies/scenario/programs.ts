@@ -4,7 +4,7 @@
  * logs.
  */
 
-import { exportPrograms } from '../../formats/sumo/export/export-programs.ts';
+import { exportPrograms, PRETIMED_CODE } from '../../formats/sumo/export/export-programs.ts';
 import type { StreetRecord } from '../../formats/sumo/io/street-record.ts';
 import { type FittedLight, fitDistrict } from '../../formats/sumo/match/fit-district.ts';
 import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
@@ -71,7 +71,7 @@ export const buildPrograms = (
   const averaged = averagesGreens ? withAverageGreens(tables, fixed) : [];
   const { imported, intersections, exported } = averaged.length > 0 ? convert(averaged) : original;
   for (const warning of [...original.imported.warnings, ...exported.warnings]) {
-    if (controllers.has(warning.place)) warn(warning);
+    if (controllers.has(warning.place) && warning.code !== PRETIMED_CODE) warn(warning);
   }
   for (const { id } of averaged)
     warn({ place: id, message: 'its fixed times are the average greens of the capacity analysis' });

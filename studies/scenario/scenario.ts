@@ -1,4 +1,4 @@
-/** Builds a SUMO scenario from a Synchro file: the network, one hour of demand and the programs. */
+/** Builds a SUMO scenario from a Synchro file: the network, an hour of demand, the programs and the district. */
 
 import { join } from 'node:path';
 import type { Warning } from '../../formats/import/imported-district.ts';
@@ -12,10 +12,12 @@ import { isUsable } from '../../formats/synchro/import/import-utdf.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
+import { formatDistrict } from '../../runtime/files/district-text.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { formatZones, keepActuatedZones } from './baseline-zones.ts';
 import { buildRoutes, type Route } from './demand.ts';
 import { type DetectorLink, listDetectorLinks } from './detector-links.ts';
+import { importDistrict, type ScenarioDistrict } from './district.ts';
 import { buildLayout, type Layout } from './layout.ts';
 import { buildNetwork } from './network.ts';
 import { buildPrograms } from './programs.ts';
@@ -24,7 +26,7 @@ import { formatRouteFile, HOUR_S } from './route-file.ts';
 import { recordStreet } from './street-record.ts';
 import { formatDocument, formatElement } from './xml-elements.ts';
 
-export interface CorridorScenario {
+export interface CorridorScenario extends ScenarioDistrict {
   readonly layout: Layout;
   readonly edgesOf: EdgesOf;
   readonly networkText: string;
@@ -77,7 +79,7 @@ export const buildScenario = async (
   // Only the network's right of way tells which lanes need a detector link.
   const plain = await build([]);
   const links = listDetectorLinks(plain);
-  return links.length > 0 ? build(links) : plain;
+  return { ...(links.length > 0 ? await build(links) : plain), ...importDistrict(tables, ids) };
 };
 
 const FILES = {
@@ -87,6 +89,7 @@ const FILES = {
   programs: 'corridor.add.xml',
   street: 'corridor.street.json',
 };
+const DISTRICT_FILE = 'corridor.district.json';
 
 /** Counts of several days take the schedule of the first. */
 const formatPeakHour = ({ from, days: [day] }: PeakHour): string =>
@@ -97,7 +100,7 @@ export const writeScenario = (
   folder: string,
   scenario: CorridorScenario & { readonly peakHour?: PeakHour | undefined },
   durationS = HOUR_S,
-): typeof FILES => {
+): typeof FILES & { readonly district?: string } => {
   const write = (name: string, text: string) => {
     const path = join(folder, name);
     writeOutputFile(path, text);
@@ -114,6 +117,8 @@ export const writeScenario = (
     ...(scenario.peakHour ? [formatPeakHour(scenario.peakHour)] : []),
     formatStreetInstruction(FILES.street),
   ];
+  const { plan, district } = scenario;
+  const street = { ...scenario.street, plan, district: district && DISTRICT_FILE };
   return {
     network: write(FILES.network, scenario.networkText),
     routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
@@ -121,7 +126,8 @@ export const writeScenario = (
       FILES.programs,
       formatProgramFile(scenario.programs, formatZones(scenario.street)),
     ),
-    street: write(FILES.street, `${JSON.stringify(scenario.street, undefined, 2)}\n`),
+    street: write(FILES.street, `${JSON.stringify(street, undefined, 2)}\n`),
+    ...(district && { district: write(DISTRICT_FILE, formatDistrict(district)) }),
     scenario: write(FILES.scenario, formatDocument('configuration', [...instructions, ...options])),
   };
 };

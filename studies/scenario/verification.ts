@@ -12,6 +12,7 @@ import { runInParallel } from '../comparison/parallel-runs.ts';
 import { computeMean, type Estimate, estimateChangePercent } from '../comparison/statistics.ts';
 import { findUnservedCounts, type UnservedCount } from '../comparison/unserved-counts.ts';
 import { DRIVE_DEFAULTS } from '../drive/drive-options.ts';
+import { resolvePeriod } from '../drive/drive-setup.ts';
 import type { EndToEnd } from '../drive/summary/output-figures.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 import { inTemporaryFolder, runPlain, runWithTrips } from '../retime-sumo/plain-run.ts';
@@ -139,11 +140,13 @@ const simulate = (
   inTemporaryFolder(async (folder) => {
     const files = writeScenario(folder, { ...corridor, programs: [] });
     const scenario = await readScenario(files.scenario);
+    const { measuredFromS } = resolvePeriod(scenario, {});
     const run = async ({ seed, programs }: { seed: number; programs: string }): Promise<Run> => {
       const options = {
         seed,
         programs,
         signal,
+        measuredFromS,
         byIntersection: true,
         teleportS: DRIVE_DEFAULTS.teleportAfterS,
       };
@@ -157,7 +160,7 @@ const simulate = (
     // netconvert writes the time and its temporary paths into a comment.
     const network = corridor.networkText.replace(/<!--.*?-->/gs, '');
     const describe = (item: (typeof items)[number]) =>
-      JSON.stringify([network, readFileSync(files.routes, 'utf8'), seeds[0], item]);
+      JSON.stringify([network, readFileSync(files.routes, 'utf8'), measuredFromS, seeds[0], item]);
     return runInParallel(items, jobs, (item) =>
       (memoise?.(describe(item), () => run(item)) ?? run(item)).finally(onRunEnd),
     );

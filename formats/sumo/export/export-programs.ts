@@ -28,6 +28,9 @@ export interface ExportedPrograms {
  */
 const PROGRAM_ID = 'greenwave-export';
 
+/** The code of the warning that a pretimed controller gets no NEMA program. */
+export const PRETIMED_CODE = 'pretimed';
+
 /**
  * Exports the first signal program of each intersection, which is the one used under fixed-time
  * control. If `controllers` has an entry for the intersection and SUMO supports that controller, an
@@ -54,7 +57,8 @@ export const exportPrograms = (
       const messages = isSupported
         ? result.remarks
         : [`${result.reason}; a fixed-time program is exported instead`];
-      warnings.push(...messages.map((message) => ({ place: light.id, message })));
+      const code = controller?.control === 'fixed' && { code: PRETIMED_CODE };
+      warnings.push(...messages.map((message) => ({ place: light.id, message, ...code })));
       if (isSupported) return [complete(result.program)];
     }
     const [program] = intersection.programs ?? [];

@@ -20,7 +20,9 @@ const REPLACED_GREEN_S = 30;
 export const convertWithoutPlaceholders: typeof convertLight = (light, roads, options) => {
   const original = convertLight(light, roads, options);
   const program = original.phases[0]?.program;
-  const keepsTimes = options.keepsExistingTimes || original.description.control === 'fixed';
+  const keepsTimes =
+    (options.keepsExistingTimes && !options.replacesPlaceholders) ||
+    original.description.control === 'fixed';
   if (!hasLongCycle(original) || keepsTimes || !program || program.ringPhases) return original;
   const placeholders = listPlaceholders(original);
   if (placeholders.some(({ greenS }) => greenS === undefined)) return original;

@@ -28,6 +28,8 @@ export interface TimingOverrides {
    * pedestrian clearance.
    */
   readonly keepsExistingTimes?: boolean;
+  /** If true, placeholder greens are replaced even with `keepsExistingTimes`. */
+  readonly replacesPlaceholders?: boolean;
   /** If true, additional stages may protect a movement that the program only ever permits. */
   readonly allowsNewPhasing?: boolean;
 }

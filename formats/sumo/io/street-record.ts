@@ -1,6 +1,6 @@
 /**
- * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, its counts
- * and its units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
+ * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, counts, plan
+ * and units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
  * configuration names that file in a processing instruction.
  */
 import { tryParseJson } from '../../../protocol/json.ts';
@@ -39,14 +39,26 @@ const movementSchema = Type.Object({
   countedVph: Type.Number({ minimum: 0 }),
 });
 
+/** Identifies the timing plan that belongs to the scenario's volumes. */
+const planSchema = Type.Object({
+  id: Type.Optional(Type.String()),
+  intersections: Type.Array(
+    Type.Object({ id: Type.String(), cycleS: Type.Number(), offsetS: Type.Number() }),
+  ),
+});
+
 const recordSchema = Type.Object({
   name: Type.Optional(Type.String()),
   lengthUnit: Type.Enum(['ft', 'm']),
   lanes: Type.Array(laneSchema),
   movements: Type.Array(movementSchema),
+  plan: Type.Optional(planSchema),
+  /** The district file that was imported from the same signals, relative to the record. */
+  district: Type.Optional(Type.String()),
 });
 
 export type StreetRecord = Static<typeof recordSchema>;
+export type RecordedPlan = Static<typeof planSchema>;
 export type RecordedLane = Static<typeof laneSchema>;
 export type RecordedDetector = Static<typeof detectorSchema>;
 export type LengthUnit = StreetRecord['lengthUnit'];

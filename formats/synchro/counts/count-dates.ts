@@ -23,7 +23,7 @@ const MONTHS =
   'January February March April May June July August September October November December'.split(
     ' ',
   );
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 /** The day 0 of a spreadsheet's serial numbers. */
 const SERIAL_EPOCH_MS = Date.UTC(1899, 11, 30);
 
@@ -107,8 +107,15 @@ export const chooseDays = (
   );
 };
 
+const splitRange = (choice: string): string[] =>
+  choice.split(/^[a-z]+-[a-z]+$/i.test(choice) ? '-' : '..');
+
+/** True for a weekday or a range of weekdays, and false for dates. */
+export const namesWeekdays = (choice: string): boolean =>
+  splitRange(choice).every((end) => findName(WEEKDAYS, end) >= 0);
+
 const parseChoice = (choice: string, readDate: DateReader): ((day: CountDay) => boolean) => {
-  const ends = choice.split(/^[a-z]+-[a-z]+$/i.test(choice) ? '-' : '..');
+  const ends = splitRange(choice);
   const [from = -1, until = from] = ends.map((end) => findName(WEEKDAYS, end));
   const [first, last = first] = ends.map((end) => readDate(end).iso ?? '');
   if (ends.length <= 2 && from >= 0 && until >= 0) {

@@ -16,8 +16,9 @@ import {
   selectBusiestMean,
   sumTotals,
 } from './busiest-hour.ts';
-import { type CountDay, chooseDays, createDateReader } from './count-dates.ts';
+import { type CountDay, chooseDays, createDateReader, namesWeekdays } from './count-dates.ts';
 import { type CountedHour, type CountInterval, listCountedHours } from './counted-hours.ts';
+import { omitRecounted, selectTypicalHours } from './typical-hours.ts';
 import type { VolumeFile } from './volume-file.ts';
 
 /** A part of the day, in minutes after midnight. */
@@ -50,7 +51,10 @@ export interface UnmatchedCount {
 
 export interface CountChoice {
   readonly period?: DayPeriod | undefined;
-  /** Weekdays, dates or ranges of them, whose mean is used. By default, the busiest day is. */
+  /**
+   * Weekdays, dates or ranges of them, whose mean is used, or `busiest` for the busiest single day.
+   * Default: the typical weekdays of each node's latest count.
+   */
   readonly days?: readonly string[] | undefined;
 }
 
@@ -83,9 +87,11 @@ export const describePeakHour = (peakHour: PeakHour): string => {
 /** Throws `SynchroError` if none of the nodes was counted for a whole hour of the chosen times. */
 export const applyPeakHour = (
   tables: Tables,
-  { files, nodes, period, days }: Counts,
+  { files, nodes, period, days: choices }: Counts,
   warn: Warn,
 ): { tables: Tables; peakHour: PeakHour; unmatchedCounts: UnmatchedCount[] } => {
+  const isBusiest = choices?.join().toLowerCase() === 'busiest';
+  const days = isBusiest ? undefined : choices;
   const readDate = createDateReader(files.flatMap(({ rows }) => rows.map(({ date }) => date)));
   const rows = files.flatMap(({ name: file, rows: all, intervalMinutes: lengthMinutes }) =>
     all
@@ -108,7 +114,9 @@ export const applyPeakHour = (
     .filter(
       ({ minute }) => !period || (minute >= period.fromMinute && minute + 60 <= period.untilMinute),
     );
-  const { peak, busier } = days ? selectBusiestMean(hours) : selectBusiestDay(hours);
+  const { peak, busier } = isBusiest
+    ? selectBusiestDay(hours)
+    : selectBusiestMean(selectHours(hours, days));
   const minute = peak[0]?.minute;
   if (minute === undefined) {
     throw new SynchroError(
@@ -130,7 +138,10 @@ export const applyPeakHour = (
     }
     lanes.set(node, substituteCounts(tables, hour, report));
     const own = sortDays((byNode.get(node) ?? []).map(({ day }) => day));
-    const lacking = own.filter((day) => !hour.days.includes(day)).map(({ label }) => label);
+    const complete = hours.flatMap((one) =>
+      one.node === node && one.minute === minute ? one.days : [],
+    );
+    const lacking = own.filter((day) => !complete.includes(day)).map(({ label }) => label);
     if (days && lacking.length > 0)
       report(
         `the mean omits the days without complete counts for the peak hour: ${formatList(lacking)}`,
@@ -154,6 +165,12 @@ export const applyPeakHour = (
     nodes: peak.map(({ node }) => node),
   };
   return { tables: { ...tables, lanes }, peakHour, unmatchedCounts };
+};
+
+/** A date that the user names is used even if its node was counted again later. */
+const selectHours = (hours: readonly CountedHour[], days: CountChoice['days']) => {
+  if (!days) return selectTypicalHours(hours);
+  return days.every(namesWeekdays) ? omitRecounted(hours) : hours;
 };
 
 const sortDays = (days: readonly CountDay[]): CountDay[] =>

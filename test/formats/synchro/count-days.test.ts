@@ -67,8 +67,38 @@ describe('dates', () => {
 });
 
 describe('several days', () => {
-  test('give the busiest one by default, and name its weekday', () => {
-    const { volumeOf, text } = apply([WEEK]);
+  test.each<[string, Record<string, number>, string | undefined, number]>([
+    ['typical weekdays', { '10/12': 10, '10/13': 100, '10/15': 120, '10/17': 200 }, undefined, 440],
+    ['a Friday before a Saturday', { '10/16': 100, '10/17': 200 }, undefined, 400],
+    ['a Saturday if there is no other day', { '10/17': 200 }, undefined, 800],
+    ['several weeks of one count', { '10/15': 100, '10/20': 120 }, undefined, 440],
+    ['a recount', { '10/13': 200, '10/20': 100 }, undefined, 400],
+    ['a recount on a Friday', { '10/13': 200, '11/20': 100 }, undefined, 400],
+    ['no recount on a Saturday', { '10/13': 200, '11/21': 100 }, undefined, 800],
+    ['a recount on the chosen weekdays', { '10/13': 200, '10/20': 100 }, 'tue..thu', 400],
+    ['an older count by its date', { '10/13': 200, '10/20': 100 }, '2026-10-13,2026-10-20', 600],
+  ])('give %s', (_, counts, days, volumeVph) => {
+    const rows = Object.entries(counts).map(([day, count]) =>
+      hour(`${day}/2026`, 1, `${count},10`),
+    );
+    const { volumeOf, warnings } = apply([[HEADER, ...rows].join('\n')], days);
+    expect(volumeOf('1')).toBe(volumeVph);
+    expect(warnings).not.toContain('the mean omits');
+  });
+
+  test('keep the nodes and the times of day that a recount does not cover', () => {
+    const old = [HEADER, hour('10/13/2026', 1, '200,10'), hour('10/13/2026', 2, '150,10')].join(
+      '\n',
+    );
+    const recount = `${HEADER}\n${hour('11/17/2026', 1, '100,10')}`;
+    const { volumeOf, warnings } = apply([old, recount]);
+    expect([volumeOf('1'), volumeOf('2')]).toEqual([400, 600]);
+    expect(warnings).not.toContain('is busier');
+    expect(apply([old, recount.replaceAll(',12', ',07')]).volumeOf('1')).toBe(800);
+  });
+
+  test('give the busiest one on request, and name its weekday', () => {
+    const { volumeOf, text } = apply([WEEK], 'busiest');
     expect(volumeOf('1')).toBe(800);
     expect(text).toContain('on Saturday 10/17/2026 (of 4 counted days)');
   });
@@ -105,7 +135,10 @@ describe('several days', () => {
   });
 
   test('give the day that all nodes have, and name a busier day that one lacks', () => {
-    const { volumeOf, warnings } = apply([`${WEEK}\n${hour('10/13/2026', 2, '100,10')}`]);
+    const { volumeOf, warnings } = apply(
+      [`${WEEK}\n${hour('10/13/2026', 2, '100,10')}`],
+      'busiest',
+    );
     expect(volumeOf('1')).toBe(400);
     expect(warnings).toMatch(/on Saturday .* busier at INTID 1 \(840 against 440 .* fewer nodes/);
     expect(warnings).toMatch(/^file-1: the counts of Wednesday .* Saturday \S+ are not used/m);
@@ -152,7 +185,7 @@ describe('several files', () => {
 
   test.each([
     [
-      `${HEADER}\n${hour('10/14/2026', 1, '90,10')}`,
+      `${HEADER}\n${hour('9/16/2026', 1, '900,10')}`,
       /^file-2: the counts of Wednesday .* not used/m,
     ],
     [first.replaceAll(',12', ',17').replaceAll(',100,', ',9,'), /^file-2: .* Tuesday .* not used/m],
@@ -194,7 +227,7 @@ test.each([
   ['with short rows of zeros', STREET.replace(/^Volume,1,.*/m, 'Volume,1,0,0')],
   ['with decimal commas', STREET.replaceAll(',', ';').replaceAll('.', ',')],
 ])('a Synchro file %s has the traffic of the study once the counts are written', (_, street) => {
-  const { tables } = apply([WEEK.replace('1215,1,200', '1215,1,300')], undefined, street);
+  const { tables } = apply([WEEK.replace('1215,1,200', '1215,1,300')], 'sat', street);
   const written = writeVolumes(street, tables);
   for (const node of ['1', '2'])
     expect(readLaneColumns(readTables(written), node)).toEqual(readLaneColumns(tables, node));

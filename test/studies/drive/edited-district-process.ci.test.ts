@@ -59,10 +59,10 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
   test.each<[string, (district: DistrictFile) => void, DriveOptions, string | RegExp]>([
     ['an amber time', () => {}, { amberS: 4 }, '--amber cannot be used with --district'],
     [
-      'existing clearances',
+      'lengthened clearances',
       () => {},
-      { keepClearanceTimes: true },
-      '--as-filed cannot be used with',
+      { keepClearanceTimes: false },
+      '--no-as-filed cannot be used with',
     ],
     ['an unknown light', () => {}, { lights: ['Z9'] }, /no traffic light Z9 .* choose from A0, A1/],
     [

@@ -29,6 +29,49 @@ const withHours: DistrictFile = {
   plans: [{ ...createPlan('am'), hours: { from: '06:00', to: '09:00' } }, createPlan('day')],
 };
 
+describe('a scenario from a Synchro file without counts', () => {
+  const timed = (id: string, offsetS: number) => ({
+    ...createPlan(id),
+    intersections: [{ id: 'x1', offsetS, splits: [] }],
+  });
+  const town: DistrictFile = {
+    ...district,
+    intersections: [
+      {
+        id: 'x1',
+        control: 'coordinated',
+        position: [0, 0],
+        groups: [],
+        conflicts: [],
+        yields: [],
+        stages: [],
+      },
+    ],
+    plans: [timed('night', 0), timed('am', 20), timed('day', 20)],
+  };
+  const choose = (id: string, offsetS: number, file = town) => {
+    const plan = { id, intersections: [{ id: 'x1', cycleS: 60, offsetS }] };
+    return choosePlan(file, { plan: undefined, street: { plan } });
+  };
+
+  test.each([
+    ['timing', 'corridor', 20, 'am'],
+    ['timing before its id', 'night', 20, 'am'],
+    ['timing and id', 'day', 20, 'day'],
+    ['id', 'am', 25, 'am'],
+  ])('runs the plan with its %s', (_, id, offsetS, selected) => {
+    const { choice, district } = choose(id, offsetS);
+    expect(choice).toEqual({ selectedBy: 'timing', selected });
+    expect(district.plans?.map((plan) => plan.id)).toEqual([selected]);
+  });
+
+  test('needs --plan if no scheduled plan is its own, but runs a default plan', () => {
+    expect(() => choose('corridor', 25)).toThrow('add --plan with one of night, am');
+    const { timetable: _, ...unscheduled } = town;
+    expect(choose('corridor', 25, unscheduled).district).toBe(unscheduled);
+  });
+});
+
 describe('the hour of the counts', () => {
   test.each([
     ['tue', '07:15', 'am', 0],

@@ -79,7 +79,7 @@ test.skipIf(!canRun)(
 );
 
 test.skipIf(!canRun)(
-  'with --as-filed, nodes that run a program with short pedestrian clearances have its delay',
+  'by default, nodes that run a program with short pedestrian clearances have its delay',
   { timeout: 180_000 },
   async () => {
     const file = await generateCrossings();
@@ -89,9 +89,8 @@ test.skipIf(!canRun)(
       expect(await drive.ended(120_000)).toBe(0);
       return JSON.parse(drive.stdout.trim().split('\n').at(-1) ?? '');
     };
-    const { settings, means } = await compare('--as-filed');
-    expect(settings.asFiled).toBe(true);
+    const { means } = await compare();
     expect(means[1].meanDelayS).toBe(means[0].meanDelayS);
-    expect((await compare()).means[1].meanDelayS).not.toBe(means[0].meanDelayS);
+    expect((await compare('--no-as-filed')).means[1].meanDelayS).not.toBe(means[0].meanDelayS);
   },
 );

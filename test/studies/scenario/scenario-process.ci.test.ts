@@ -46,7 +46,8 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
 
   test('only actuated controllers become NEMA programs', async () => {
     const options = { ids: ['1', '2'] };
-    const { programs } = await buildScenario(read('Control Type,2,3'), options);
+    const { programs, warnings } = await buildScenario(read('Control Type,2,3'), options);
+    expect(warnings.filter(({ place }) => place === '1')).toEqual([]);
     expect(programs.map(({ type }) => type)).toEqual(['static', 'NEMA']);
   });
 

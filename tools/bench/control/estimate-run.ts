@@ -38,7 +38,11 @@ export const judgeEstimates = async (
   builds: readonly Build[],
   { seed, durationS }: { readonly seed: number; readonly durationS: number },
 ): Promise<void> => {
-  const { scenario, district } = await prepareDrive(file, { sensing: 'loops' }, () => {});
+  const { scenario, district } = await prepareDrive(
+    file,
+    { sensing: 'loops', fromNetwork: true },
+    () => {},
+  );
   const { intersections } = district;
   const sites = intersections.map((intersection) => ({
     intersection,

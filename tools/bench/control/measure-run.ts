@@ -13,8 +13,6 @@ export interface Control {
   readonly options: StudyOptions;
   /** A corridor has the timing that `greenwave retime` finds, instead of the file's own. */
   readonly isRetimed?: true;
-  /** The nodes run the district that `greenwave import` writes for a corridor's Synchro file. */
-  readonly isImported?: true;
 }
 
 export type RunRequest = StudyRun & Control;

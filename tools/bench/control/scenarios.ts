@@ -1,10 +1,8 @@
 /** Writes the SUMO scenario of a network into a working folder. */
 
 import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
-import { dirname, join } from 'node:path';
-import { importSynchro } from '../../../formats/synchro/import/import-synchro.ts';
+import { join } from 'node:path';
 import { readSynchroInput } from '../../../formats/synchro/synchro-input.ts';
-import { formatDistrict } from '../../../runtime/files/district-text.ts';
 import { retimeUtdf } from '../../../studies/retime-synchro/retime-utdf.ts';
 import { buildScenario, writeScenario } from '../../../studies/scenario/scenario.ts';
 import type { Corridor, Network } from './networks.ts';
@@ -32,21 +30,6 @@ export const prepareScenario = async (
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   return writeFiles(network, folder, { data: folders.data, isRetimed });
-};
-
-/** Writes the district that `greenwave import --signals` writes, and returns its path and its text. */
-export const prepareDistrict = async (
-  { name, file, signals }: Corridor,
-  { data, work }: Folders,
-) => {
-  const { district } = await importSynchro(join(data, file), {
-    name,
-    signals: signals.map(String),
-  });
-  const [path, text] = [join(work, 'districts', `${name}.json`), formatDistrict(district)];
-  await mkdir(dirname(path), { recursive: true });
-  await writeFile(path, text);
-  return { path, text };
 };
 
 const writeFiles = async (

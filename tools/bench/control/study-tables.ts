@@ -13,7 +13,7 @@ import type { RunRequest } from './measure-run.ts';
 import type { Network } from './networks.ts';
 import type { Row } from './results.ts';
 import { listFigures } from './run-figures.ts';
-import { type Folders, prepareDistrict, prepareScenario } from './scenarios.ts';
+import { type Folders, prepareScenario } from './scenarios.ts';
 import { STUDY_TABLES, type Table } from './table-list.ts';
 
 export interface Measurement extends Folders {
@@ -42,20 +42,16 @@ export const measureStudyTable = async (
         : existing;
       const scenario = digestScenario(file);
       const options = { ...settings.options, ...(end || {}) };
-      const district =
-        settings.isImported && 'signals' in network
-          ? await prepareDistrict(network, measurement)
-          : undefined;
-      return { network, control, file, scenario, district, settings: { ...settings, options } };
+      return { network, control, file, scenario, settings: { ...settings, options } };
     });
   });
   const rows = prepared.flat();
   const requests = rows.flatMap((row) => seeds.map((seed) => ({ ...row, seed })));
   const runs = await runInParallel([...requests.entries()], jobs, ([index, request]) => {
-    const { network, control, file, scenario, district, settings, seed } = request;
-    return memoise(JSON.stringify([build, scenario, district?.text, settings, seed]), async () => {
+    const { network, control, file, scenario, settings, seed } = request;
+    return memoise(JSON.stringify([build, scenario, settings, seed]), async () => {
       const startedMs = performance.now();
-      const options = { ...settings.options, seed, districtFile: district?.path };
+      const options = { ...settings.options, seed };
       const run = await pool.perform({ file, ...settings, options });
       const tookS = (performance.now() - startedMs) / 1000;
       console.error(

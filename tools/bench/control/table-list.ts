@@ -30,16 +30,13 @@ export interface Table {
 }
 
 const withLoops = (options: StudyOptions): Control => ({
-  options: { sensing: 'loops', keepClearanceTimes: true, ...options },
+  options: { sensing: 'loops', fromNetwork: true, ...options },
 });
 
-/** A cabinet would run the imported district, with the detectors that the street has. */
-const asInstalled = (options: StudyOptions = {}): Control => ({
-  options: { control: 'adaptive', sensing: 'existing', ...options },
-  isImported: true,
-});
+/** Without options, this is the run of a plain `greenwave drive`. */
+const asInstalled = (options: StudyOptions = {}): Control => ({ options });
 
-const EXISTING = withLoops({ control: 'filed' });
+const EXISTING: Control = { options: { control: 'filed' } };
 const SECOND_HALF = { warmUpS: PRETIMED_DEMAND_S / 2 };
 
 export const STUDY_TABLES = {

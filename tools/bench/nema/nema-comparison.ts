@@ -4,6 +4,7 @@
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { readScenario } from '../../../formats/sumo/scenario.ts';
 import {
   performRun,
   type StudyFigures,
@@ -12,7 +13,7 @@ import {
 import { readUtdfControllers } from '../../synchro/utdf-reader.ts';
 import { digestRunCode, digestScenario } from '../control/digests.ts';
 import type { Corridor } from '../control/networks.ts';
-import { prepareDistrict, prepareScenario } from '../control/scenarios.ts';
+import { prepareScenario } from '../control/scenarios.ts';
 import { openRunCache } from '../run-cache.ts';
 
 /** Streets of Tempe at which SUMO can actuate every signal. They were listed before their first run. */
@@ -66,7 +67,6 @@ export const prepareStreet = async ({ utdf, signals, timing, work }: Street) => 
   await mkdir(work, { recursive: true });
   await writeFile(join(work, corridor.file), timing === 'free' ? toFreeTiming(text) : text);
   const file = await prepareScenario(corridor, { data: work, work });
-  const district = await prepareDistrict(corridor, { data: work, work });
   const [cache, scenario] = [openRunCache(join(work, 'runs')), digestScenario(file)];
   const run = (options: StudyRun['options'], inputs: readonly string[]): Promise<StudyFigures> =>
     cache(JSON.stringify([scenario, PERIOD, options, inputs]), async () => {
@@ -74,10 +74,11 @@ export const prepareStreet = async ({ utdf, signals, timing, work }: Street) => 
       if (figures.unsafe) throw new Error(`${name} was unsafe: ${figures.findings}`);
       return figures;
     });
-  const own = [district.text, digestRunCode()];
+  // Naming the district keeps its own control modes.
+  const { districtFile } = await readScenario(file);
+  const own = [digestRunCode()];
   return {
     runNema: (seed: number) => run({ seed, control: 'filed' }, []),
-    runDistrict: (seed: number) =>
-      run({ seed, districtFile: district.path, sensing: 'existing' }, own),
+    runDistrict: (seed: number) => run({ seed, districtFile }, own),
   };
 };

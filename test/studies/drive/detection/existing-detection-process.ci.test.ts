@@ -1,5 +1,5 @@
 /** `--detection existing` on scenarios from Synchro files, with real netconvert and SUMO processes. */
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { readScenario } from '../../../../formats/sumo/scenario.ts';
 import { readTables } from '../../../../formats/synchro/utdf/tables.ts';
@@ -16,13 +16,15 @@ import { editCorridor } from '../../scenario/corridor-fixture.ts';
 warnIfSumoMissing('the detectors of Synchro files');
 
 /** Studies signal 1, which has ten lanes, for `endS` seconds. */
-const study = (text: string, sensing: DetectionSpec, endS = 2) =>
+const study = (text: string, sensing?: DetectionSpec, endS = 2, vehicles?: string) =>
   inTemporaryFolder(async (folder) => {
     const built = await buildScenario(readTables(text), { ids: ['1'] });
     const warnings: string[] = [];
+    const files = writeScenario(folder, built);
+    if (vehicles) writeFileSync(files.routes, `<routes>${vehicles}</routes>`);
     const setup = await prepareDrive(
-      writeScenario(folder, built).scenario,
-      { sensing, endS, control: 'actuated' },
+      files.scenario,
+      { sensing, endS, warmUpS: 0, control: 'actuated' },
       (all) => warnings.push(...all.map(({ message }) => message)),
     );
     const frames: SensorFrame[] = [];
@@ -36,14 +38,20 @@ const study = (text: string, sensing: DetectionSpec, endS = 2) =>
   });
 
 describe.skipIf(!isInstalled)('with SUMO', () => {
-  test('each lane gets its zone, which counts fewer vehicles than pass it', async () => {
-    const { loops, frames, codes, outcome } = await study(editCorridor(), 'existing', 300);
+  test('by default, each lane gets its zone, which counts fewer vehicles than pass it', async () => {
+    const { loops, frames, codes, outcome } = await study(editCorridor(), undefined, 300);
     expect(loops.map(({ distanceM }) => distanceM)).toEqual(Array(10).fill(0));
     expect(frames[0]?.undetected).toEqual([]);
     const count = frames.flatMap(({ edges = [] }) => edges).filter(({ isOn }) => !isOn).length;
     expect(count).toBeGreaterThan(0.2 * outcome.arrived);
     expect(count).toBeLessThan(0.8 * outcome.arrived);
     expect(codes).toEqual(['possibleDefaults']);
+  });
+
+  test.each([-2, -5, -9])('a zone sees a car that is inserted inside it, at %i m', async (atM) => {
+    const car = `<vehicle id="a" depart="1" departPos="${atM}"><route edges="10-1.1"/></vehicle>`;
+    const { frames } = await study(editCorridor(), 'existing', 4, car);
+    expect(frames.flatMap(({ edges = [] }) => edges).filter(({ isOn }) => isOn)).toHaveLength(1);
   });
 
   test('two loops become two inputs, and one zone for SUMO’s controller', async () => {
@@ -141,9 +149,9 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
     expect(outcome.detectionNotes?.[0]?.message).toMatch(/more detection.*none an advance loop/);
   });
 
-  test('unknown detectors are refused with the remedy, and other levels say so', async () => {
+  test('unknown detectors are refused with the remedy, and the default says so', async () => {
     const text = editCorridor('numDetects,1,,1,,1,1,,1,1,,1,1', 'DetectSize1,1,,9,,9,9,,9,9,,9,9');
     await expect(study(text, 'existing')).rejects.toThrow(/NBL at 1; add numDetects/);
-    expect((await study(text, 'vehicles')).codes).toEqual(['unknownDetectors']);
+    expect((await study(text)).codes).toEqual(['unknownDetectors']);
   });
 });
