@@ -22,21 +22,22 @@ import { rollOutSensorControl } from './sensor-rollout.ts';
 
 /**
  * Probability, in percent, that a change occurs within two seconds of the likely time, by
- * forecast horizon. Measured on the bundled arterial and, except for actuated coordination, on
- * SUMO's cologne8 scenario.
+ * forecast horizon. It depends on the street, so no value for `adaptive` or `actuated` exceeds the
+ * lowest share that was measured on SUMO's scenarios cologne8, acosta and pasubio. Actuated
+ * coordination was measured on the bundled arterial.
  */
 const CONFIDENCES = {
   adaptive: [
-    { withinS: 6, start: 85, end: 80 },
-    { withinS: 10, start: 80, end: 70 },
-    { withinS: 15, start: 65, end: 50 },
-    { withinS: 25, start: 40, end: 30 },
+    { withinS: 6, start: 53, end: 61 },
+    { withinS: 10, start: 71, end: 44 },
+    { withinS: 15, start: 48, end: 34 },
+    { withinS: 25, start: 30, end: 21 },
     { withinS: Number.POSITIVE_INFINITY, start: 15, end: 10 },
   ],
   actuated: [
-    { withinS: 6, start: 78, end: 80 },
-    { withinS: 10, start: 74, end: 65 },
-    { withinS: 15, start: 60, end: 42 },
+    { withinS: 6, start: 22, end: 48 },
+    { withinS: 10, start: 43, end: 41 },
+    { withinS: 15, start: 35, end: 40 },
     { withinS: 25, start: 25, end: 16 },
     { withinS: Number.POSITIVE_INFINITY, start: 5, end: 3 },
   ],
