@@ -16,6 +16,7 @@ import type { Plan } from './plan.ts';
 import { resolvePlanStages } from './plan-windows.ts';
 import { lacksConflicts, minAmberSOf } from './plausibility-warnings.ts';
 import type { District } from './resolved-district.ts';
+import { findSequenceWarnings } from './sequence-limit.ts';
 import {
   acceptedTrapsOf,
   findCycleGreenTraps,
@@ -28,7 +29,13 @@ import { findAmberWarnings, findCrossingWarnings, findFirstOpponent } from './ti
 
 /** A hazard that the file does not accept. The path is relative to the intersection. */
 export interface Hazard extends Problem {
-  readonly code: 'conflict' | 'yellowTrap' | 'shortAmber' | 'shortClearance' | 'noConflict';
+  readonly code:
+    | 'conflict'
+    | 'yellowTrap'
+    | 'shortAmber'
+    | 'shortClearance'
+    | 'noConflict'
+    | 'greenTooLong';
   /** The pair, or the signal group and its value, that the file would have to accept. */
   readonly subject: readonly (string | number)[];
 }
@@ -54,6 +61,7 @@ export const findHazards = (description: Intersection, district: HazardContext):
       ),
       ...findUnprotectedGroup(intersection, group, g),
     ]),
+    ...findUnrunnableGreens(intersection),
   ];
 };
 
@@ -175,6 +183,15 @@ const describeBelowMinimum = (group: NumberedGroup, interval: string): string | 
     ? `${group.id} has ${group.amberS} s of ${interval}, but needs at least ${minS} s; lengthen the ${interval}`
     : undefined;
 };
+
+/** No field accepts these, because the signals would only flash. */
+const findUnrunnableGreens = (intersection: Intersection): Hazard[] =>
+  findSequenceWarnings(intersection).map(({ path, message }) => ({
+    code: 'greenTooLong',
+    subject: [path.join('.')],
+    path,
+    message,
+  }));
 
 const findUnprotectedGroup: GroupCheck = (intersection, group, g) => {
   const isListEmpty = intersection.conflicts.length === 0 && intersection.groups.length > 1;

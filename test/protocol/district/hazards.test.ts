@@ -99,6 +99,12 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
       ['shortAmber west 1'],
     ],
     ['a statutory amber', { statutoryAmberS: 3 }, { west: { speedMps: 22 } }, []],
+    [
+      'a minimum green that no sequence can hold',
+      {},
+      { west: { minGreenS: 300, maxGreenS: 300 } },
+      ['greenTooLong groups.0.minGreenS'],
+    ],
     ['a clearance of 1 s', {}, { walk: { amberS: 1 } }, ['shortClearance walk 4']],
     ['too short a clearance', {}, { walk: { crossingLengthM: 20 } }, ['shortClearance walk 6']],
     ['an accepted clearance', {}, { walk: { crossingLengthM: 20, acceptedClearanceS: 6 } }, []],
