@@ -98,7 +98,8 @@ export const createPhaseMap = (
 
 /**
  * NTCIP does not tell which turns are permissive. Unless a reviewed file does, every through phase
- * is assumed to have one: those with even numbers, and those with a pedestrian signal.
+ * is assumed to have one: those with even numbers, and those with a pedestrian signal. The pairs that
+ * an unreviewed file states count too, because its through phases may have other numbers.
  */
 const listTrapPairs = (
   intersection: NumberedIntersection,
@@ -107,18 +108,21 @@ const listTrapPairs = (
 ): (readonly [number, number])[] => {
   const cross = (as: Numbers, bs: Numbers) => as.flatMap((a) => bs.map((b) => [a, b] as const));
   const opposing = opposingPairsOf(intersection);
-  if (isUnreviewed(intersection) || (!intersection.opposing && opposing.length === 0)) {
-    const through = phases.filter(({ number, walkS }) => number % 2 === 0 || walkS > 0);
-    const numbers = through.map(({ number }) => number);
-    return cross(numbers, numbers);
-  }
-  return opposing.flatMap(([turn, oncoming]) => {
+  const stated = opposing.flatMap(([turn, oncoming]) => {
     const { head } = intersection.groups.find(({ id }) => id === turn) ?? {};
     if (head === 'flashingYellowArrow') return [];
     const permittedBy = groups.find(({ id }) => id === turn)?.permittedBy ?? [];
     const oncomingPhases = groups.find(({ id }) => id === oncoming)?.protectedBy ?? [];
     return cross(permittedBy.length > 0 ? permittedBy : permissiveIn(turn), oncomingPhases);
   });
+  if (!isUnreviewed(intersection) && (intersection.opposing || opposing.length > 0)) return stated;
+  const through = phases
+    .filter(({ number, walkS }) => number % 2 === 0 || walkS > 0)
+    .map(({ number }) => number);
+  return [
+    ...cross(through, through),
+    ...stated.filter((pair) => !pair.every((phase) => through.includes(phase))),
+  ];
 };
 
 const toTrap = (phases: readonly Phase[], [phase, oncoming]: readonly [number, number]): Trap[] => {

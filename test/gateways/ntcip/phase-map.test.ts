@@ -36,6 +36,23 @@ test.for<[string, NumberedIntersection, string[]]>([
   ['states that there is none', { ...reviewed, opposing: [] }, []],
   ['says nothing', reviewed, ['2 6 1', '4 8 3', '6 2 5', '8 4 7']],
   ['is unreviewed', { ...read, opposing: [] }, ['2 6 1', '4 8 3', '6 2 5', '8 4 7']],
+  [
+    'is unreviewed, and states a pair of even phases',
+    { ...permissive, unreviewed: true },
+    ['2 6 1', '4 8 3', '6 2 5', '8 4 7'],
+  ],
+  [
+    'is unreviewed, and has through phases with odd numbers',
+    {
+      ...read,
+      stages: read.stages.map((one) =>
+        one.id === '1+5' ? { ...one, permissive: ['phase6'] } : one,
+      ),
+      yields: [['phase6', 'phase5']],
+      opposing: [['phase6', 'phase5']],
+    },
+    ['2 6 1', '4 8 3', '6 2 5', '8 4 7', '1 5 2'],
+  ],
 ])('finds the yellow traps of a file that %s', ([, intersection, expected]) => {
   const { traps } = createPhaseMap(intersection, configuration);
   expect(traps.map((one) => `${one.phase} ${one.oncoming} ${one.followers}`)).toEqual(expected);
