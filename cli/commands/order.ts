@@ -3,6 +3,7 @@
  * control, fixed-time control, and forced sensors and inputs.
  */
 
+import { InvalidArgumentError } from 'commander';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { listCalls } from '../../protocol/cluster/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
@@ -35,16 +36,23 @@ import {
   formatOrderInForce,
   formatOrderList,
 } from '../output/order-text.ts';
-import { formatTimestamp } from '../output/orders-table.ts';
 
 interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly all?: true;
   readonly next?: true;
-  readonly for?: { readonly ms: number; readonly text: string };
+  readonly for?: number;
   readonly until?: LocalDeadline;
   readonly interface: string;
   readonly json?: true;
 }
+
+/** Whoever writes `dark --for 30` and means minutes would get greens while a crew is at work. */
+const parseDurationWithUnit = (text: string): number => {
+  const ms = parseLongDuration(text);
+  const bare = text.trim();
+  if (/[a-z]$/i.test(bare)) return ms;
+  throw new InvalidArgumentError(`It needs a unit: write ${bare}s, ${bare}m or ${bare}h.`);
+};
 
 export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .usage(
@@ -59,7 +67,7 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   .option(
     '--for <duration>',
     'end the override after this duration, such as 90s, 30m, 2h or 3d',
-    (text: string) => ({ ms: parseLongDuration(text), text: text.trim() }),
+    parseDurationWithUnit,
   )
   .option(
     '--until <time>',
@@ -88,7 +96,7 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
         'whose store is in memory or on an overlay file system.',
       '`--all` is authorised and committed as a whole, and includes the intersections of the ' +
         'district file whose nodes are stopped. A duration counts elapsed time, whatever the ' +
-        'clocks show. A number without a unit means seconds.',
+        'clocks show, and needs a unit.',
       'To force a sensor reading, use `sensor SENSOR occupied` or `sensor SENSOR empty`. ' +
         'SENSOR is a sensor name as shown in alarms, or a lane or approach to select all of ' +
         'its sensors. To force an input, use `input preempt:GROUP` or `input call:GROUP`, ' +
@@ -195,8 +203,7 @@ const prepareOrder = (
   request: { readonly intersection?: string; readonly spec: OrderSpec },
   options: Options,
 ) => {
-  const expiryOptions = { ...options, for: options.for?.ms };
-  const forMs = computeOrderDuration(request.spec, district, expiryOptions);
+  const forMs = computeOrderDuration(request.spec, district, options);
   const computedAt = performance.now();
   return async (session: DistrictSession) => {
     if (forMs === undefined) return submitOrder(session, { ...request, expiry: undefined });
@@ -205,15 +212,8 @@ const prepareOrder = (
     const leftMs = options.until
       ? Math.max(0, Math.ceil(forMs - (performance.now() - computedAt)))
       : forMs;
-    const { expiry, warning } = computeOrderExpiry(leftMs, offsetMs, expiryOptions);
+    const { expiry, warning } = computeOrderExpiry(leftMs, offsetMs, options);
     if (warning !== undefined) warn(warning);
-    const { text = '' } = options.for ?? {};
-    if (/\d$/.test(text)) {
-      const end = formatTimestamp(expiry.untilMs, district.timeZone);
-      warn(
-        `--for ${text} means ${text} seconds, so the override ends at ${end}; write ${text}m for minutes or ${text}h for hours`,
-      );
-    }
     return submitOrder(session, { ...request, expiry });
   };
 };

@@ -185,6 +185,7 @@ describe('greenwave order', () => {
       ['order x1 sensor e1 occupied FILE', 'unknown sensor e1 at x1; no sensor is reporting'],
       ['order x1 input call:up on FILE', 'no input call:up at x1'],
       ['order x1 input call:NS on FILE --for 2d', 'can last at most 24 h'],
+      ['order x1 dark FILE --for 30', 'It needs a unit: write 30s, 30m or 30h'],
       ['order x1 flash FILE --for 2h --until 17:30', '--for and --until are mutually exclusive'],
     ] as const;
     const refusals = await Promise.all(

@@ -30,8 +30,8 @@ test('--all is refused or committed as a whole, waits for a stopped node, and is
   const absent = stopped.replace('n', 'x');
   run.nodes.get(stopped)?.signal('SIGTERM');
   await run.nodes.get(run.leader)?.fact('membership.left', ({ peer }) => peer === stopped);
-  const dark = await operate('crew.key', 'order', '--all', 'dark', '--for', '3600', '--by', 'ann');
-  expect(dark).toMatchObject({ code: 1, stderr: expect.stringContaining('means 3600 seconds') });
+  const dark = await operate('crew.key', 'order', '--all', 'dark', '--for', '1h', '--by', 'ann');
+  expect(dark.code).toBe(1);
   const results: { intersection: string; outcome: string }[] = dark.json().orders;
   expect(results.map(({ intersection, outcome }) => [intersection, outcome])).toEqual(
     ['x1', 'x2', 'x3'].map((id) => [id, id === absent ? 'pending' : 'done']),
