@@ -8,8 +8,8 @@ import { pipeline } from 'node:stream/promises';
 import { Option } from 'commander';
 import { parseTimestamp } from '../../formats/event-log/formats/timestamp-text.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../formats/event-log/writing/csv-text.ts';
-import { formatDetectorsCsv } from '../../formats/event-log/writing/detectors-text.ts';
 import { eventLogFolder } from '../../gateways/event-recorder/cabinet-recorders.ts';
+import { formatDetectorTable } from '../../gateways/event-recorder/detector-table.ts';
 import { writeEconolite } from '../../gateways/event-recorder/econolite-files.ts';
 import { type CabinetLog, openCabinetLog } from '../../gateways/event-recorder/read-cabinet-log.ts';
 import { serveEventLog } from '../../gateways/event-recorder/serve-event-log.ts';
@@ -86,21 +86,17 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
     const district = readDistrict(file);
     const [intersection] = selectIntersections(file, district, [id]);
     if (!intersection) return;
+    const folder = eventLogFolder(district, options);
     if (options.detectors) {
       if (!intersection.lanes?.length) {
         throw new OperatorError(
           `${file} defines no lanes for ${id}, so it has no detectors; greenwave import generates lanes`,
         );
       }
-      process.stdout.write(formatDetectorsCsv(district, intersection));
+      process.stdout.write(formatDetectorTable(district, intersection, folder));
       return;
     }
-    const log = openCabinetLog({
-      district,
-      intersection,
-      folder: eventLogFolder(district, options),
-      note: printError,
-    });
+    const log = openCabinetLog({ district, intersection, folder, note: printError });
     if (options.serve !== undefined) {
       const server = await serveEventLog(log, options.serve);
       process.stdout.write(`${server.url}\n`);

@@ -6,7 +6,7 @@
 import { AlarmTracker } from '../../actors/alarm-list/alarm-tracker.ts';
 import { realClock } from '../../actors/bus/clock.ts';
 import type { GreenwaveNode } from '../../actors/node/node-types.ts';
-import { cabinetFile } from '../../formats/event-log/files/cabinet-files.ts';
+import { cabinetFile, NTCIP_WRITER } from '../../formats/event-log/files/cabinet-files.ts';
 import type { AlarmKind } from '../../protocol/alarm-table.ts';
 import { createCause, HOST_CAUSE } from '../../protocol/alarms.ts';
 import { digestOf } from '../../protocol/digest.ts';
@@ -73,7 +73,7 @@ export const runNtcip = async (options: NtcipOptions): Promise<RunningNtcip> => 
       read: () => ({ status, rate, mode, alarms: alarms.list() }),
     }));
   const recorder = recordEvents({
-    file: cabinetFile(options.eventLog, intersection.id, 'ntcip'),
+    file: cabinetFile(options.eventLog, intersection.id, NTCIP_WRITER),
     collectDue: () => [],
     report,
   });

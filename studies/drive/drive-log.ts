@@ -9,7 +9,10 @@ import type { JournalEvents } from '../../formats/event-log/recording/journal-ev
 import { LATE_MS_MAX } from '../../formats/event-log/recording/merge-records.ts';
 import { createStudyEvents, toLogTimeMs } from '../../formats/event-log/recording/study-events.ts';
 import { CSV_HEADER, formatEventsCsv } from '../../formats/event-log/writing/csv-text.ts';
-import { formatDetectorsCsv } from '../../formats/event-log/writing/detectors-text.ts';
+import {
+  DETECTORS_HEADER,
+  formatDetectorRows,
+} from '../../formats/event-log/writing/detectors-text.ts';
 import type { SensorFrame } from '../../protocol/cabinet/sensor-readings.ts';
 import { numbersOf } from '../../protocol/district/numbers.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
@@ -33,10 +36,10 @@ export class DriveLog {
     this.#file = join(folder, 'events.csv');
     writeFileSync(this.#file, CSV_HEADER);
     const { intersections } = district;
-    const tables = intersections.map((one) => formatDetectorsCsv(district, one));
-    const [header = ''] = (tables[0] ?? '').split('\n');
-    const rows = tables.flatMap((table) => table.trim().split('\n').slice(1));
-    writeFileSync(join(folder, 'detectors.csv'), [header, ...rows, ''].join('\n'));
+    const rows = intersections.map((one) =>
+      formatDetectorRows(district, one, { hasDefaultChannels: true }),
+    );
+    writeFileSync(join(folder, 'detectors.csv'), DETECTORS_HEADER + rows.join(''));
     this.#events = createStudyEvents(district, numbersOf(district));
     this.#nodes = new Map(intersections.map((one) => [one.id, nodesOf(one)]));
   }

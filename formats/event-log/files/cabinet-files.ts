@@ -28,6 +28,9 @@ export const cabinetFile = (folder: string, intersection: string, writer: string
 /** The writer name of a node is this prefix followed by its id. */
 export const NODE_WRITER_PREFIX = 'node-';
 
+/** The writer name of `greenwave ntcip`, which logs the events of a controller of another make. */
+export const NTCIP_WRITER = 'ntcip';
+
 export interface ReadOptions {
   /** Records that end before this time are skipped. In milliseconds since the Unix epoch. */
   readonly sinceMs: number;
