@@ -12,10 +12,12 @@ import {
   BIN_MINUTES,
   BIN_MINUTES_DEFAULT,
   computeMeasureBatches,
+  LATENCY_S_MAX,
   MEASURE_NAMES,
 } from '../../studies/measures/compute-measures.ts';
 import type { MeasureInfo, MeasureName } from '../../studies/measures/measure.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
+import { durationInRange } from '../options/durations.ts';
 import {
   createBufferedWriter,
   createCsvWriter,
@@ -30,6 +32,7 @@ interface Options {
   readonly bin: number;
   readonly measure?: readonly MeasureName[];
   readonly fillInMissing?: true;
+  readonly yellowRedLatency?: number;
   readonly device?: string;
   readonly output?: string;
   readonly json?: true;
@@ -84,6 +87,11 @@ export const measuresCommand: DocumentedCommand = new DocumentedCommand('measure
   )
   .option('--fill-in-missing', 'list actuations of zero for the bins in which a detector was idle')
   .option(
+    '--yellow-red-latency <seconds>',
+    'time by which the Yellow_Red detectors report late (default: 0)',
+    durationInRange(0, LATENCY_S_MAX, 's'),
+  )
+  .option(
     '--device <id>',
     'device id for logs that do not contain one (default: derived from the file name)',
   )
@@ -136,6 +144,7 @@ const run = async (paths: readonly string[], options: Options): Promise<void> =>
     detectorFile: options.detectors,
     binMinutes: options.bin,
     fillInMissing: options.fillInMissing,
+    yellowRedLatencyS: options.yellowRedLatency,
     deviceId: options.device,
     onInfo: printError,
     onWarning: printError,

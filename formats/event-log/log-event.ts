@@ -16,7 +16,14 @@ export interface LogEvent {
    * that repeats at the end of daylight saving time.
    */
   readonly offsetMinutes?: number | undefined;
+  /** True in the second occurrence of that hour. It is set when logs are merged. */
+  readonly isRepeated?: true;
 }
+
+export const HOUR_MS = 3_600_000;
+
+/** Returns the start of the hour that contains `at`. */
+export const hourOf = (at: number): number => Math.floor(at / HOUR_MS) * HOUR_MS;
 
 /**
  * Codes and parameters are 16-bit integers in all log formats. Rows with larger values are skipped.

@@ -29,6 +29,11 @@ export interface MeasureOptions extends EventLogOptions {
    * as with `fill_in_missing` in `atspm`. Default: false.
    */
   readonly fillInMissing?: boolean | undefined;
+  /**
+   * The seconds by which `Yellow_Red` detectors report late, from 0 to 10, as
+   * `latency_offset_seconds` in `atspm`. Default: 0.
+   */
+  readonly yellowRedLatencyS?: number | undefined;
 }
 
 /** One row of a measure's table. */
@@ -56,6 +61,7 @@ export interface MeasureResult {
 export const BIN_MINUTES: readonly number[] = [5, 10, 15, 20, 30, 60];
 export const BIN_MINUTES_DEFAULT = 15;
 export const MEASURE_NAMES: readonly MeasureName[] = MEASURES.map(({ name }) => name);
+export const LATENCY_S_MAX = 10;
 const DAY_MS = 86_400_000;
 
 /**
@@ -97,6 +103,12 @@ export const computeMeasureBatches = async (
 ): Promise<BatchedResult> => {
   const { detectorFile, binMinutes = BIN_MINUTES_DEFAULT, onWarning = () => {} } = options;
   assertOneOf('binMinutes', binMinutes, BIN_MINUTES);
+  const { yellowRedLatencyS = 0 } = options;
+  if (!(yellowRedLatencyS >= 0 && yellowRedLatencyS <= LATENCY_S_MAX)) {
+    throw new OperatorError(
+      `yellowRedLatencyS must be from 0 to ${LATENCY_S_MAX}, but is ${yellowRedLatencyS}`,
+    );
+  }
   const requested = findMeasures(options.measures ?? MEASURE_NAMES);
   const table =
     detectorFile === undefined ? undefined : await openDetectorFile(detectorFile, options);
@@ -123,6 +135,7 @@ export const computeMeasureBatches = async (
       to,
       binMs: binMinutes * 60_000,
       fillInMissing: options.fillInMissing,
+      yellowRedLatencyMs: Math.round(yellowRedLatencyS * 1000),
       onGaps: (device, gaps) => onWarning(`${device}: ${formatGapsWarning(gaps)}`),
     }),
   };

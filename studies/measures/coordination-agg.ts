@@ -1,6 +1,7 @@
 /**
  * The aggregated coordination measure: the pattern, cycle length, actual cycle length and actual
- * offset at the end of each bin. A value is 0 until it is first logged, and then carries forward.
+ * offset at the end of each bin. A value is null until it is first logged, and then carries forward.
+ * `atspm` has 0 instead, which is also a valid pattern and offset.
  */
 import {
   ACTUAL_CYCLE_LENGTH,
@@ -26,16 +27,17 @@ export const coordinationAgg: Measure = {
       },
       end: () => {
         const values = new Map<number, number>();
-        // As in Oregon DOT's `atspm` package, changes in a bin with gaps are not carried forward.
-        for (const bin of completeBins()) {
+        // A change in an incomplete bin still holds afterwards. The row of that bin is omitted.
+        const bins = new Set([...changes.keys(), ...completeBins()]);
+        for (const bin of [...bins].sort((one, other) => one - other)) {
           for (const [code, parameter] of changes.get(bin) ?? []) values.set(code, parameter);
           emit({
             TimeStamp: new Date(bin),
             DeviceId,
-            Pattern: values.get(PATTERN_CHANGE) ?? 0,
-            CycleLength: values.get(CYCLE_LENGTH_CHANGE) ?? 0,
-            ActualCycleLength: values.get(ACTUAL_CYCLE_LENGTH) ?? 0,
-            ActualOffset: values.get(ACTUAL_CYCLE_OFFSET) ?? 0,
+            Pattern: values.get(PATTERN_CHANGE) ?? null,
+            CycleLength: values.get(CYCLE_LENGTH_CHANGE) ?? null,
+            ActualCycleLength: values.get(ACTUAL_CYCLE_LENGTH) ?? null,
+            ActualOffset: values.get(ACTUAL_CYCLE_OFFSET) ?? null,
           });
         }
       },

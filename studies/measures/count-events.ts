@@ -2,6 +2,7 @@
 import type { Detector } from '../../formats/event-log/detectors.ts';
 import { GapTracker } from '../../formats/event-log/log-gaps.ts';
 import { getOrCreate } from './bins.ts';
+import { ContinuousTime } from './continuous-time.ts';
 import { GapFinder } from './has-data.ts';
 import type { Aggregator, Cabinet, Measure, Row } from './measure.ts';
 
@@ -12,6 +13,7 @@ export interface AggregationSettings {
   readonly to: number;
   readonly binMs: number;
   readonly fillInMissing?: boolean | undefined;
+  readonly yellowRedLatencyMs?: number | undefined;
   /** Called for each controller whose log has gaps, with the number of bins that are omitted. */
   readonly onGaps?: (device: string, gaps: Gaps) => void;
 }
@@ -93,23 +95,34 @@ const indexByCode = (measures: readonly Measure[]): number[][] =>
   );
 
 const createCabinetAggregator = (
-  cabinet: Omit<Cabinet, 'completeBins'>,
+  {
+    to,
+    ...settings
+  }: Omit<Cabinet, 'completeBins' | 'lastAt' | 'toLocalTime'> & Pick<AggregationSettings, 'to'>,
   { measures, readersByCode, onRow }: Dispatch,
 ): CabinetAggregator => {
-  const gaps = new GapFinder(cabinet.binMs);
+  const gaps = new GapFinder(settings.binMs);
+  const time = new ContinuousTime();
   let complete: ReadonlySet<number> = new Set();
   const isComplete = ({ TimeStamp }: Row) =>
     TimeStamp instanceof Date && complete.has(TimeStamp.getTime());
+  const cabinet: Cabinet = {
+    ...settings,
+    completeBins: () => [...complete],
+    lastAt: () => time.fromLocal(to),
+    toLocalTime: (at) => time.toLocal(at),
+  };
   const aggregators = measures.map((measure) =>
-    measure.count({ ...cabinet, completeBins: () => [...complete] }, (row) => {
-      if (!measure.isBinned || isComplete(row)) onRow(measure, row);
+    measure.count(cabinet, (row) => {
+      if (!measure.isBinned || isComplete(row)) onRow(measure, time.toLocalRow(row));
     }),
   );
   const tracker = new GapTracker((at) => {
     for (const { interrupt } of aggregators) interrupt?.(at);
   });
   return {
-    add: (event) => {
+    add: (logged) => {
+      const event = time.advance(logged);
       tracker.add(event);
       gaps.add(event);
       for (const index of readersByCode[event.code] ?? NO_READERS) aggregators[index]?.add(event);

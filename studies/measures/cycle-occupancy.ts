@@ -39,7 +39,7 @@ export interface CycleOccupancy {
  * Emits the occupancy of each cycle. Cycles with a missing or duplicate signal change are omitted.
  */
 export const trackCycleOccupancy = (
-  { detectors, to, binMs }: Cabinet,
+  { detectors, lastAt, binMs }: Cabinet,
   emit: (cycle: CycleOccupancy) => void,
 ): Required<Aggregator> => {
   const used = detectors.filter(({ purpose }) => purpose === 'Presence');
@@ -55,7 +55,7 @@ export const trackCycleOccupancy = (
    * The end of the last time bin. A cycle is discarded if its first five seconds of red extend
    * beyond this time.
    */
-  const end = binOf(to, binMs) + binMs;
+  const endAt = () => binOf(lastAt(), binMs) + binMs;
   return {
     add: ({ at, code, parameter }: LogEvent) => {
       const edge = toEdge(at, code);
@@ -63,7 +63,7 @@ export const trackCycleOccupancy = (
       if (code !== GREEN && code !== YELLOW && code !== RED) return;
       const phase = phases.get(parameter);
       phase?.change(at, code);
-      if (code === RED && at + RED_WINDOW_MS < end)
+      if (code === RED && at + RED_WINDOW_MS < endAt())
         phase?.change(at + RED_WINDOW_MS, RED_WINDOW_END);
       if (code === GREEN) phase?.countUntilSettled(at);
     },

@@ -23,6 +23,8 @@ const ANOMALY_Z_SCORE = 3.5;
 const EPSILON = 1e-8;
 
 interface BinCount {
+  readonly bin: number;
+  /** The local time of the bin, which traffic follows. */
   readonly at: number;
   readonly total: number;
 }
@@ -39,7 +41,7 @@ export const detectorHealth: Measure = {
   codes: [DETECTOR_ON],
   isBinned: true,
   daysMin: 2 * DAYS_MIN,
-  count: ({ device, binMs, completeBins }, emit) => {
+  count: ({ device, binMs, completeBins, toLocalTime }, emit) => {
     const totals = new Bins(binMs, () => ({ count: 0 }));
     const detectors = new Set<number>();
     return {
@@ -50,12 +52,16 @@ export const detectorHealth: Measure = {
       end: () => {
         for (const Detector of [...detectors].sort((one, other) => one - other)) {
           // Include bins without actuations, with a count of zero.
-          const counts = completeBins().map((at) => ({ at, total: totals.at(at, Detector).count }));
+          const counts = completeBins().map((bin) => ({
+            bin,
+            at: toLocalTime(bin),
+            total: totals.at(bin, Detector).count,
+          }));
           const decomposed = decompose(counts, binMs);
           const isAnomaly = createAnomalyTest(decomposed.map(({ resid }) => resid));
-          for (const { at, total, resid, prediction } of decomposed) {
+          for (const { bin, total, resid, prediction } of decomposed) {
             emit({
-              TimeStamp: new Date(at),
+              TimeStamp: new Date(bin),
               DeviceId: device,
               Detector,
               Total: total,
@@ -78,7 +84,7 @@ const decompose = (counts: readonly BinCount[], binMs: number): DecomposedCount[
   const window = new SlidingMedian();
   const begin = counts[0]?.at ?? 0;
   let first = 0;
-  const detrended = counts.flatMap(({ at, total }) => {
+  const detrended = counts.flatMap(({ bin, at, total }) => {
     window.add(total);
     for (let old = counts[first]; old && old.at < at - WEEK_MS; old = counts[first]) {
       window.remove(old.total);
@@ -86,7 +92,7 @@ const decompose = (counts: readonly BinCount[], binMs: number): DecomposedCount[
     }
     const level = window.median();
     const isCounted = window.size >= WINDOW_DATA_MS_MIN / binMs;
-    return at < begin + WEEK_MS ? [] : [{ at, total, level, isCounted, rest: total - level }];
+    return at < begin + WEEK_MS ? [] : [{ bin, at, total, level, isCounted, rest: total - level }];
   });
   const byTime = groupBy(detrended, ({ at }) => at % DAY_MS);
   const dailySeasonality = computeMedians(byTime, ({ rest }) => rest);
@@ -96,10 +102,16 @@ const decompose = (counts: readonly BinCount[], binMs: number): DecomposedCount[
   );
   return detrended
     .filter(({ at, isCounted }) => isCounted && (byTime.get(at % DAY_MS)?.length ?? 0) >= DAYS_MIN)
-    .map(({ at, total, level, rest }) => {
+    .map(({ bin, at, total, level, rest }) => {
       const seasonality =
         (dailySeasonality.get(at % DAY_MS) ?? 0) + (weeklySeasonality.get(at % WEEK_MS) ?? 0);
-      return { at, total, resid: rest - seasonality, prediction: Math.max(0, level + seasonality) };
+      return {
+        bin,
+        at,
+        total,
+        resid: rest - seasonality,
+        prediction: Math.max(0, level + seasonality),
+      };
     });
 };
 

@@ -4,12 +4,12 @@
  * estimated with the model in https://doi.org/10.1177/0361198121994126.
  */
 import { OVERLAP_WALK, PEDESTRIAN_DETECTOR_ON, WALK } from '../../formats/event-log/event-codes.ts';
+import { HOUR_MS } from '../../formats/event-log/log-event.ts';
 import { Bins } from './bins.ts';
 import type { Measure } from './measure.ts';
 
 /** Push-button actuations are counted as unique only if they are more than this time apart. */
 const UNIQUE_ACTUATION_GAP_MS = 15_000;
-const HOUR_MS = 3_600_000;
 /** Estimates the hourly pedestrian volume from the number of unique actuations in that hour. */
 const estimateHourlyVolume = (pushes: number): number => 0.7167 * pushes + 0.0599 * pushes ** 2;
 /**

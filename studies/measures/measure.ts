@@ -40,12 +40,16 @@ export interface MeasureInfo {
 export interface Cabinet {
   readonly device: string;
   readonly detectors: readonly Detector[];
-  /** The time of the last event in any log. */
-  readonly to: number;
+  /** Returns the time of the last event in any log. It grows when the local time goes back. */
+  readonly lastAt: () => number;
+  /** Converts the time of an event, which never goes back, to the time of day at the intersection. */
+  readonly toLocalTime: (at: number) => number;
   /** The length of each time bin. */
   readonly binMs: number;
   /** True if `actuations` has a row with a count of zero for each bin in which a detector is idle. */
   readonly fillInMissing?: boolean | undefined;
+  /** The delay between a vehicle crossing the stop line and its `Yellow_Red` detection. Default: 0. */
+  readonly yellowRedLatencyMs?: number | undefined;
   /**
    * Returns the sorted start times of the time bins in which the log has no gaps. Call this only
    * after all events have been added.

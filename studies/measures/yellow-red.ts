@@ -7,8 +7,6 @@ import { Bins, getOrCreate } from './bins.ts';
 import { ARRIVAL_CODES, trackArrivals } from './detected-arrivals.ts';
 import type { Measure } from './measure.ts';
 
-/** The delay between a vehicle crossing the stop line and its detection. */
-const LATENCY_MS = 1_500;
 /**
  * Start of the measurement window, relative to the start of red. Earlier actuations occurred on
  * green and are ignored.
@@ -32,7 +30,7 @@ export const yellowRed: Measure = {
   codes: ARRIVAL_CODES,
   isBinned: true,
   count: (cabinet, emit) => {
-    const { device: DeviceId, binMs } = cabinet;
+    const { device: DeviceId, binMs, yellowRedLatencyMs: latencyMs = 0 } = cabinet;
     const cycles = new Map<number, Cycle>();
     const cycleOf = (phase: number) => getOrCreate(cycles, phase, newCycle);
     /**
@@ -55,7 +53,7 @@ export const yellowRed: Measure = {
         getOrCreate(phaseCounts, `${state} ${s}`, () => ({ state, s, n: 0 })).n += 1;
       }
     };
-    const settings = { purpose: 'Yellow_Red', latencyMs: LATENCY_MS } as const;
+    const settings = { purpose: 'Yellow_Red', latencyMs } as const;
     const { add, interrupt, end } = trackArrivals(cabinet, settings, {
       onSignal: (phase, code, at) => {
         if (code === GREEN) close(phase);

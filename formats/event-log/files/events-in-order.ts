@@ -8,19 +8,20 @@ import type { Reporter } from '../formats/log-source.ts';
 import { compareEvents, type LogEvent } from '../log-event.ts';
 import { formatCount } from '../message-text.ts';
 import type { ScannedLog } from './log-scan.ts';
-import { RepeatedHourFilter } from './repeated-hour.ts';
+import { RepeatedHourSorter } from './repeated-hour.ts';
 
 const SLICE_MS = 60_000;
 
 /**
- * Yields batches of one minute of events, sorted by time, code and parameter. After the last
- * batch, it reports the events that it left out.
+ * Yields batches of one minute of events, sorted by time, code and parameter. The second
+ * occurrence of a repeated hour follows the first, in one batch. After the last batch, it reports the
+ * events that it left out.
  */
 export async function* mergeLogs(
-  logs: readonly Pick<ScannedLog, 'from' | 'events'>[],
+  logs: readonly Pick<ScannedLog, 'from' | 'events' | 'devices'>[],
   { note, describe }: Reporter = { note: () => {} },
 ): AsyncGenerator<LogEvent[]> {
-  const repeatedHours = new RepeatedHourFilter();
+  const repeatedHours = new RepeatedHourSorter(logs.map(({ devices }) => devices));
   let duplicates = 0;
   const withEvents = logs.filter(({ from }) => from < Infinity);
   const unopened = withEvents.sort((one, other) => other.from - one.from);
@@ -36,7 +37,9 @@ export async function* mergeLogs(
       const events: LogEvent[] = [];
       for (const log of open) await log.readUntil(end, events);
       open = open.filter(({ next }) => next < Infinity);
-      const sorted = repeatedHours.filter(events.sort(compareEvents));
+      const due = repeatedHours.sort(events.sort(compareEvents));
+      const isLast = open.length === 0 && unopened.length === 0;
+      const sorted = isLast ? due.concat(repeatedHours.release()) : due;
       const unique = removeDuplicates(sorted);
       duplicates += sorted.length - unique.length;
       yield unique;
@@ -87,4 +90,9 @@ class LogCursor {
  * Removes duplicates from sorted events. Logs can overlap, and some controllers log an event twice.
  */
 const removeDuplicates = (events: readonly LogEvent[]): LogEvent[] =>
-  events.filter((event, k) => k === 0 || compareEvents(events[k - 1] as LogEvent, event) !== 0);
+  events.filter((event, k) => {
+    const previous = k === 0 ? undefined : events[k - 1];
+    return (
+      !previous || compareEvents(previous, event) !== 0 || previous.isRepeated !== event.isRepeated
+    );
+  });

@@ -4,6 +4,7 @@
  * regardless of file order. The events are cached if they fit; otherwise the log is read again.
  */
 
+import { DETECTOR_ON, GREEN } from '../event-codes.ts';
 import { withDetectedDateOrder } from '../formats/date-order.ts';
 import { detectLogFormat } from '../formats/log-format.ts';
 import type { LogReader, ReaderContext } from '../formats/log-source.ts';
@@ -12,7 +13,7 @@ import type { LogEvent } from '../log-event.ts';
 import { formatCount, formatDistinct, formatTime } from '../message-text.ts';
 import { sortByTime, UNSORTED_EVENTS_MAX } from './event-sorter.ts';
 import { createLogOpener, deviceIdFromPath, type LogOpener } from './log-file.ts';
-import { type DeviceContent, LogSummary } from './log-summary.ts';
+import { type DeviceSummary, LogSummary } from './log-summary.ts';
 import { PackedEvents } from './packed-events.ts';
 import { markRepeatedHour } from './repeated-hour.ts';
 
@@ -20,7 +21,7 @@ import { markRepeatedHour } from './repeated-hour.ts';
 export interface ScannedLog {
   readonly from: number;
   readonly to: number;
-  readonly devices: ReadonlyMap<string, DeviceContent>;
+  readonly devices: ReadonlyMap<string, DeviceSummary>;
   readonly codes: ReadonlySet<number>;
   /** One line that says how the log was read and what it contains. */
   readonly description: string;
@@ -67,7 +68,9 @@ export const scanLog = async (path: string, options: ScanOptions): Promise<Scann
   );
   const { summary, cache } = found;
   if (hasLostSeconds(summary)) {
-    note(`${path}: all times are whole minutes; if the seconds were lost, the results are wrong`);
+    throw new LogError(
+      `${path} has lost its seconds, because all times are whole minutes; export the log again, and do not save it with a spreadsheet`,
+    );
   }
   const readAgain = createRereader(open, read, { ...context, dateOrder }, cache);
   const { from, to, devices, codes, isSorted } = summary;
@@ -121,8 +124,9 @@ const summarise = async (
   return { summary, cache };
 };
 
-/** A log of plan changes is in whole minutes too, but it has few events for its length. */
-const hasLostSeconds = ({ resolutionMs, count, from, to }: LogSummary): boolean => {
+/** A log of plan changes is in whole minutes too, but it has no greens and no actuations. */
+const hasLostSeconds = ({ resolutionMs, count, from, to, codes }: LogSummary): boolean => {
+  if (!codes.has(GREEN) && !codes.has(DETECTOR_ON)) return false;
   const minutes = (to - from) / 60_000 + 1;
   return resolutionMs === 60_000 && count >= COARSE_EVENTS_MIN && count > 2 * minutes;
 };

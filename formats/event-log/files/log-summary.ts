@@ -1,6 +1,6 @@
 /** Collects what a log contains: its period, devices, event codes, phases and detector channels. */
 import { DETECTOR_OFF, DETECTOR_ON, GREEN } from '../event-codes.ts';
-import type { LogEvent } from '../log-event.ts';
+import { hourOf, type LogEvent } from '../log-event.ts';
 
 /** The detector channels and the phases that occur in the events of one device. */
 export interface DeviceContent {
@@ -18,6 +18,8 @@ export interface DeviceSummary extends DeviceContent {
   last: number;
   /** The first two steps back. One may be a change of the clock; more mean that it is unsorted. */
   readonly stepsBack: StepBack[];
+  /** The largest UTC offset that the events of each hour state, in minutes. */
+  readonly offsets: Map<number, number>;
 }
 
 /** Events that are out of order by less than this are not a step back of the clock. */
@@ -33,7 +35,7 @@ export class LogSummary {
   readonly devices = new Map<string, DeviceSummary>();
   readonly codes = new Set<number>();
 
-  add({ at, device, code, parameter }: LogEvent): void {
+  add({ at, device, code, parameter, offsetMinutes }: LogEvent): void {
     this.count += 1;
     if (at < this.to) this.isSorted = false;
     else this.to = at;
@@ -49,10 +51,19 @@ export class LogSummary {
       own.stepsBack.push({ from: own.last, to: at });
     }
     own.last = at;
+    if (offsetMinutes !== undefined && offsetMinutes > (own.offsets.get(hourOf(at)) ?? -Infinity)) {
+      own.offsets.set(hourOf(at), offsetMinutes);
+    }
   }
 
   #addDevice(device: string, last: number): DeviceSummary {
-    const own = { channels: new Set<number>(), phases: new Set<number>(), last, stepsBack: [] };
+    const own: DeviceSummary = {
+      channels: new Set(),
+      phases: new Set(),
+      last,
+      stepsBack: [],
+      offsets: new Map(),
+    };
     this.devices.set(device, own);
     return own;
   }

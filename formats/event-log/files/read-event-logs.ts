@@ -8,7 +8,7 @@ import { withReadErrors } from './read-errors.ts';
 export interface ControllerEvent {
   /**
    * The local time at the intersection: a Unix timestamp in milliseconds plus the UTC offset. Read
-   * it with the UTC methods of `Date`.
+   * it with the UTC methods of `Date`. It goes back by an hour at the end of daylight saving time.
    */
   readonly timestampMs: number;
   /** The id of the controller. */

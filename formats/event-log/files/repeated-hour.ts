@@ -1,19 +1,16 @@
 /**
- * Handles the hour that repeats at the end of daylight saving time. Results are in local time, so
- * the two occurrences cannot both be shown, and merged they would yield doubled counts and greens
- * that never happened. The second occurrence is therefore left out.
+ * Separates the two occurrences of the hour that repeats at the end of daylight saving time. Logs
+ * are sorted by local time, which would interleave them into greens that never happened.
  *
- * It is recognised by its UTC offset or, in a log without offsets, by the clock stepping back in
- * such an hour. A log that is sorted by local time has neither, and causes a warning.
+ * The second occurrence is recognised by its UTC offset or, in a log without offsets, by the clock
+ * stepping back in such an hour. A log that is sorted by local time has neither, and causes a warning.
  */
-import type { LogEvent } from '../log-event.ts';
-import { formatCount, formatDistinct, formatTime } from '../message-text.ts';
+import { appendTo } from '../../../protocol/collections.ts';
+import { HOUR_MS, hourOf, type LogEvent } from '../log-event.ts';
+import { formatDistinct, formatTime } from '../message-text.ts';
 import type { DeviceSummary, StepBack } from './log-summary.ts';
 
-const HOUR_MS = 3_600_000;
 const SHIFT_MINUTES = 60;
-
-const hourOf = (at: number): number => Math.floor(at / HOUR_MS) * HOUR_MS;
 
 /** True from 1:00 to 2:00 on the first Sunday of November, the hour that North America repeats. */
 const isRepeatedInNorthAmerica = (at: number): boolean => {
@@ -30,19 +27,28 @@ const isEndOfSummerTime = ({ from, to }: StepBack): boolean => {
   return hourOf(from) === hourOf(to) && date.getUTCDay() === 0 && isNight && isSeason;
 };
 
+/** Returns the step with which a device's clock went back, if its events are otherwise in order. */
+const findClockChange = ({ stepsBack: [step, another] }: DeviceSummary): StepBack | undefined =>
+  step && !another && isEndOfSummerTime(step) ? step : undefined;
+
+/** Returns the UTC offset of the first occurrence of an hour in one log, if it is known. */
+const findFirstOffset = (device: DeviceSummary, hour: number): number | undefined => {
+  const step = findClockChange(device);
+  return device.offsets.get(hour) ?? (step && hourOf(step.to) === hour ? SHIFT_MINUTES : undefined);
+};
+
 /**
- * Gives relative UTC offsets to the events of an hour in which a device's clock went back, if its
- * events are otherwise in order. The batches must be in file order.
+ * Gives relative UTC offsets to the events of an hour in which a device's clock went back. The
+ * batches must be in file order.
  */
 export async function* markRepeatedHour(
   batches: AsyncIterable<readonly LogEvent[]>,
   devices: ReadonlyMap<string, DeviceSummary>,
 ): AsyncGenerator<readonly LogEvent[]> {
   const steps = new Map<string, StepBack & { last: number; isPassed: boolean }>();
-  for (const [device, { stepsBack }] of devices) {
-    const [step, another] = stepsBack;
-    if (!step || another || !isEndOfSummerTime(step)) continue;
-    steps.set(device, { ...step, last: Number.NaN, isPassed: false });
+  for (const [device, summary] of devices) {
+    const step = findClockChange(summary);
+    if (step) steps.set(device, { ...step, last: Number.NaN, isPassed: false });
   }
   const mark = (event: LogEvent): LogEvent => {
     const step = steps.get(event.device);
@@ -54,63 +60,68 @@ export async function* markRepeatedHour(
   for await (const batch of batches) yield steps.size === 0 ? batch : batch.map(mark);
 }
 
-interface Affected {
-  count: number;
-  readonly devices: Set<string>;
-}
+/** Moves the second occurrence of a repeated hour behind the first, and marks its events. */
+export class RepeatedHourSorter {
+  readonly #summaries = new Map<string, DeviceSummary[]>();
+  /** The UTC offset of each device in the first occurrence of the current hour. */
+  readonly #firstOffsets = new Map<string, number>();
+  #hour = Number.NaN;
+  #mayRepeat = false;
+  readonly #held: LogEvent[] = [];
+  /** The devices with events without a UTC offset, by an hour that may have been repeated. */
+  readonly #ambiguous = new Map<number, string[]>();
 
-/** Removes the second occurrence of a repeated hour from a stream of sorted batches. */
-export class RepeatedHourFilter {
-  /** The largest UTC offset of each device in the hours of the current batch. */
-  readonly #offsetsByHour = new Map<number, Map<string, number>>();
-  readonly #skippedByHour = new Map<number, Affected>();
-  /** The events without a UTC offset in an hour that may have been repeated. */
-  readonly #ambiguousByHour = new Map<number, Affected>();
-
-  /** `events` must be sorted by time, and cover less than an hour. */
-  filter(events: LogEvent[]): LogEvent[] {
-    const [from, to] = [events[0]?.at ?? 0, events.at(-1)?.at ?? 0];
-    const mayRepeat = isRepeatedInNorthAmerica(from) || isRepeatedInNorthAmerica(to);
-    for (const hour of this.#offsetsByHour.keys()) {
-      if (hour < hourOf(from)) this.#offsetsByHour.delete(hour);
+  /** @param logs The devices of each log. */
+  constructor(logs: readonly ReadonlyMap<string, DeviceSummary>[]) {
+    for (const [device, summary] of logs.flatMap((devices) => [...devices])) {
+      appendTo(this.#summaries, device, summary);
     }
+  }
+
+  /** Takes the next events in order of local time, and returns those that are due. */
+  sort(events: readonly LogEvent[]): LogEvent[] {
+    const due: LogEvent[] = [];
     for (const event of events) {
-      if (event.offsetMinutes !== undefined) this.#addOffset(event, event.offsetMinutes);
-      else if (mayRepeat && isRepeatedInNorthAmerica(event.at)) count(this.#ambiguousByHour, event);
+      if (!(event.at < this.#hour + HOUR_MS)) {
+        for (const held of this.release()) due.push(held);
+        this.#hour = hourOf(event.at);
+        this.#mayRepeat = isRepeatedInNorthAmerica(event.at);
+        this.#firstOffsets.clear();
+      }
+      const { device, offsetMinutes } = event;
+      if (offsetMinutes === undefined) {
+        if (this.#mayRepeat && !this.#ambiguous.get(this.#hour)?.includes(device)) {
+          appendTo(this.#ambiguous, this.#hour, device);
+        }
+        due.push(event);
+      } else if (offsetMinutes === this.#firstOffsetOf(device) - SHIFT_MINUTES) {
+        this.#held.push({ ...event, isRepeated: true });
+      } else due.push(event);
     }
-    if (this.#offsetsByHour.size === 0) return events;
-    return events.filter((event) => {
-      const largest = this.#offsetsByHour.get(hourOf(event.at))?.get(event.device) ?? 0;
-      const isSecond = event.offsetMinutes === largest - SHIFT_MINUTES;
-      if (isSecond) count(this.#skippedByHour, event);
-      return !isSecond;
-    });
+    return due;
+  }
+
+  /** Returns the second occurrence of the current hour. Must be called after the last event. */
+  release(): LogEvent[] {
+    return this.#held.splice(0);
   }
 
   listWarnings(): string[] {
-    const skipped = [...this.#skippedByHour].map(
-      ([hour, { count, devices }]) =>
-        `${formatDistinct(devices)}: the hour from ${formatTime(hour)} occurs twice, because daylight ` +
-        `saving time ended; skipped ${formatCount(count, 'event')} of its second occurrence`,
-    );
-    const ambiguous = [...this.#ambiguousByHour].map(
-      ([hour, { devices }]) =>
+    return [...this.#ambiguous].map(
+      ([hour, devices]) =>
         `${formatDistinct(devices)}: if daylight saving time ended in the hour from ${formatTime(hour)}, ` +
         'its two occurrences are merged and its results are wrong; export the log with UTC offsets',
     );
-    return [...skipped, ...ambiguous];
   }
 
-  #addOffset({ at, device }: LogEvent, offsetMinutes: number): void {
-    const offsets = this.#offsetsByHour.get(hourOf(at)) ?? new Map<string, number>();
-    this.#offsetsByHour.set(hourOf(at), offsets);
-    if (offsetMinutes > (offsets.get(device) ?? -Infinity)) offsets.set(device, offsetMinutes);
+  #firstOffsetOf(device: string): number {
+    const offset =
+      this.#firstOffsets.get(device) ??
+      (this.#summaries.get(device) ?? []).reduce(
+        (largest, summary) => Math.max(largest, findFirstOffset(summary, this.#hour) ?? largest),
+        -Infinity,
+      );
+    this.#firstOffsets.set(device, offset);
+    return offset;
   }
 }
-
-const count = (byHour: Map<number, Affected>, { at, device }: LogEvent): void => {
-  const affected = byHour.get(hourOf(at)) ?? { count: 0, devices: new Set() };
-  byHour.set(hourOf(at), affected);
-  affected.count += 1;
-  affected.devices.add(device);
-};

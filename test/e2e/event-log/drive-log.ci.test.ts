@@ -81,7 +81,14 @@ test.skipIf(!isInstalled)('a SUMO run writes event logs that match its statistic
 
   const rows: Row[] = [];
   const device = detectors[0]?.device ?? '';
-  const cabinet = { device, detectors, binMs: 3_600_000, to: log.to, completeBins: () => [] };
+  const cabinet = {
+    device,
+    detectors,
+    binMs: 3_600_000,
+    lastAt: () => log.to,
+    toLocalTime: (at: number) => at,
+    completeBins: () => [],
+  };
   const count = arrivalOnGreen.count(cabinet, (row) => rows.push(row));
   for (const event of events) count.add(event);
   count.end();

@@ -50,6 +50,8 @@ describe.skipIf(!hasFieldData)('measures of real events', () => {
       detectors,
       to: log.to,
       binMs: 15 * 60_000,
+      // The parameter with which atspm's tests computed the expected rows.
+      yellowRedLatencyMs: 1_500,
       onRow: ({ name }, row) => void rows.get(name)?.push(row),
     });
     for await (const events of mergeLogs([log])) events.forEach(count.add);

@@ -12,10 +12,16 @@ test('coordination_agg shows the last value in each bin, and carries it forward'
     8:31:00 316 88, 316 92, 318 7`;
   const plan = { Pattern: 2, CycleLength: 90 };
   expect(rowsOf(coordinationAgg, log)).toEqual([
-    { TimeStamp: at('8:00'), ...plan, ActualCycleLength: 0, ActualOffset: 0 },
-    { TimeStamp: at('8:15'), ...plan, ActualCycleLength: 0, ActualOffset: 0 },
+    { TimeStamp: at('8:00'), ...plan, ActualCycleLength: null, ActualOffset: null },
+    { TimeStamp: at('8:15'), ...plan, ActualCycleLength: null, ActualOffset: null },
     { TimeStamp: at('8:30'), ...plan, ActualCycleLength: 92, ActualOffset: 7 },
   ]);
+});
+
+test('coordination_agg follows a change in an incomplete bin', () => {
+  const completeBins = () => [at('8:00').getTime(), at('8:30').getTime()];
+  const rows = rowsOf(coordinationAgg, '8:01:00 131 1\n8:20:00 131 2', {}, { completeBins });
+  expect(rows.at(-1)).toMatchObject({ TimeStamp: at('8:30'), Pattern: 2 });
 });
 
 test('communications is the mean parameter of each of its codes', () => {

@@ -19,7 +19,14 @@ const rowsWith = (unusual: { readonly at: number; readonly total: number }): Row
   const hours = Array.from({ length: 35 * 24 }, (_, k) => FROM + k * HOUR_MS);
   const to = hours.at(-1) ?? 0;
   const { add, end } = detectorHealth.count(
-    { device: '12', detectors: [], to, binMs: HOUR_MS, completeBins: () => hours },
+    {
+      device: '12',
+      detectors: [],
+      lastAt: () => to,
+      toLocalTime: (at) => at,
+      binMs: HOUR_MS,
+      completeBins: () => hours,
+    },
     (row) => void rows.push(row),
   );
   for (const at of hours) {

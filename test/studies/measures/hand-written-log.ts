@@ -6,7 +6,7 @@ import type { Detector, Purpose } from '../../../formats/event-log/detectors.ts'
 import { parseTimestamp } from '../../../formats/event-log/formats/timestamp-text.ts';
 import { compareEvents, type LogEvent } from '../../../formats/event-log/log-event.ts';
 import { binOf } from '../../../studies/measures/bins.ts';
-import type { Measure, Row } from '../../../studies/measures/measure.ts';
+import type { Cabinet, Measure, Row } from '../../../studies/measures/measure.ts';
 
 const DAY = '2026-05-12';
 const DEVICE = 'Main St';
@@ -41,7 +41,12 @@ export const detectorsIn = (detectors: Detectors): Detector[] =>
  * Computes the rows of a measure, treating every bin that contains an event as complete. Omits the
  * constant `DeviceId` column.
  */
-export const rowsOf = (measure: Measure, log: string, detectors: Detectors = {}): Row[] => {
+export const rowsOf = (
+  measure: Measure,
+  log: string,
+  detectors: Detectors = {},
+  settings: Partial<Cabinet> = {},
+): Row[] => {
   const events = eventsIn(log);
   const rows: Row[] = [];
   const bins = new Set(events.map((event) => binOf(event.at, BIN_MS)));
@@ -49,9 +54,11 @@ export const rowsOf = (measure: Measure, log: string, detectors: Detectors = {})
     {
       device: DEVICE,
       detectors: detectorsIn(detectors),
-      to: events.at(-1)?.at ?? 0,
+      lastAt: () => events.at(-1)?.at ?? 0,
+      toLocalTime: (time) => time,
       binMs: BIN_MS,
       completeBins: () => [...bins],
+      ...settings,
     },
     ({ DeviceId, ...row }) => void rows.push(row),
   );

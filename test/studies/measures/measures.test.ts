@@ -77,11 +77,19 @@ describe('yellow_red', () => {
   test('counts vehicles in half-second steps relative to the start of red', () => {
     // With the detector latency of 1.5 s, the vehicles passed at 25.9, 26, 32.2, 32.3 and 34.3 s.
     const passes = ['27.4', '27.5', '33.7', '33.8', '35.8'].map((s) => `8:00:${s} 82 3`);
-    expect(rowsOf(yellowRed, cycle + passes.join('\n'), detectors)).toEqual([
+    expect(
+      rowsOf(yellowRed, cycle + passes.join('\n'), detectors, { yellowRedLatencyMs: 1_500 }),
+    ).toEqual([
       { TimeStamp, Phase: 2, Signal_State: 1, Red_Offset: -8, Count: 2 },
       { TimeStamp, Phase: 2, Signal_State: 8, Red_Offset: -2, Count: 1 },
       { TimeStamp, Phase: 2, Signal_State: 8, Red_Offset: -1.5, Count: 1 },
       { TimeStamp, Phase: 2, Signal_State: 10, Red_Offset: 0.5, Count: 1 },
+    ]);
+  });
+
+  test('counts a vehicle in the first second of red as on red, unless a latency is stated', () => {
+    expect(rowsOf(yellowRed, `${cycle}8:00:35 82 3`, detectors)).toEqual([
+      { TimeStamp, Phase: 2, Signal_State: 10, Red_Offset: 1, Count: 1 },
     ]);
   });
 

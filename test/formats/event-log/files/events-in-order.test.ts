@@ -75,7 +75,7 @@ test('an open log is closed when the caller stops iterating early', async () => 
       isClosed = true;
     }
   };
-  const endless = { from: 0, events };
+  const endless = { from: 0, devices: new Map(), events };
   for await (const _ of mergeLogs([endless])) break;
   expect(isClosed).toBe(true);
 });

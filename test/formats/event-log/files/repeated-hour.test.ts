@@ -25,14 +25,17 @@ test.each<[string, Record<string, string>]>([
   ['UTC offsets, sorted by local time', { log: toLog([...ROWS].sort()) }],
   ['UTC offsets in two files', { b: toLog(ROWS.slice(3)), a: toLog(ROWS.slice(0, 3)) }],
   ['a clock that steps back', { log: toLog(LOCAL_ROWS) }],
-])('the second occurrence is left out of a log with %s', async (_, files) => {
-  expect(await read(files)).toEqual({
-    kept: [1, 2, 3, 6],
-    notes: [
-      '7: the hour from 2025-11-02 01:00:00 occurs twice, because daylight saving time ended; ' +
-        'skipped 2 events of its second occurrence',
-    ],
-  });
+])('the second occurrence follows the first in a log with %s', async (_, files) => {
+  expect(await read(files)).toEqual({ kept: [1, 2, 3, 4, 5, 6], notes: [] });
+});
+
+test('a log may begin in the first occurrence and end in the second', async () => {
+  expect(await read({ log: toLog(ROWS.slice(2, 5)) })).toEqual({ kept: [3, 4, 5], notes: [] });
+});
+
+test('equal events in the two occurrences are no duplicates', async () => {
+  const log = toLog(['01:10:00.5-04:00,82,1', '01:10:00.5-05:00,82,1', '01:10:00.5-05:00,82,1']);
+  expect((await read({ log })).kept).toEqual([1, 1]);
 });
 
 test('a log that is sorted by local time and has no offsets causes a warning', async () => {

@@ -61,7 +61,8 @@ test('a device id is not taken for a missing parameter', async () => {
   await expect(read('', '12,D H,C,')).rejects.toThrow('has no column TimeStamp');
 });
 
-test('times whose seconds were set to zero cause a warning', async () => {
-  const { notes } = await read('Timestamp,EventId,Param', 'D 08:00:00,C,P');
-  expect(notes).toEqual([expect.stringContaining('all times are whole minutes')]);
+test('times whose seconds were set to zero are refused', async () => {
+  await expect(read('Timestamp,EventId,Param', 'D 08:00:00,C,P')).rejects.toThrow(
+    'all times are whole minutes',
+  );
 });

@@ -131,7 +131,14 @@ const isWalk = (group: string) =>
 const rowsOf = (measure: Measure, detectors: readonly Detector[] = []): Row[] => {
   const rows: Row[] = [];
   const binMs = 60 * 60_000;
-  const cabinet = { device: DEVICE, detectors, binMs, to: END_S * 1000, completeBins: () => [] };
+  const cabinet = {
+    device: DEVICE,
+    detectors,
+    binMs,
+    lastAt: () => END_S * 1000,
+    toLocalTime: (at: number) => at,
+    completeBins: () => [],
+  };
   const count = measure.count(cabinet, (row) => rows.push(row));
   for (const event of events) if (event.device === DEVICE) count.add(event);
   count.end();

@@ -142,7 +142,14 @@ test('an arrow that leaves its detector occupied is a split failure, although a 
   );
   const rows: Row[] = [];
   const detectors = [{ device: '1', phase: 2, purpose: 'Presence', channel: 9 }];
-  const cabinet = { device: '1', detectors, binMs: 900_000, to: 180_000, completeBins: () => [] };
+  const cabinet = {
+    device: '1',
+    detectors,
+    binMs: 900_000,
+    lastAt: () => 180_000,
+    toLocalTime: (at: number) => at,
+    completeBins: () => [],
+  };
   const count = splitFailures.count(cabinet, (row) => rows.push(row));
   const [on, off] = [
     { at: 0, code: 82, parameter: 9 },
