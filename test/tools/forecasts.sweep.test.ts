@@ -2,7 +2,11 @@
  * Compares signal forecasts with the actual lamp changes. Every change must occur within its
  * forecast bounds, unless a later event has invalidated the forecast.
  */
+import { existsSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { importSumo } from '../../formats/sumo/import/import-sumo.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
 import { CONTROLS, type Control } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { createDistrict } from '../../simulation/district/generated-district.ts';
@@ -12,6 +16,7 @@ import {
   type ForecastOutcome,
   isWithinBounds,
 } from '../../tools/bench/forecasts/forecast-evaluation.ts';
+import { externalData } from '../external-data.ts';
 import { timed } from '../machines/signals/shared-intersection/timed-intersection.ts';
 
 const createDistrictWith = (control: Control): District => {
@@ -127,3 +132,34 @@ describe('every lamp change occurs within its forecast bounds, even after preemp
     expect(known.length).toBeGreaterThan(50);
   });
 });
+
+describe.skipIf(!existsSync(externalData('scenarios')))(
+  'on a street that did not set the confidences',
+  () => {
+    test.each<Control>(['adaptive', 'actuated'])(
+      '%s forecasts are right at least as often as they claim',
+      async (control) => {
+        const imported = await importSumo(externalData('scenarios/cologne3/cologne3.sumocfg'));
+        const checked = checkDistrict(imported.district);
+        if ('problems' in checked) throw new Error(JSON.stringify(checked.problems));
+        const { district } = checked;
+        const intersections = district.intersections.map((one) => ({ ...one, control }));
+        const forecasts = await evaluateForecasts({
+          district: { ...district, intersections },
+          seed: 31,
+          minutes: 10,
+          isSensing: true,
+          hasDisturbances: true,
+        });
+        const errors = classifyForecasts(forecasts).known.flatMap(
+          ({ expected: { likelyMs, confidence = 0 }, actualMs }) =>
+            likelyMs === undefined
+              ? []
+              : [confidence - (Math.abs(likelyMs - actualMs) <= 2_000 ? 100 : 0)],
+        );
+        expect(errors.length).toBeGreaterThan(2_000);
+        expect(sumOf(errors) / errors.length).toBeLessThanOrEqual(0);
+      },
+    );
+  },
+);
