@@ -94,6 +94,26 @@ test('an event log without a detector table still lists each cabinet and phase',
 });
 
 test.each([
+  ['UTC offsets', '-04:00', '-05:00'],
+  ['a clock that steps back', '', ''],
+])(
+  'the two occurrences of a repeated hour are not interleaved, given %s',
+  async (_, summer, winter) => {
+    const rows = [
+      `01:10:00.0${summer},12,1,2`,
+      `01:20:00.0${summer},12,82,1`,
+      `01:50:00.0${summer},12,82,1`,
+      `01:30:00.0${winter},12,82,1`,
+    ];
+    const csv = `TimeStamp,DeviceId,EventId,Parameter\n${rows.map((row) => `2025-11-02T${row}\n`).join('')}`;
+    const table = 'DeviceId,Phase,Function,Parameter\n12,2,Advance,1\n';
+    const source = await openEventLogs([new File([csv], 'x.csv'), new File([table], 'd.csv')]);
+    const arrivals = source.logged?.get('12')?.get('2')?.arrivals ?? [];
+    expect(arrivals.map((atMs) => new Date(atMs).getMinutes())).toEqual([20, 50]);
+  },
+);
+
+test.each([
   ['is not an event log', 'hello', /TimeStamp/],
   ['has no events', 'TimeStamp,DeviceId,EventId,Parameter\n', /no events found/],
 ])('a file that %s is rejected with a reason', async (_, text, reason) => {

@@ -1,5 +1,10 @@
 /** Opens controller event logs and their detector table from files that the user selects. */
 import type { Detector } from '../../formats/event-log/detectors.ts';
+import { LogSummary } from '../../formats/event-log/files/log-summary.ts';
+import {
+  markRepeatedHour,
+  RepeatedHourSorter,
+} from '../../formats/event-log/files/repeated-hour.ts';
 import { withDetectedDateOrder } from '../../formats/event-log/formats/date-order.ts';
 import { parseDetectors } from '../../formats/event-log/formats/detector-table.ts';
 import { detectLogFormat } from '../../formats/event-log/formats/log-format.ts';
@@ -25,7 +30,8 @@ const EVENTS_MAX = 2_000_000;
  */
 export const openEventLogs = async (files: readonly File[]): Promise<FileSource> => {
   const detectors: Detector[] = [];
-  const events: LogEvent[] = [];
+  const all: LogEvent[] = [];
+  const summaries: LogSummary[] = [];
   for (const file of files) {
     const source = createMemorySource(file.name, await readFileBytes(file));
     const table = await tryReadDetectors(source);
@@ -33,13 +39,22 @@ export const openEventLogs = async (files: readonly File[]): Promise<FileSource>
       detectors.push(...table);
       continue;
     }
-    for (const event of await readEvents(source)) events.push(event);
-    if (events.length > EVENTS_MAX) {
+    const read = await readEvents(source);
+    const summary = new LogSummary();
+    for (const event of read) summary.add(event);
+    summaries.push(summary);
+    for await (const batch of markRepeatedHour([read], summary.devices)) {
+      for (const event of batch) all.push(event);
+    }
+    if (all.length > EVENTS_MAX) {
       throw new Error('too many events to open in the browser; select fewer hours at a time');
     }
   }
-  if (events.length === 0) throw new Error('no events found');
-  events.sort(compareEvents);
+  if (all.length === 0) throw new Error('no events found');
+  // The time axis is the time of day, so it has room for only one occurrence of a repeated hour.
+  const events = new RepeatedHourSorter(summaries.map(({ devices }) => devices))
+    .sort(all.sort(compareEvents))
+    .filter(({ isRepeated }) => !isRepeated);
   const name = files.map((file) => file.name).join(', ');
   const { opening, logged } = convertEventLog(name, events, detectors);
   return new FileSource(name, opening, logged, createActivityReader(events, detectors));

@@ -42,7 +42,7 @@ const findFirstOffset = (device: DeviceSummary, hour: number): number | undefine
  * batches must be in file order.
  */
 export async function* markRepeatedHour(
-  batches: AsyncIterable<readonly LogEvent[]>,
+  batches: AsyncIterable<readonly LogEvent[]> | Iterable<readonly LogEvent[]>,
   devices: ReadonlyMap<string, DeviceSummary>,
 ): AsyncGenerator<readonly LogEvent[]> {
   const steps = new Map<string, StepBack & { last: number; isPassed: boolean }>();
