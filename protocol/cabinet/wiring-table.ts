@@ -93,7 +93,7 @@ const channelSchema = Type.Object(
     farM: metres('Zone: the distance of its far end from the stop line.'),
     file: text('The file to read, such as `/sys/class/gpio/gpio17/value`.'),
     maxAgeS: seconds(
-      'File: the channel fails if the file was not written for this many seconds. Not for GPIO pins.',
+      'File: the channel fails if the file was not written for this many seconds. Not for GPIO pins. Default: 3, once the file has been rewritten with one value for 5 s.',
     ),
     source: text('The name of a Modbus or MQTT source.'),
     input: integer(0, 65_535, 'Modbus: the address of a discrete input, counted from 0.'),

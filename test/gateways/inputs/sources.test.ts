@@ -1,6 +1,6 @@
 /** Tests how files and a Modbus module that misbehave become channel failures. */
 import { once } from 'node:events';
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { hostClock } from '../../../cabinet/host/host-clock.ts';
@@ -25,6 +25,25 @@ test.each<[string, (path: string) => void, string]>([
   expect([channel.value, channel.failureAt(500)]).toEqual([1, undefined]);
   source.poll(525);
   expect(channel.failureAt(525)?.reason).toContain(reason);
+});
+
+test.each([
+  ['rewrites its value every second', 1, () => 0, 'not written for 3 s'],
+  ['writes only changes', 1, (k: number) => k % 2, undefined],
+  ['repeats its value only now and then', 4, () => 0, undefined],
+])('a file without maxAgeS whose writer %s and then stops', (_, everyS, valueAt, reason) => {
+  const { channel } = createChannel<FileAddress>({ ...loop, file: 'value' });
+  const { path } = channel.wiring.address;
+  const source = openFileSource(channel, 0);
+  for (let s = 0; s <= 16; s += 1) {
+    if (s <= 12 && s % everyS === 0) {
+      writeFileSync(path, `${valueAt(s)}`);
+      utimesSync(path, s, s);
+    }
+    source.poll(s * 1000);
+    if (s <= 15) expect(channel.failureAt(s * 1000)).toBeUndefined();
+  }
+  expect(channel.failureAt(16_000)?.reason).toEqual(reason && expect.stringContaining(reason));
 });
 
 /** Polls input or coil 9 of a module that answers every request with the given PDU. */
