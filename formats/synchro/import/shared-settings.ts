@@ -91,10 +91,19 @@ const describeService = ({ kind, recall, onCall, restInWalk }: Group): string =>
 const describePassage = ({ passageS }: Group): string =>
   passageS === undefined ? 'the default passage time' : `a passage time of ${passageS} s`;
 
+/** Serves a crossing as often as any plan does, so that no plan loses a walk that its file states. */
+const withFullestService = (crossing: Group, versions: readonly Group[]): Group => {
+  if (versions.every(({ onCall }) => onCall)) return crossing;
+  const { onCall: _, ...rest } = crossing;
+  const restsInWalk = versions.some(({ restInWalk }) => restInWalk);
+  return { ...rest, recall: 'minimum', ...(restsInWalk && { restInWalk: true }) };
+};
+
 /**
  * Builds the signal groups of all plans. A pretimed plan uses no recall or passage time of a vehicle
- * movement, so these come from the first actuated plan. All else comes from the first plan. A
- * movement whose phases no plan recalls is skipped without a call.
+ * movement, so these come from the first actuated plan. A crossing is on recall if any plan recalls
+ * it. All else comes from the first plan. A movement whose phases no plan recalls is skipped without
+ * a call.
  */
 export const buildSharedGroups = (
   versions: Versions,
@@ -106,6 +115,10 @@ export const buildSharedGroups = (
   }));
   const actuated = built.find((one) => one.isActuated);
   const groups = (built[0]?.groups ?? []).map((phased, k): PhasedGroup => {
+    if (phased.group.kind === 'pedestrian') {
+      const crossings = built.flatMap((version) => version.groups[k]?.group ?? []);
+      return { ...phased, group: withFullestService(phased.group, crossings) };
+    }
     const source = actuated?.groups[k]?.group;
     if (!source || source === phased.group || phased.movements.length === 0) return phased;
     const { recall: _recall, passageS: _passageS, ...rest } = phased.group;

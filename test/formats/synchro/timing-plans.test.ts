@@ -152,13 +152,22 @@ test.each([
 
 test.each([
   ['Recall,1,3,3,0,0,0,3,0,0', 'E-l (phase 1) runs with no recall instead of maximum recall'],
-  ['Recall,1,0,3,0,2,0,3,0,0', '(phase 4) runs with walk on call instead of pedestrian recall'],
   ['VehExt,2,3,4', 'runs with a passage time of 2.5 s instead of a passage time of 4 s'],
-  ['Control Type,1,0', 'N-ped (phase 4) runs with walk on call instead of pedestrian recall'],
 ])('a warning says what runs if a later plan has %s', (row, outcome) => {
   const lost = importNode(withEvening(row)).messages.filter((one) => one.startsWith('plan PM'));
   expect(lost).toEqual([expect.stringContaining(outcome)]);
 });
+
+test.each(['Recall,1,0,3,0,2,0,3,0,0', 'Control Type,1,0'])(
+  'a crossing is on recall if any plan has %s, whatever the order of the plans',
+  (row) => {
+    for (const text of [withPlans([row], []), withPlans([], [row])]) {
+      const { group, messages } = importNode(text);
+      expect([group('N-ped')?.recall, group('N-ped')?.onCall]).toEqual(['minimum', undefined]);
+      expect(messages.join()).toContain('runs with pedestrian recall instead of walk on call');
+    }
+  },
+);
 
 test('a free plan is lengthened for a crossing on recall, with a warning', () => {
   const recalls = 'Recall,1,0,3,0,2,0,3,0,2';
