@@ -811,9 +811,11 @@ class LampDriver implements Driver {
     this.#options.onFirstGreen?.(this.intersection);
   }
 
-  /** A yellow trap between the groups of two nodes is beyond the driver's control: no latch. */
+  /** Only a stated rule latches, and no yellow trap between two nodes, which the driver cannot control. */
   #createSafetyChecker(): SafetyChecker {
-    const { opposing } = createTimingRules(this.intersection);
+    const opposing = this.intersection.opposing
+      ? createTimingRules(this.intersection).opposing
+      : [];
     const pairs = opposing.map(({ turn, oncoming }): [string, string] => [turn, oncoming]);
     return createSafetyChecker([{ ...this.intersection, opposing: pairs }], {
       statedRulesOnly: true,

@@ -101,7 +101,8 @@ export class SignalHeads {
     this.#heads = new Map(
       intersection.groups.map((group) => [group.id, { group, shown: createRedState(nowMs) }]),
     );
-    const rank = ({ group }: Head) => (group.leadingIntervalS === undefined ? 1 : 0);
+    const leading = this.rules.leadingIntervals.map(({ crossing }) => crossing);
+    const rank = ({ group }: Head) => (leading.includes(group.id) ? 0 : 1);
     this.#startOrder = [...this.#heads.values()].sort((a, b) => rank(a) - rank(b));
     this.flasher = new Flasher(intersection, this.#startOrder);
   }

@@ -1,11 +1,11 @@
 /**
  * The lamp driver's tables for the optional timing rules of an intersection: intergreens, yellow
- * traps and leading pedestrian intervals. A rule applies only where the district file states it, so
- * the driver never rejects the sequences of a node that predates the rule. The tables deliberately
- * share no code with `protocol/district/signal-rules.ts` or the machines, except the choice of the
- * five-section heads that repeat their through signal.
+ * traps and leading pedestrian intervals. The tables deliberately share no code with the machines,
+ * except the choice of the five-section heads that repeat their through signal, and of the pairs for
+ * which the district file states no rule.
  */
 
+import { withDefaultRules } from '../../protocol/district/default-rules.ts';
 import type { Group, Intersection } from '../../protocol/district/district.ts';
 import { circularPairsOf } from '../../protocol/district/shared-faces.ts';
 import { commanderOf } from './command-fence.ts';
@@ -49,7 +49,8 @@ export interface TimingRules {
 }
 
 export const createTimingRules = (intersection: Intersection): TimingRules => {
-  const { groups, yields, intergreensS = {}, opposing = [], yellowTraps = [] } = intersection;
+  const { yields, intergreensS = {} } = intersection;
+  const { groups, opposing = [], yellowTraps = [] } = withDefaultRules(intersection);
   const matrix = new Map(
     Object.entries(intergreensS).map(([ending, row]) => [
       ending,

@@ -1,7 +1,7 @@
 /**
  * The safety checker's rules that hold without being stated in a file: red-amber leads to green, no
  * yellow trap for the default pairs, and clearance between groups that yield to each other. A lamp
- * driver does not latch on them, because it enforces only what the file states.
+ * driver latches only on what the file states.
  *
  * Only the choice of the default pairs is shared with the controller.
  */

@@ -445,7 +445,7 @@ export const intersectionSchema = Type.Object(
       Type.Array(pair('turn', 'oncoming'), {
         maxItems: PAIRS_MAX,
         description:
-          'The pairs of `yields` in which a turn crosses oncoming vehicles, or enters the same street as the oncoming near-side turn. The permissive green of the turn must not end while the oncoming green continues (yellow trap). If the field is absent, the controller derives the pairs from `yields` and `movements`, and the lamp driver does not enforce the rule. The same holds for a near-side turn that the field omits.',
+          'The pairs of `yields` in which a turn crosses oncoming vehicles, or enters the same street as the oncoming near-side turn. The permissive green of the turn must not end while the oncoming green continues (yellow trap). Default: derived from `yields` and `movements`. Only the controller knows a near-side turn that the field omits.',
       }),
     ),
     yellowTraps: Type.Optional(
@@ -639,6 +639,12 @@ export const numberedGroupSchema = extendSchema(
         'Accepts a short pedestrian clearance for real lamps, as long as the clearance and the shortest buffer add up to this very value',
       ),
     ),
+    acceptsLateWalk: Type.Optional(
+      Type.Boolean({
+        description:
+          'If true, the real lamps of a shared intersection may run the crossing without `leadingIntervalS`.',
+      }),
+    ),
     acceptsNoConflict: Type.Optional(
       Type.Boolean({
         description:
@@ -709,7 +715,7 @@ export const districtSchema = Type.Object(
         minimum: 1,
         maximum: INTERSECTIONS_MAX,
         description:
-          'Initial number of nodes in the district. The cluster is bootstrapped once a majority of the initial nodes is running.',
+          'Initial number of nodes in the district. The cluster is bootstrapped once a majority of the initial nodes is running. Default: the number of nodes in the file, but after two minutes without a majority, those that are running suffice.',
       }),
     ),
     intersections: Type.Array(numberedIntersectionSchema, {
@@ -730,7 +736,7 @@ export const districtSchema = Type.Object(
         minLength: 1,
         maxLength: 64,
         description:
-          'IANA time zone for time-of-day plans and for the midnight from which offsets count, such as Europe/Berlin. Default: the time zone of most hosts.',
+          'IANA time zone for time-of-day plans and for the midnight from which offsets count, such as Europe/Berlin. A command that adds a timetable requires it. Default: the time zone of most hosts.',
       }),
     ),
     holidays: holidaysField,

@@ -8,6 +8,7 @@
  */
 import type { Problem } from '../assert.ts';
 import { findUnlistedConflicts } from './conflict-warnings.ts';
+import { findUnenforcedRules } from './default-rules.ts';
 import type { Intersection, NumberedIntersection } from './district.ts';
 import { angleDeg, inferSide, recoverGeometry } from './movement-geometry.ts';
 import { findUnstatedNearSidePairs } from './near-side-turns.ts';
@@ -35,7 +36,8 @@ export interface Hazard extends Problem {
     | 'shortAmber'
     | 'shortClearance'
     | 'noConflict'
-    | 'greenTooLong';
+    | 'greenTooLong'
+    | 'unenforcedRule';
   /** The pair, or the signal group and its value, that the file would have to accept. */
   readonly subject: readonly (string | number)[];
 }
@@ -53,6 +55,7 @@ export const findHazards = (description: Intersection, district: HazardContext):
   return [
     ...findConflicts(intersection),
     ...findYellowTraps(intersection, district.plans ?? []),
+    ...findUnacceptedRules(intersection),
     ...intersection.groups.flatMap((group, g) => [
       ...(group.kind === 'pedestrian' ? findShortClearance : findShortAmber)(
         intersection,
@@ -150,6 +153,16 @@ const findOmittedPairs = (intersection: NumberedIntersection): GroupPair[] => {
   return opposingPairsOf({ groups, yields }).filter(
     (pair) => !hasPair(opposing, ...pair) && isOncoming(pair),
   );
+};
+
+const findUnacceptedRules = (intersection: NumberedIntersection): Hazard[] => {
+  const accepting = intersection.groups.filter(({ acceptsLateWalk }) => acceptsLateWalk);
+  return findUnenforcedRules(intersection)
+    .filter(
+      ({ code, pair }) =>
+        code === 'unstatedOpposing' || !accepting.some(({ id }) => id === pair[1]),
+    )
+    .map(({ pair, path, message }) => ({ code: 'unenforcedRule', subject: pair, path, message }));
 };
 
 const findShortAmber: GroupCheck = (intersection, group, g) => {

@@ -27,6 +27,7 @@ const LABELS = [
   'acceptedAmberS',
   'acceptedClearanceS',
   'acceptsNoConflict',
+  'acceptsLateWalk',
 ] as const;
 type Label = (typeof LABELS)[number];
 

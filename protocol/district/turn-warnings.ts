@@ -1,16 +1,16 @@
 /** Timing warnings about permissive turns: yellow traps, signal heads and late walks. */
 import type { Problem } from '../assert.ts';
 import { findLateWalks } from './cycle-greens.ts';
+import { findUnenforcedRules, listCrossingPairs } from './default-rules.ts';
 import type { Group, Intersection, Stage } from './district.ts';
 import { findUnstatedNearSidePairs } from './near-side-turns.ts';
 import { greenGroupsOf } from './queries.ts';
-import { classifyFiveSectionHeads, sharedFacesOf } from './shared-faces.ts';
+import { classifyFiveSectionHeads } from './shared-faces.ts';
 import {
   acceptedTrapsOf,
   adjacentPairsOf,
   findCycleGreenTraps,
   findStageTraps,
-  type GroupPair,
   hasPair,
   opposingPairsOf,
 } from './signal-rules.ts';
@@ -43,7 +43,7 @@ export const findTurnWarnings = (
       }),
     ),
     ...findLateWalkWarnings(intersection, orders),
-    ...findUnstatedRules(intersection),
+    ...findUnenforcedRules(intersection).map(({ pair: _, ...warning }) => warning),
     ...findNearSideWarnings(intersection),
   ];
 };
@@ -113,12 +113,6 @@ const findUnsharedFaces = (intersection: Intersection): TimingWarning[] =>
     return [{ code: 'unsharedFace', path: ['groups', g, 'head'], message }];
   });
 
-/** Returns the pairs [turn, crossing] in which a turn yields to pedestrians. */
-const listCrossingPairs = ({ groups, yields }: Intersection): GroupPair[] =>
-  yields.filter(([, other]) =>
-    groups.some(({ id, kind }) => id === other && kind === 'pedestrian'),
-  );
-
 const findLateWalkWarnings = (
   intersection: Intersection,
   orders: readonly StageOrder[],
@@ -157,25 +151,3 @@ const findNearSideWarnings = (intersection: Intersection): TimingWarning[] =>
         (opposed.length > 0 ? `, and delete ${opposed.join(', ')} from adaptiveStages` : ''),
     };
   });
-
-const findUnstatedRules = (intersection: Intersection): TimingWarning[] => {
-  const { groups, opposing, stages, adaptiveStages = [] } = intersection;
-  const permissive = new Set([...stages, ...adaptiveStages].flatMap((one) => one.permissive ?? []));
-  const warnings: TimingWarning[] = [];
-  const derived = opposing ? [] : opposingPairsOf(intersection);
-  const example = derived.find(([turn]) => permissive.has(turn));
-  if (example) {
-    const message = `the lamp driver does not prevent yellow traps; list pairs such as [${example.join(', ')}] in opposing`;
-    warnings.push({ code: 'unstatedOpposing', path: ['yields'], message });
-  }
-  // The circular green of a shared face cannot wait for a walk.
-  for (const [turn] of sharedFacesOf(intersection)) permissive.delete(turn);
-  const crossingPairs = listCrossingPairs(intersection).filter(([turn]) => permissive.has(turn));
-  groups.forEach(({ id, leadingIntervalS }, g) => {
-    const [turn] = crossingPairs.find(([, crossing]) => crossing === id) ?? [];
-    if (turn === undefined || leadingIntervalS !== undefined) return;
-    const message = `the lamp driver does not hold ${turn} for the walk of ${id}; set leadingIntervalS (0 or more)`;
-    warnings.push({ code: 'unstatedLeadingInterval', path: ['groups', g], message });
-  });
-  return warnings;
-};

@@ -302,14 +302,20 @@ export const TIMING_CASES = {
     },
     shows: { walk: 'flashingRed 60' },
   },
-  'enforces no rule that the file does not state': {
+  'rejects a yellow trap in a file without opposing': {
     intersection: timedCrossing({}),
-    act: sends({
-      left: [...permissive(10, 20), ...permissive(23.1, 30), ...RED],
-      south: [...green(10, 40), ...RED],
-      walk: [...green(12, 20), ...RED],
-    }),
-    shows: { left: 'greenPermissive 10, amber 20, red 23, greenPermissive 23.1', walk: 'green 12' },
+    act: sends({ left: [...permissive(10, 20), ...RED], south: [...green(10, 40), ...RED] }),
+    refused: /^left: yellow trap/,
+  },
+  'rejects a late walk in a file without leadingIntervalS': {
+    intersection: timedCrossing({}),
+    act: sends({ left: [...permissive(10, 20), ...RED], walk: [...green(12, 20), ...RED] }),
+    refused: /violates the leading interval of 0 ms of walk/,
+  },
+  'enforces no minimum red that the file does not state': {
+    intersection: timedCrossing({}),
+    act: sends({ left: [...permissive(10, 20), ...permissive(23.1, 30), ...RED] }),
+    shows: { left: 'greenPermissive 10, amber 20, red 23, greenPermissive 23.1' },
   },
 } satisfies Record<string, TimingCase>;
 

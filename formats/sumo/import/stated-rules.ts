@@ -1,5 +1,5 @@
 /**
- * States the rules that the lamp driver enforces only where a district file lists them: opposing
+ * States the optional rules that the lamp driver enforces: opposing
  * pairs, minimum reds and leading intervals. Each rule is stated as far as the existing program
  * keeps it, so that the program still runs and no control mode does worse.
  */

@@ -42,7 +42,7 @@ const read = (edit: Edit = {}, groupEdits: GroupEdits = {}) => {
   ].map((group) => ({ ...group, ...groupEdits[group.id] }));
   const intersection = {
     id: 'x',
-    node: 'n',
+    ...(!edit.nodes && { node: 'n' }),
     position: [0, 0],
     drivingSide: 'right',
     groups,
@@ -129,6 +129,19 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
   ])('%s', (_, edit, groupEdits, expected) => {
     expect(list(edit, groupEdits)).toEqual(expected);
   });
+});
+
+test('a shared intersection must state each rule for a permissive turn, or accept its absence', () => {
+  const shared: Edit = {
+    nodes: { west: 'w', left: 'w', east: 'e', north: 'n', walk: 'n' },
+    yields: [LEFT, ['left', 'walk']],
+  };
+  expect(list(shared)).toEqual(['unenforcedRule left east', 'unenforcedRule left walk']);
+  const accepting = { ...shared, opposing: [LEFT], yellowTraps: [LEFT] };
+  expect(list(accepting, { walk: { acceptsLateWalk: true } })).toEqual([]);
+  const [installed, district] = read(shared);
+  expect(findRefusedHazards(installed, district, () => undefined)).toHaveLength(2);
+  expect(findRefusedHazards(installed, district, () => installed)).toEqual([]);
 });
 
 test('an empty list of conflicts is a hazard, even if the movements prove no conflict', () => {

@@ -115,13 +115,11 @@ test('warns of one long intergreen that the other groups of a cycle would hide',
   expect(warningsOf(intersection)).toContain('waitingLimit maxWaitS');
 });
 
-test('a file of an earlier release is warned of its traps, late walks and unenforced rules', () => {
+test('a file of an earlier release is warned of its traps and late walks', () => {
   const late = program({ walk: [{ fromS: 5, untilS: 10 }] });
   expect(warningsOf(junction({ ...late, stages: [A, mainOnly, B] }))).toEqual([
     'yellowTrap stages',
     'lateWalk programs[0].timetable.greens.walk',
-    'unstatedOpposing yields',
-    'unstatedLeadingInterval groups[3]',
   ]);
 });
 
