@@ -90,6 +90,7 @@ export const memberChildren = {
     ...votingInput(node),
     district: node.district,
     expect: node.expect,
+    ...(node.expectForMs !== undefined && { expectForMs: node.expectForMs }),
     // Like an observer, a node that waits for its district only joins an existing cluster.
     isObserver: node.isObserver || node.waitForDistrict === true || withholdsFile(statusOf(node)),
     stored: node.stored.group,

@@ -38,6 +38,8 @@ export interface NodeInput {
   readonly features?: readonly string[];
   /** Expected number of nodes at cluster bootstrap. */
   readonly expect: number;
+  /** If `expect` is only a default, how long the bootstrap waits for a majority of it. */
+  readonly expectForMs?: number;
   /** True if the node follows the cluster without becoming a member. */
   readonly isObserver: boolean;
   readonly intersection: Intersection | null;

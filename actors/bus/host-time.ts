@@ -10,14 +10,20 @@ import {
   type LocalClock,
 } from '../../protocol/cluster/time-base.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { type Clock, createLocalTimeConverter, getDayNames, type LocalTime } from './clock.ts';
+import { type Clock, createLocalTimeConverter, type LocalTime } from './clock.ts';
 import type { MajorityClock } from './majority-clock.ts';
+import {
+  findClockChange,
+  findZoneMs,
+  readScheduleTime,
+  readUtc,
+  type ScheduleTime,
+} from './schedule-time.ts';
 
 /** How long a change of the UTC offset is reported, so that every sample interval sees it. */
 const ZONE_CHANGE_MS = 600_000;
 /** Readings are rounded, so that a clock that has not moved gives the same one. */
 const RESOLUTION_MS = 10;
-const MINUTE_MS = 60_000;
 
 export interface HostTimeOptions {
   readonly district: Pick<District, 'timeZone' | 'holidays'>;
@@ -26,8 +32,6 @@ export interface HostTimeOptions {
   /** Replaces the minutes since midnight. */
   readonly minute?: () => number;
 }
-
-const readUtc = createLocalTimeConverter('UTC');
 
 export class HostTime {
   readonly #options: HostTimeOptions;
@@ -51,16 +55,16 @@ export class HostTime {
 
   /** Answers `clock.ask`. Plans are selected by the same local time in which their cycles count. */
   tell(): Fact {
-    const { district, clock, wall, minute } = this.#options;
+    const { clock, wall, minute } = this.#options;
     const { wallMs, isUnconfirmed } = this.#majorityClock.read();
     const local = this.#local;
-    const time = local ? readUtc(clock.now() + local.aheadMs) : this.#toLocalTime(wallMs);
     const utcMs = local ? clock.now() + utcAheadOf(local) : wallMs;
+    const time = this.#readScheduleTime(utcMs);
     const isOwnTime = Math.abs(utcMs - wall()) <= CLOCK_TOLERANCE_MS;
     return {
       type: 'clock.told',
       minute: minute && isOwnTime ? minute() : time.minute,
-      ...getDayNames(time.date, district.holidays ?? []),
+      ...time.days,
       wallMs,
       ...(isUnconfirmed && { isUnconfirmed }),
     };
@@ -86,19 +90,25 @@ export class HostTime {
     const { clock } = this.#options;
     const steps = Math.floor((wallMs - clock.now()) / RESOLUTION_MS + 0.5);
     if (wallMs > DATE_MS_MAX || !this.#majorityClock.isSet(wallMs)) return undefined;
-    const zoneMs = this.#findZoneMs(wallMs);
+    const zoneMs = findZoneMs(this.#toLocalTime, wallMs);
     return { aheadMs: steps * RESOLUTION_MS + zoneMs, zoneMs };
   }
 
   #findZoneChange(utcMs: number, suspendedMs: number) {
     const sinceMs = utcMs - ZONE_CHANGE_MS - Math.max(0, suspendedMs);
-    const [fromMs, toMs] = [this.#findZoneMs(sinceMs), this.#findZoneMs(utcMs)];
+    const fromMs = findZoneMs(this.#toLocalTime, sinceMs);
+    const toMs = findZoneMs(this.#toLocalTime, utcMs);
     return fromMs === toMs ? undefined : { fromMs, toMs };
   }
 
-  #findZoneMs(utcMs: number): number {
-    const wholeMs = Math.floor(utcMs / MINUTE_MS) * MINUTE_MS;
-    const { date, minute } = this.#toLocalTime(wholeMs);
-    return Date.parse(date) + minute * MINUTE_MS - wholeMs;
+  #readScheduleTime(utcMs: number): ScheduleTime {
+    const { district, clock } = this.#options;
+    const local = this.#local;
+    const change = findClockChange(this.#toLocalTime, utcMs);
+    // The time base follows a change a moment later. A host in another zone has other changes.
+    const isOwnChange = local && change && [change.fromMs, change.toMs].includes(local.zoneMs);
+    return local && !isOwnChange
+      ? readScheduleTime(readUtc, clock.now() + local.aheadMs, district.holidays)
+      : readScheduleTime(this.#toLocalTime, utcMs, district.holidays);
   }
 }

@@ -2,7 +2,7 @@
 
 import type { NodeView } from '../../machines/district/alarms/watcher.ts';
 import type { BusEvent } from '../../protocol/cluster/event.ts';
-import { intersectionOf, isShared } from '../../protocol/district/queries.ts';
+import { countExpectedNodes, intersectionOf, isShared } from '../../protocol/district/queries.ts';
 import { AlarmRunner } from '../alarm-list/alarm-runner.ts';
 import type { AlarmTracker } from '../alarm-list/alarm-tracker.ts';
 import { readPeerAddress, readQuorumStatus, readRosterView } from '../observability/roster-view.ts';
@@ -25,7 +25,7 @@ export const connectWatchers = (
             intersection.nodes?.[group.id] === id ? group.id : [],
           )
         : undefined,
-    district,
+    district: { ...district, expect: countExpectedNodes(district) },
     store: { id: store.id, isRetired: store.recovered.isRetired === true },
     get timing() {
       return timing;

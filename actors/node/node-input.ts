@@ -6,11 +6,19 @@ import { PROTOCOL_VERSION } from '../../protocol/cluster/codec.ts';
 import { NODE_FEATURES } from '../../protocol/cluster/features.ts';
 import { VOLATILE_STORE } from '../../protocol/cluster/roster.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { forcedMsMax, intersectionOf, nodesOf } from '../../protocol/district/queries.ts';
+import {
+  countExpectedNodes,
+  forcedMsMax,
+  intersectionOf,
+  nodesOf,
+} from '../../protocol/district/queries.ts';
 import { resolveSchedule } from '../../protocol/district/schedule.ts';
 import type { Verifier } from '../command-verification/command-verifier.ts';
 import { hasUnverifiedOrder } from '../command-verification/unverified-orders.ts';
 import type { NodeOptions } from './node-types.ts';
+
+/** Covers a network that starts later than the nodes, such as radio links after a power cut. */
+const DEFAULT_EXPECT_MS = 120_000;
 
 /** Drops a stored cluster configuration (`contract`) that belongs to another cluster. */
 const withoutForeignContract = ({ contract, ...stored }: Stored): Stored => ({
@@ -41,7 +49,8 @@ export const createNodeInput = (
       ...NODE_FEATURES.filter((feature) => !options.lacks?.some((one) => one === feature)),
       ...(store.isVolatile ? [VOLATILE_STORE] : []),
     ],
-    expect: district.expect ?? 1,
+    expect: countExpectedNodes(district),
+    ...(district.expect === undefined && { expectForMs: DEFAULT_EXPECT_MS }),
     isObserver: options.isObserver ?? false,
     intersection,
     ...(options.agreed && { agreed: options.agreed.intersection }),

@@ -112,7 +112,7 @@ export const importCommand: DocumentedCommand = new DocumentedCommand('import')
   .addOptions(signalOptions())
   .option(
     '--time-zone <zone>',
-    'time zone of the plans, such as America/Phoenix (default: that of the hosts)',
+    'time zone of the plans, such as America/Phoenix (required with --timetable)',
   )
   .option(
     '--timetable <row>',

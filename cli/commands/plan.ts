@@ -80,9 +80,9 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
   .document({
     notes: [
       'The plan is validated against the district’s committed state, and all errors are ' +
-        'listed. A plan that covers every intersection stays active after a leader change and ' +
-        'at all times of day, even when the district file schedules another plan. When an ' +
-        'intersection is added, the leader computes a new plan for the whole district.',
+        'listed. The plan stays active after a leader change and ' +
+        'at all times of day, even when the district file schedules another plan. An ' +
+        'intersection that the plan lacks, such as one that joins later, runs without a plan.',
       '`--cycle`, `--offset` and `--split` apply a modified copy of the active plan under a ' +
         'new name. When the cycle or a split changes, the other stages share the remaining ' +
         'time in the same proportions as before, and never get less than their minimum. The ' +

@@ -90,7 +90,7 @@ export const simulateCommand: DocumentedCommand = new DocumentedCommand('simulat
   .addOption(
     new Option(
       '--partitioned',
-      'bootstrap the cluster on a partitioned network, with no expected node count (`expect`) set',
+      'bootstrap the cluster on a partitioned network, with an expected node count (`expect`) of 1',
     ),
   )
   .option(

@@ -3,6 +3,7 @@
  * overrides the schedule in the district file.
  */
 
+import { describeMissingTimeZone } from '../../protocol/district/time-zone.ts';
 import { formatDuration } from '../../runtime/durations.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import {
@@ -39,7 +40,7 @@ const definition = new DocumentedCommand('timetable')
         'midnight. The new entries replace all previous ones, and override the schedule in ' +
         'the district file on ordinary days. On holidays and special dates listed in the ' +
         'file, the schedule in the file still applies.',
-      'Times are in the district’s time zone. The plan changes within one minute of ' +
+      'Times are in the district file’s `timeZone`, which is required. The plan changes within one minute of ' +
         'the scheduled time. A plan applied with `greenwave plan` takes precedence ' +
         'until it is cancelled with `greenwave plan --automatic`.',
     ],
@@ -73,6 +74,8 @@ export const timetableCommand = withDistrictAction(
       return finish(0, result.result, result.text);
     }
     const timetable = set && parseTimetable(set, district);
+    const zoneProblem = timetable && describeMissingTimeZone(district, timetable);
+    if (zoneProblem) throw new OperatorError(zoneProblem);
     const command = { kind: 'timetable.set' as const, ...(timetable && { timetable }) };
     const { result, finish } = await run({
       prepare: (session) => {

@@ -18,7 +18,7 @@ export const formatChangeProposal = (proposal: ChangeProposal): string => {
     ...(replacedPlan === undefined
       ? []
       : [
-          `the active plan ${replacedPlan} no longer fits; the leader will select or compute another`,
+          `the active plan ${replacedPlan} no longer fits; the leader will select or compute another, unless an operator has set it`,
         ]),
   ].join('\n');
 };

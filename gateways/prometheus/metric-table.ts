@@ -5,7 +5,7 @@
  */
 
 import type { LampsStatus } from '../../protocol/cabinet/lamp-driver-lines.ts';
-import { nodesOf } from '../../protocol/district/queries.ts';
+import { countExpectedNodes } from '../../protocol/district/queries.ts';
 import type { NodeStatus, ProcessMetrics } from '../../protocol/host-status.ts';
 import { countToleratedFailures, withBrokenLinks } from '../../protocol/quorum-status.ts';
 import type { HostReading } from './host-reader.ts';
@@ -207,10 +207,7 @@ export const metricTable: Readonly<Record<string, Metric>> = {
     kind: 'gauge',
     help: 'Number of nodes expected by the district file.',
     labels: ['district'],
-    collect: ({ district }) => {
-      const named = new Set(district.intersections.flatMap(nodesOf)).size;
-      return [[{ district: district.name }, district.expect ?? named]];
-    },
+    collect: ({ district }) => [[{ district: district.name }, countExpectedNodes(district)]],
   },
   greenwave_term: nodeMetric('gauge', "The node's current Raft term.", ({ term }) => term),
   greenwave_commit_index: nodeMetric(

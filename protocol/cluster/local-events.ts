@@ -112,13 +112,23 @@ export const facts = {
   /** A timer set with `clock.wake` has fired. */
   'clock.due': Type.Object({ id: text, atMs: milliseconds }),
   /**
-   * The time of day in the district's time zone, in minutes since midnight. Response to
-   * `clock.ask`.
+   * The time of day in the district's time zone, in minutes since midnight. It stands still while
+   * the clocks repeat an hour. Response to `clock.ask`.
    */
   'clock.told': Type.Object({
     minute: Type.Integer({ minimum: 0, maximum: 1439 }),
     today: Type.Optional(Type.Array(text)),
     yesterday: Type.Optional(Type.Array(text)),
+    /** After the clocks have gone forward: the time without that change, and the skipped range. */
+    skipped: Type.Optional(
+      Type.Object({
+        minute: Type.Integer(),
+        fromMinute: Type.Integer(),
+        toMinute: Type.Integer(),
+        today: Type.Array(text),
+        yesterday: Type.Array(text),
+      }),
+    ),
     /** The majority time, in milliseconds since the Unix epoch. */
     wallMs: Type.Optional(Type.Number()),
     /** True if the time is the host's own, because no majority of the clocks has confirmed one. */

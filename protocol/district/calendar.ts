@@ -22,6 +22,16 @@ const DAY_MINUTES = 24 * 60;
 export interface Days {
   readonly today: string[];
   readonly yesterday: string[];
+  /** Present after the clocks have gone forward, for as long as the time that they skipped. */
+  readonly skipped?: SkippedTime;
+}
+
+/** The time that the clocks would show without their change, such as 02:15 at 03:15. */
+export interface SkippedTime extends Pick<Days, 'today' | 'yesterday'> {
+  readonly minute: number;
+  /** The skipped range, in minutes after midnight. */
+  readonly fromMinute: number;
+  readonly toMinute: number;
 }
 
 /**
@@ -43,6 +53,12 @@ const specificityOn = ({ days }: Hours, names: readonly string[]): number | unde
 export const parseMinuteOfDay = (time: string): number => {
   const [hours = 0, minutes = 0] = time.split(':').map(Number);
   return hours * 60 + minutes;
+};
+
+/** True if the clocks have skipped the whole time range. */
+export const isSkipped = (hours: Hours, { fromMinute, toMinute }: SkippedTime): boolean => {
+  const [from, to] = [parseMinuteOfDay(hours.from), parseMinuteOfDay(hours.to) || DAY_MINUTES];
+  return fromMinute <= from && from < to && to <= toMinute;
 };
 
 /**

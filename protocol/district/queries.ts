@@ -96,3 +96,12 @@ export const forcedMsMax = ({
 /** True if the intersection's control mode follows the district's plans. */
 export const followsPlan = ({ control = 'adaptive' }: Pick<Intersection, 'control'>): boolean =>
   control === 'adaptive' || control === 'coordinated';
+
+/** Returns `expect`, which defaults to the number of nodes in the file. */
+export const countExpectedNodes = ({
+  expect,
+  intersections,
+}: {
+  readonly expect?: number;
+  readonly intersections: readonly Intersection[];
+}): number => expect ?? intersections.flatMap(nodesOf).length;

@@ -4,7 +4,7 @@
  * `hours`, so that nodes, gateways and studies select the due plan with the same code.
  */
 
-import { computePrecedence, type Days, type Hours, WEEKDAYS } from './calendar.ts';
+import { computePrecedence, type Days, type Hours, isSkipped, WEEKDAYS } from './calendar.ts';
 import type { ConfiguredPlan } from './plan.ts';
 import type { Switch, Timetable } from './plan-timetable.ts';
 
@@ -81,13 +81,17 @@ export const resolveSchedule = (
 
 /**
  * Returns the plan of a resolved schedule that is due at `minute` after midnight, if any. Of several,
- * the one with the most specific day takes precedence.
+ * the one with the most specific day takes precedence. A period that the clocks have skipped runs
+ * after their change, as a local time that does not exist does in RFC 5545, section 3.3.5.
  */
 export const findScheduledPlan = (
   schedule: readonly ConfiguredPlan[],
   minute: number,
   days: Days,
 ): ConfiguredPlan | undefined => {
+  const { skipped } = days;
+  const missed = skipped && findScheduledPlan(schedule, skipped.minute, skipped);
+  if (skipped && missed?.hours && isSkipped(missed.hours, skipped)) return missed;
   const due = schedule.flatMap((plan) => {
     const precedence = plan.hours && computePrecedence(plan.hours, minute, days);
     return precedence === undefined ? [] : [{ plan, precedence }];

@@ -3,6 +3,7 @@
  * saving time, so a district file needs only the name.
  */
 import type { Problem } from '../assert.ts';
+import type { Timetable } from './plan-timetable.ts';
 
 /** 1 January and 1 July 2027, whose offsets a warning states. This layer reads no clock. */
 const SAMPLE_TIMES_MS = [1_798_761_600_000, 1_814_400_000_000];
@@ -14,10 +15,23 @@ export const checkTimeZone = (name: string): string | undefined => {
   const suggestion = Intl.supportedValuesOf('timeZone').find((zone) =>
     [zone, zone.split('/').at(-1)].some((candidate) => candidate?.toLowerCase() === normalised),
   );
-  const remedy = suggestion
-    ? `did you mean ${suggestion}?`
-    : 'use a name such as Europe/Berlin, or omit it to use the time zone of the hosts';
+  const remedy = suggestion ? `did you mean ${suggestion}?` : 'use a name such as Europe/Berlin';
   return `${JSON.stringify(name)} is not an IANA time zone; ${remedy}`;
+};
+
+/**
+ * Returns why a command may not add a timetable to a district, if it may not. A host's time zone is
+ * often UTC, so it is no default for the times at which plans start.
+ */
+export const describeMissingTimeZone = (
+  { timeZone }: { readonly timeZone?: string | undefined },
+  { tables }: Timetable,
+  remedy = 'add "timeZone", such as "Europe/Berlin", to the district file of every host, and restart the nodes one at a time',
+): string | undefined => {
+  const startsPlan = tables.some(({ switches }) => switches.some(({ plan }) => plan !== undefined));
+  return startsPlan && timeZone === undefined
+    ? `a timetable needs the district's time zone; ${remedy}`
+    : undefined;
 };
 
 /** The areas of the IANA names that stand for a place. `Etc/GMT+5`, for one, is five hours behind UTC. */

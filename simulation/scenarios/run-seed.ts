@@ -193,9 +193,7 @@ const createBaseDistrict = ({ seed, nodes, shared, district }: SimulateOptions):
 const createRunDistrict = (options: SimulateOptions): District => {
   const { apart } = options;
   const base = createBaseDistrict(options);
-  if (!apart) return base;
-  const { expect: _, ...district } = base;
-  return district;
+  return apart ? { ...base, expect: 1 } : base;
 };
 
 /**

@@ -26,8 +26,8 @@ export interface SimulateOptions {
    */
   readonly shared?: boolean | NodesPerIntersection;
   /**
-   * Starts the nodes in a partitioned network and without `expect` (the expected number of nodes),
-   * so that several clusters bootstrap and must merge.
+   * Starts the nodes in a partitioned network and with an `expect` (the expected number of nodes)
+   * of 1, so that several clusters bootstrap and must merge.
    */
   readonly apart?: boolean;
   /**

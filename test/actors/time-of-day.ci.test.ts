@@ -113,12 +113,24 @@ const collectAdoptedPlans = async (
 };
 
 describe('a scheduled plan in the district’s time zone', () => {
-  test('is adopted twice if a clock change repeats its hour', async () => {
+  test('is adopted only once if a clock change repeats its hour', async () => {
     const adopted = await collectAdoptedPlans(`${AUTUMN}T00:03:00Z`, 65, {
       from: '02:00',
       to: '02:05',
     });
-    expect(adopted).toEqual(['night 0', 'day 2', 'night 57', 'day 62']);
+    expect(adopted).toEqual(['night 0', 'day 2']);
+  });
+
+  test('is not ended by a repeated hour in which it has started', async () => {
+    const hours = { from: '02:58', to: '03:01' };
+    const adopted = await collectAdoptedPlans(`${AUTUMN}T00:56:00Z`, 67, hours);
+    expect(adopted).toEqual(['day 0', 'night 2', 'day 65']);
+  });
+
+  test('runs an hour later if a clock change skips its whole period', async () => {
+    const hours = { from: '02:02', to: '02:05' };
+    const adopted = await collectAdoptedPlans(`${SPRING}T00:58:00Z`, 9, hours);
+    expect(adopted).toEqual(['day 0', 'night 4', 'day 7']);
   });
 
   test('is adopted late if a clock change skips its start time', async () => {

@@ -24,7 +24,7 @@ test('a node that bootstrapped its own cluster merges into the larger cluster wi
     ...crossroads(3, discoveryPort(12)),
     expect: 2,
   });
-  const apart = sandbox.file('apart.json', crossroads(3, discoveryPort(13)));
+  const apart = sandbox.file('apart.json', { ...crossroads(3, discoveryPort(13)), expect: 1 });
   const start = (file: string, id: string) =>
     sandbox.start(
       'node',

@@ -107,7 +107,9 @@ const usual = {
     flows: [{ group: 'p', perHour: 900, used: 0.3 }],
   },
   'clock.told': {
-    type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'], wallMs: 0, isUnconfirmed: true,
+    type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'],
+    skipped: { minute: 480, fromMinute: 1, toMinute: 1, today: ['x'], yesterday: ['x'] }, wallMs: 0,
+    isUnconfirmed: true,
   },
   'contract.changed': {
     type: 'contract.changed',
@@ -147,7 +149,21 @@ const events = {
   'clock.told, isUnconfirmed false': { ...usual['clock.told'], isUnconfirmed: false },
   'clock.told, minute 720': { ...usual['clock.told'], minute: 720 },
   'clock.told, no today': {
-    type: 'clock.told', minute: 480, yesterday: ['x'], wallMs: 0, isUnconfirmed: true,
+    type: 'clock.told', minute: 480, yesterday: ['x'],
+    skipped: { minute: 480, fromMinute: 1, toMinute: 1, today: ['x'], yesterday: ['x'] }, wallMs: 0,
+    isUnconfirmed: true,
+  },
+  'clock.told, skipped 480 1 2 x x': {
+    ...usual['clock.told'],
+    skipped: { minute: 480, fromMinute: 1, toMinute: 2, today: ['x'], yesterday: ['x'] },
+  },
+  'clock.told, skipped 480 2 1 x x': {
+    ...usual['clock.told'],
+    skipped: { minute: 480, fromMinute: 2, toMinute: 1, today: ['x'], yesterday: ['x'] },
+  },
+  'clock.told, skipped 720 1 1 x x': {
+    ...usual['clock.told'],
+    skipped: { minute: 720, fromMinute: 1, toMinute: 1, today: ['x'], yesterday: ['x'] },
   },
   'clock.told, today none': { ...usual['clock.told'], today: [] },
   'clock.told, wallMs 1': { ...usual['clock.told'], wallMs: 1 },
@@ -271,7 +287,9 @@ given('a node; election.elected', `
   election.elected → stays; says clock.ask
   election.elected, leader a → following
   election.lost → following
-  clock.told → stays; minute = 480; days = {today: [x], yesterday: [x]}
+  clock.told → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
   clock.told, no today → stays; minute = 480
   replica.committed → planning; gather of planning in 600 ms
   replica.committed, term 1 → stays
@@ -302,9 +320,16 @@ given('a node; election.elected; clock.told, minute 720', `
   clock.told, minute 720 → stays
 `);
 
+given('a node; election.elected; clock.told, skipped 720 1 1 x x', `
+  in elected
+  clock.told → stays; days.skipped.minute = 480
+`);
+
 given('a node; election.elected; replica.committed', `
   in planning
-  clock.told → stays; minute = 480; days = {today: [x], yesterday: [x]}
+  clock.told → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
   clock.told, no today → stays; minute = 480
   replica.answered → stays
   replica.answered, owner other → stays
@@ -334,15 +359,17 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
     gather of planning in 600 ms
 `);
 
-given('a node; election.elected; replica.committed; clock.told', `
+given('a node; election.elected; clock.told, skipped 720 1 1 x x; replica.committed', `
   in planning
-  clock.told → stays
-  clock.told, today none → stays; days.today = []
+  clock.told → stays; days.skipped.minute = 480
+  clock.told, skipped 720 1 1 x x → stays
 `);
 
 given('a node; election.elected; replica.committed; replica.answered, ticket 0', `
   in proposed
-  clock.told → stays; minute = 480; days = {today: [x], yesterday: [x]}
+  clock.told → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
   clock.told, no today → stays; minute = 480
   replica.committed → stays
   replica.committed, term 1 → stays
@@ -383,9 +410,10 @@ given('a node; enrolment.replanned, plans none; election.elected; replica.commit
   replica.committed, command plan.adopt, index 3 → planned; review of planned in 60000 ms
 `);
 
-given('a node; election.elected; replica.committed; replica.answered, ticket 0; clock.told, minute 720', `
+given('a node; election.elected; clock.told, skipped 480 2 1 x x; replica.committed; replica.answered, ticket 0', `
   in proposed
-  clock.told, minute 720 → stays
+  clock.told → stays; days.skipped.fromMinute = 1
+  clock.told, skipped 480 2 1 x x → stays
 `);
 
 given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
@@ -405,13 +433,28 @@ given('a node; election.elected; replica.committed; replica.answered, ticket 0; 
       true, coordinated: [x], fixedForceOffs: [x], offsetS: 1, splits: [{stage: x, splitS: 1}]}],
       hours: {from: a, to: x, days: [x]}}]
     gather of gathering in 600 ms; no review of planned
-  clock.told → stays; minute = 480; days = {today: [x], yesterday: [x]}
-  clock.told, minute 720 → stays; minute = 720; days = {today: [x], yesterday: [x]}
-  clock.told, today none → stays; minute = 480; days = {today: [], yesterday: [x]}
+  clock.told → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
+  clock.told, minute 720 → stays
+    minute = 720; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
+  clock.told, today none → stays
+    minute = 480; days = {today: [], yesterday: [x], skipped: {minute: 480, fromMinute: 1, toMinute:
+      1, today: [x], yesterday: [x]}}
   clock.told, no today → stays; minute = 480
-  clock.told, yesterday none → stays; minute = 480; days = {today: [x], yesterday: []}
-  clock.told, wallMs 1 → stays; minute = 480; days = {today: [x], yesterday: [x]}
-  clock.told, isUnconfirmed false → stays; minute = 480; days = {today: [x], yesterday: [x]}
+  clock.told, yesterday none → stays
+    minute = 480; days = {today: [x], yesterday: [], skipped: {minute: 480, fromMinute: 1, toMinute:
+      1, today: [x], yesterday: [x]}}
+  clock.told, skipped 720 1 1 x x → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 720, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
+  clock.told, wallMs 1 → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
+  clock.told, isUnconfirmed false → stays
+    minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute: 1,
+      toMinute: 1, today: [x], yesterday: [x]}}
   arrivals.tell → stays
   arrivals.counted → stays
   replica.committed → stays
@@ -451,10 +494,10 @@ given('a node; enrolment.replanned, plans none; election.elected; replica.commit
   wait → stays; reviews = 1; review of planned in 60000 ms
 `);
 
-given('a node; election.elected; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3; clock.told', `
+given('a node; election.elected; clock.told, skipped 480 1 2 x x; replica.committed; replica.answered, ticket 0; replica.committed, command plan.adopt, index 3', `
   in planned
-  clock.told → stays
-  clock.told, today none → stays; days.today = []
+  clock.told → stays; days.skipped.toMinute = 1
+  clock.told, skipped 480 1 2 x x → stays
 `);
 
 given('a node; replica.committed, command district.admit b, term 1; election.elected, term 1; replica.committed, index 2, term 1; replica.committed, command plan.adopt, index 3, term 1; wait', `
@@ -465,13 +508,15 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
     says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
       morning.t1.2, cycleS: 60, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 20},
       {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
-    count = 2; minute = 480; days = {today: [x], yesterday: [x]}
+    count = 2; minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute:
+      1, toMinute: 1, today: [x], yesterday: [x]}}
     gather of planning in 600 ms; no review of planned
   clock.told, today none → planning
     says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
       morning.t1.2, cycleS: 60, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 20},
       {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
-    count = 2; minute = 480; days = {today: [], yesterday: [x]}
+    count = 2; minute = 480; days = {today: [], yesterday: [x], skipped: {minute: 480, fromMinute:
+      1, toMinute: 1, today: [x], yesterday: [x]}}
     gather of planning in 600 ms; no review of planned
   clock.told, no today → planning
     says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
@@ -483,19 +528,29 @@ given('a node; replica.committed, command district.admit b, term 1; election.ele
     says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
       morning.t1.2, cycleS: 60, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 20},
       {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
-    count = 2; minute = 480; days = {today: [x], yesterday: []}
+    count = 2; minute = 480; days = {today: [x], yesterday: [], skipped: {minute: 480, fromMinute:
+      1, toMinute: 1, today: [x], yesterday: [x]}}
+    gather of planning in 600 ms; no review of planned
+  clock.told, skipped 720 1 1 x x → planning
+    says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
+      morning.t1.2, cycleS: 60, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 20},
+      {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
+    count = 2; minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 720, fromMinute:
+      1, toMinute: 1, today: [x], yesterday: [x]}}
     gather of planning in 600 ms; no review of planned
   clock.told, wallMs 1 → planning
     says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
       morning.t1.2, cycleS: 60, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 20},
       {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
-    count = 2; minute = 480; days = {today: [x], yesterday: [x]}
+    count = 2; minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute:
+      1, toMinute: 1, today: [x], yesterday: [x]}}
     gather of planning in 600 ms; no review of planned
   clock.told, isUnconfirmed false → planning
     says replica.request {owner: coordination, ticket: 2, command: {kind: plan.adopt, plan: {id:
       morning.t1.2, cycleS: 60, intersections: [{id: x, offsetS: 0, splits: [{stage: P, splitS: 20},
       {stage: Q, splitS: 20}, {stage: R, splitS: 20}]}]}}}
-    count = 2; minute = 480; days = {today: [x], yesterday: [x]}
+    count = 2; minute = 480; days = {today: [x], yesterday: [x], skipped: {minute: 480, fromMinute:
+      1, toMinute: 1, today: [x], yesterday: [x]}}
     gather of planning in 600 ms; no review of planned
   arrivals.tell → stays
     reports = [[x, {flows: [{group: p, perHour: 900, used: 0.3}], atMs: 600, history: {samples: [],

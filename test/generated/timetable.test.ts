@@ -130,7 +130,9 @@ const starts = {
 const usual = {
   'clock.due': { type: 'clock.due', id: 'timetable:repeat', atMs: 0 },
   'clock.told': {
-    type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'], wallMs: 0, isUnconfirmed: true,
+    type: 'clock.told', minute: 480, today: ['x'], yesterday: ['x'],
+    skipped: { minute: 480, fromMinute: 1, toMinute: 1, today: ['x'], yesterday: ['x'] }, wallMs: 0,
+    isUnconfirmed: true,
   },
   'enrolment.replanned': { type: 'enrolment.replanned', plans: [plans], intersections: ['x'] },
   'replica.committed': {
@@ -158,7 +160,7 @@ const usual = {
 const events = {
   ...usual,
   'clock.told, minute 720': { ...usual['clock.told'], minute: 720 },
-  'clock.told, no isUnconfirmed, no today, no wallMs, no yester': {
+  'clock.told, no isUnconfirmed, no skipped, no today, no wallM': {
     type: 'clock.told', minute: 480,
   },
   'enrolment.replanned, intersections none': { ...usual['enrolment.replanned'], intersections: [] },
@@ -249,7 +251,7 @@ given('a node; timebase.changed; wait', `
       splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}; count = 1
     review of leaderless.running in 10000 ms
   clock.told, minute 720 → leaderless.running; review of leaderless.running in 10000 ms
-  clock.told, no isUnconfirmed, no today, no wallMs, no yester → leaderless.running
+  clock.told, no isUnconfirmed, no skipped, no today, no wallM → leaderless.running
     says timetable.selected {plan: {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS:
       10, splits: [{stage: P, splitS: 15}, {stage: Q, splitS: 15}, {stage: R, splitS: 15}]}]}}
     choice = {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS: 10, splits: [{stage: P,
@@ -262,7 +264,7 @@ given('a node; wait; timebase.changed', `
   wait → leaderless.asking; says clock.ask; no review of leaderless.running
 `);
 
-given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no today, no wallMs, no yester', `
+given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no skipped, no today, no wallM', `
   in leaderless.running
   clock.due → stays
     says timetable.selected {plan: {id: morning.t0.1, cycleS: 45, intersections: [{id: x, offsetS:
@@ -271,7 +273,7 @@ given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no today, n
   replica.restored → stays; says clock.wake {id: timetable:repeat, atMs: 60000}
 `);
 
-given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no today, no wallMs, no yester; timebase.changed, source leader', `
+given('a node; timebase.changed; wait; clock.told, no isUnconfirmed, no skipped, no today, no wallM; timebase.changed, source leader', `
   in following
   wait → stays
     says timetable.selected {plan: {id: plan.t1.1, cycleS: 45, intersections: [{id: x, offsetS: 0,

@@ -210,14 +210,13 @@ export class HostCluster {
   }
 
   /**
-   * Deletes all data directories and removes the `expect` setting from the district file. Restarted
+   * Deletes all data directories and sets `expect` in the district file to 1. Restarted
    * nodes then bootstrap a cluster with whichever peers they discover.
    */
   loseEverything(): void {
     for (const node of this.nodes) this.loseDisk(node);
-    const { expect: _, ...rest } = this.kind.district;
     this.#file = join(this.folder, 'unexpected.json');
-    writeFileSync(this.#file, JSON.stringify(rest));
+    writeFileSync(this.#file, JSON.stringify({ ...this.kind.district, expect: 1 }));
   }
 
   watch(node: string): NodeState {

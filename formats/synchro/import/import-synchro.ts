@@ -1,6 +1,6 @@
 /** Imports Synchro's UTDF files from disk. `import-utdf.ts` converts their content. */
 import type { Timetable } from '../../../protocol/district/plan-timetable.ts';
-import { checkTimeZone } from '../../../protocol/district/time-zone.ts';
+import { checkTimeZone, describeMissingTimeZone } from '../../../protocol/district/time-zone.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import { readFirstChunk } from '../../../runtime/files/text-stream.ts';
 import { parseTimetable } from '../../../runtime/operator/timetable-rows.ts';
@@ -35,7 +35,7 @@ export interface SynchroImportOptions {
   readonly street?: readonly string[] | undefined;
   /** Node numbers of signals to import, or ranges such as `5..9`. */
   readonly signals?: readonly string[] | undefined;
-  /** The IANA time zone of the district, such as `America/Phoenix`. Default: that of the hosts. */
+  /** The IANA time zone of the district, such as `America/Phoenix`. `timetable` requires it. */
   readonly timeZone?: string | undefined;
   /** When each plan starts, as rows of days, time and plan, such as `mon-fri 07:00 am`. */
   readonly timetable?: readonly string[] | undefined;
@@ -72,10 +72,14 @@ export const importSynchro = async (
   const imported = await withImportErrors(file, [SynchroError], async () =>
     importFileTables(first.tables, { name, plan, plans, isScheduled: rows.length > 0 }),
   );
+  const timetable = rows.length > 0 ? parseSchedule(rows, plans, imported) : undefined;
+  const remedy = 'add --time-zone, such as --time-zone America/Phoenix';
+  const missingZone = timetable && describeMissingTimeZone(options, timetable, remedy);
+  if (missingZone) throw new OperatorError(missingZone);
   const district = {
     ...imported.district,
     ...(timeZone !== undefined && { timeZone }),
-    ...(rows.length > 0 && { timetable: parseSchedule(rows, plans, imported) }),
+    ...(timetable && { timetable }),
   };
   return validateImport(file, {
     ...imported,

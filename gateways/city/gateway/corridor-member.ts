@@ -7,7 +7,8 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { NatsConnection } from '@nats-io/transport-node';
 import { type Actor, createActor } from 'xstate';
-import { createLocalTimeConverter, getDayNames } from '../../../actors/bus/clock.ts';
+import { createLocalTimeConverter } from '../../../actors/bus/clock.ts';
+import { readScheduleTime } from '../../../actors/bus/schedule-time.ts';
 import { createAdoptCommand } from '../../../protocol/cluster/free-plans.ts';
 import type { Plan } from '../../../protocol/district/plan.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
@@ -93,7 +94,7 @@ export class CorridorMember {
     if (this.#isClosed) return;
     const atMs = Date.now();
     const commonMs = observer.commonMs();
-    const { minute, date } = this.#localTime(atMs);
+    const { minute, days } = readScheduleTime(this.#localTime, atMs, district.holidays);
     this.#actor.send({
       type: 'corridor.look',
       atMs,
@@ -101,7 +102,7 @@ export class CorridorMember {
       minute,
       state: observer.state(),
       aheadMs: commonMs === undefined ? null : commonMs - atMs,
-      days: getDayNames(date, district.holidays ?? []),
+      days,
     });
     const { value } = this.#actor.getSnapshot();
     if (value !== this.#lastState) this.#log(STATE_MESSAGES[value]);

@@ -209,7 +209,7 @@ const table = {
     title: 'Time tables',
     operation: 'setTimeTable',
     level: 2,
-    how: 'Replaces the listed time tables. Function 0 leaves plan selection to the leader.',
+    how: 'Replaces the listed time tables. Function 0 leaves plan selection to the leader. Any other needs `timeZone` in the district file.',
     since: '1.0.13',
     arguments: { status: text, ...securityCodeArgument },
   },

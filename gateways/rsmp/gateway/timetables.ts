@@ -6,6 +6,7 @@ import { deriveFrom } from '../../../machines/district/proposals/derived-command
 import type { Command, State } from '../../../protocol/cluster/log-commands.ts';
 import type { DistrictNumbers } from '../../../protocol/district/numbers.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
+import { describeMissingTimeZone } from '../../../protocol/district/time-zone.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import type { TimeTableEntry, WeekTables } from '../exchange-list/controller.ts';
 import { buildWeekTables, withTimeTables, withWeekTable } from '../exchange-list/time-tables.ts';
@@ -51,6 +52,8 @@ const buildTimetableCommand = (
     switches: switches.map(toNamedEntry),
   }));
   const timetable = { week: [...week], tables: all };
+  const zoneProblem = describeMissingTimeZone(district, timetable);
+  if (zoneProblem) throw new OperatorError(zoneProblem);
   return { kind: 'timetable.set', timetable, ...deriveFrom(state.timetable) };
 };
 

@@ -30,6 +30,8 @@ export interface GenesisInput {
   readonly timing: Timing;
   /** Expected number of nodes at bootstrap. The bootstrap waits for a majority of them. */
   readonly expect: number;
+  /** If `expect` is only a default, the time after which the discovered nodes suffice. */
+  readonly expectForMs?: number | undefined;
   readonly isObserver: boolean;
   readonly isApplicationMember?: boolean;
   /** The cluster name and initial voters persisted by an earlier run, if any. */
@@ -249,6 +251,12 @@ export const genesisSetup = setup({
         (round - last) * timing.discoveryMs <= MISSED_ANNOUNCEMENTS_MAX * timing.announceMs;
       const present = groupless.filter(([, { round: last }]) => isPresent(last));
       return { groupless: present, round: round + 1, windowsWaited: windowsWaited + 1 };
+    }),
+    /** The nodes of a default `expect` may not be installed yet, so the wait for them is limited. */
+    countDownExpectation: assign(({ context: { expectForMs, timing } }) => {
+      if (expectForMs === undefined) return {};
+      const leftMs = Math.max(0, expectForMs - timing.discoveryMs);
+      return { expectForMs: leftMs, ...(leftMs === 0 && { expect: 1 }) };
     }),
     /**
      * Moves a proposer that received too few responses to the end of the proposer order. Another

@@ -11,8 +11,9 @@
  * that any of them has accepted. Once a majority of N has accepted a ballot, every later ballot
  * therefore proposes the same cluster. Two clusters cannot both be created as long as at most N
  * nodes take part, each with one store. N is `expect` from the district file, or the number of
- * discovered nodes if that is greater. Without `expect`, nodes that have never discovered each
- * other may create separate clusters, which `merge.ts` later merges.
+ * discovered nodes if that is greater. Without `expect`, N is the number of nodes in the file, but
+ * only for `expectForMs`, because a node cannot tell a partition from cabinets that are not yet
+ * installed. A longer partition at the first start yields clusters that `merge.ts` later merges.
  *
  * A cluster is created when a majority of N *and* a majority of its initial voters have accepted
  * it, so that it can elect a leader. The initial voters are chosen from the nodes that sent a
@@ -214,7 +215,7 @@ export const genesisMachine = genesisSetup.createMachine({
                 description: 'Discovery window over: drops absent nodes and waits.',
                 target: 'seeking',
                 reenter: true,
-                actions: 'removeAbsentNodes',
+                actions: ['removeAbsentNodes', 'countDownExpectation'],
               },
             ],
           },

@@ -4,7 +4,8 @@
  * One log entry, `description.change`, replaces the description. It names the digest of the
  * description that it replaces, so the operator has seen and confirmed exactly this difference.
  * Overrides stay as they are, and a change that would invalidate one is rejected. If the active
- * plan no longer fits, the intersection is removed from it, and the leader selects another.
+ * plan no longer fits, the intersection is removed from it. The leader then replaces any plan but
+ * an operator's.
  *
  * Safety at an intersection with one node rests on its lamp driver (`cabinet/driver.ts`). At a
  * shared intersection, greens of the old and the new description never meet:

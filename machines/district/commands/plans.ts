@@ -13,8 +13,8 @@ import { isPlanReleased, markPlanReleased, operatorPlanOf } from './plan-ids.ts'
 
 /**
  * Adopts a plan and records the intersections that it omits, which a leader must be able to tell
- * from those that join later. A member without the feature `roster` recorded none, and a stored log
- * must give the state that it gave then.
+ * from those that join later, for a corridor plan and in 0.10.0. A member without the feature
+ * `roster` recorded none, and a stored log must give the state that it gave then.
  */
 const applyPlan = (state: State, plan: Plan): State => {
   const { unplanned: _, ...rest } = state;
@@ -48,7 +48,7 @@ export const withUnplanned = (state: State, ids: readonly string[]): State => {
   return unplanned.length > 0 ? { ...state, unplanned } : state;
 };
 
-/** A timing that does not fit its intersection is left out, and the leader then replaces the plan. */
+/** A timing that does not fit its intersection is left out. */
 const selectPlan = (state: State, { command }: Outcome): State => {
   if (command?.kind !== 'plan.adopt' || isPlanReleased(command.plan)) {
     const present = operatorPlanOf(state);

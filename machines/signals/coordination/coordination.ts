@@ -124,8 +124,8 @@ export const coordinationMachine = setup({
       return event.command.kind === 'term.open' && event.term === context.term;
     },
     /**
-     * True if the committed command adds or removes a member, and the active plan no longer has
-     * timings for exactly the district's intersections.
+     * True if the committed command adds or removes a member, and the active plan no longer
+     * covers the district.
      */
     invalidatesPlan: ({ context, event }) => {
       assertEvent(event, 'replica.committed');

@@ -32,6 +32,7 @@ import {
   isPlanReleased,
   isSelectionOf,
   MEASURED_NAME,
+  operatorPlanOf,
   planNameOf,
   STRETCHING_NAME,
   suffixOf,
@@ -79,9 +80,10 @@ export const readTimeOfDay = ({
   minute,
   today,
   yesterday,
+  skipped,
 }: FactOf<'clock.told'>): Pick<PlanningState, 'minute' | 'days'> => ({
   minute,
-  days: today && yesterday && { today, yesterday },
+  days: today && yesterday && { today, yesterday, ...(skipped && { skipped }) },
 });
 
 /**
@@ -90,12 +92,17 @@ export const readTimeOfDay = ({
  */
 const DELAY_SAVING_MIN = 0.1;
 
-/** True if the plan times exactly the district's intersections, except those an operator omitted. */
+/**
+ * True if the plan times exactly the district's intersections, except those that a corridor plan
+ * omitted. An operator's plan need only time one of them, so it outlasts any that joins or changes.
+ */
 export const coversDistrict = (plan: Plan | undefined, state: State): boolean => {
   if (!plan) return false;
   const planned = new Set(plan.intersections.map(({ id }) => id));
-  const omitted =
-    plan.id === state.plan?.id && !isAutomaticPlan(plan) ? state.unplanned : undefined;
+  const isActive = plan.id === state.plan?.id;
+  if (isActive && operatorPlanOf(state))
+    return intersectionsOf(state).some(({ id }) => planned.has(id));
+  const omitted = isActive && !isAutomaticPlan(plan) ? state.unplanned : undefined;
   const served = intersectionsOf(state).filter(({ id }) => !omitted?.includes(id));
   return planned.size === served.length && served.every(({ id }) => planned.has(id));
 };
@@ -112,8 +119,8 @@ export const isSamePlan = (a: Plan | undefined, b: Plan): boolean =>
   a !== undefined && (a === b || serialiseTimings(a) === serialiseTimings(b));
 
 /**
- * True if an operator selected the plan manually and it still has timings for exactly the
- * district's intersections. Such a plan stays active regardless of the time of day, the traffic and
+ * True if an operator selected the plan manually and it still covers the district.
+ * Such a plan stays active regardless of the time of day, the traffic and
  * leader changes.
  */
 const isOperatorPlan = (plan: Plan, state: State): boolean =>

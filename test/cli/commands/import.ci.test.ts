@@ -276,7 +276,7 @@ describe('greenwave import of several Synchro files', () => {
   ])('says when the first plan runs by default, with the timetable %j', async (timetable, text) => {
     const { stderr } = await runPeriods(
       { 'night.csv': original, 'day.csv': original },
-      { timetable },
+      { timetable, timeZone: 'UTC' },
     );
     expect(stderr).toContain(`plan night: cycle 90 s, 2 of 2 intersections; ${text}\n`);
     expect(stderr).toContain('plan day: cycle 90 s, 2 of 2 intersections; not scheduled yet');
@@ -288,13 +288,20 @@ describe('greenwave import of several Synchro files', () => {
     expect(await importError(morning, { ...options, timetable: ['daily 15:00 PM'] })).toMatch(
       /starts the plan PM, which cannot be imported.*\n.*at 2: their phases serve different movements/,
     );
-    const { text } = await run(morning, { ...options, timetable: ['daily 06:00 main-street'] });
+    const { text } = await run(morning, {
+      ...options,
+      timetable: ['daily 06:00 main-street'],
+      timeZone: 'UTC',
+    });
     expect(plansIn(text)).toMatchObject([{ id: 'main-street' }]);
   });
 
   test('lets a pretimed signal follow its only plan if that is scheduled', async () => {
     const pretimed = original.replace('Control Type,1,3', 'Control Type,1,0');
-    const { text } = await runPeriods({ 'day.csv': pretimed }, { timetable: ['daily 06:00 day'] });
+    const { text } = await runPeriods(
+      { 'day.csv': pretimed },
+      { timetable: ['daily 06:00 day'], timeZone: 'UTC' },
+    );
     expect((JSON.parse(text) as DistrictFile).intersections[0]?.control).toBe('coordinated');
   });
 
@@ -312,6 +319,7 @@ describe('greenwave import of several Synchro files', () => {
 
   test.each([
     [{ signals: ['7'] }, 'no signal has the number 7; the file has 1, 2'],
+    [{ timetable: ['daily 06:00 main-street'] }, 'time zone; add --time-zone'],
     [{ timeZone: 'phoenix' }, 'did you mean America/Phoenix?'],
     [{ timetable: ['daily 06:00 AM'] }, 'unknown plan AM; the district file has main-street'],
   ])('refuses the options %j', async (options, message) => {

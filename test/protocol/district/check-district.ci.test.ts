@@ -271,7 +271,7 @@ describe('validation reports the path of', () => {
     );
     expect(problemOf('New York')).toContain('did you mean America/New_York?');
     for (const unknown of ['CEST', '+01:00', 'Europe/Berlin ?', '__proto__']) {
-      expect(problemOf(unknown)).toContain('use a name such as Europe/Berlin, or omit it');
+      expect(problemOf(unknown)).toContain('use a name such as Europe/Berlin');
     }
     expect(problemsOf({ ...file(), timeZone: 1 }).join()).toContain('timeZone: must be');
   });

@@ -1,6 +1,9 @@
 /** Tests the warning about time zones that `Intl` accepts, but that are no Area/City names. */
 import { expect, test } from 'vitest';
-import { findTimeZoneWarnings } from '../../../protocol/district/time-zone.ts';
+import {
+  describeMissingTimeZone,
+  findTimeZoneWarnings,
+} from '../../../protocol/district/time-zone.ts';
 
 const warn = (timeZone: string) => findTimeZoneWarnings({ timeZone }).map(({ message }) => message);
 
@@ -17,3 +20,16 @@ test('UTC and Area/City names get none, in any letter case', () => {
   const names = ['UTC', 'utc', 'Etc/UTC', 'europe/berlin', 'America/Argentina/Buenos_Aires'];
   expect(names.flatMap(warn)).toEqual([]);
 });
+
+test.each([
+  [undefined, 'rush', true],
+  [undefined, undefined, false],
+  ['UTC', 'rush', false],
+])(
+  'with the time zone %s, a timetable that starts %s is refused: %s',
+  (timeZone, plan, isRefused) => {
+    const switches = [{ minute: 420, ...(plan && { plan }) }];
+    const timetable = { week: [1, 1, 1, 1, 1, 1, 1], tables: [{ number: 1, switches }] };
+    expect(describeMissingTimeZone({ timeZone }, timetable) !== undefined).toBe(isRefused);
+  },
+);

@@ -189,7 +189,7 @@ describe('the cluster configuration of a running district', () => {
 test.each([0, 1])(
   'separately bootstrapped clusters merge even if only the cluster on side %i has changed its configuration',
   async (changed) => {
-    const { expect: _, ...district } = createDistrict(4);
+    const district = { ...createDistrict(4), expect: 1 };
     const run = startSimulation({ seed: 75, district }, false);
     const { city } = run;
     const sides = [

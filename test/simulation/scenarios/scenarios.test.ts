@@ -105,7 +105,7 @@ test('a node that lost its disk rejoins as a learner and becomes a voter again',
 
 test('two separately bootstrapped clusters merge soon after the partition heals', async () => {
   const golden = new GoldenJournal(SETTLED_MS);
-  const { expect: _, ...district } = createDistrict(5);
+  const district = { ...createDistrict(5), expect: 1 };
   const city = createSimulation({ seed: 29, district, journal: golden.add });
   const [three, two] = [
     ['n1', 'n2', 'n3'],

@@ -45,7 +45,7 @@ const createWatched = (
  * other nodes of the district are unaware of that cluster.
  */
 export const separateClusters = async (module: SimulationModule) => {
-  const { expect: _, ...district } = createSharedDistrict([4, 4]);
+  const district = { ...createSharedDistrict([4, 4]), expect: 1 };
   const clocks = { offsetMsMax: OFFSET_MS_MAX, driftPpmMax: lan().clockDriftPpmMax };
   const { city, runUntilGreen } = createWatched(module, { seed: 63, district, clocks });
   city.start();

@@ -131,6 +131,23 @@ test('a new intersection costs the others neither the due plan nor the default p
   expect(new Set(street.adopted)).toEqual(new Set(['rush', 'usual']));
 });
 
+test('an operator’s plan stays in force when an intersection joins', async () => {
+  const street = openStreet({ ...town, expect: 2 });
+  const { simulation, measureS } = street;
+  const smaller = withoutLast(simulation.district);
+  for (const id of ['n1', 'n2']) simulation.node(id).file = smaller;
+  simulation.start(['n1', 'n2']);
+  await street.runFor(30_000);
+  const [usual] = smaller.plans;
+  if (usual) simulation.node('n1').propose({ kind: 'plan.adopt', plan: { ...usual, id: 'own' } });
+  await street.runFor(5_000);
+  simulation.start(['n3']);
+  await street.runFor(3 * MINUTE_MS);
+  expect(street.adopted.at(-1)).toBe('own');
+  expect(['x1', 'x2'].map((id) => measureS(id, 'NS'))).toEqual([28, 28]);
+  expect(measureS('x3', 'NS')).toBeGreaterThan(0);
+});
+
 describe('under a free plan', () => {
   const { ns, ew } = FREE_SPLITS_S;
   const controls: Control[] = ['coordinated', 'coordinated', 'adaptive'];

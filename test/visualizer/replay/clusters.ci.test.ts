@@ -6,7 +6,7 @@ import { createSimulation } from '../../../simulation/district/simulation.ts';
 import { judgeReplays, listReplays } from './shown-replays.ts';
 
 const lines: JournalLine[] = [];
-const { expect: _, ...district } = createDistrict(5);
+const district = { ...createDistrict(5), expect: 1 };
 const city = createSimulation({ seed: 3, district, journal: (line) => lines.push(line) });
 city.partition([['n4', 'n5']]);
 city.start();

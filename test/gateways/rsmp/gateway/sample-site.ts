@@ -26,7 +26,7 @@ const plan = {
   cycleS: 10 * splits.length,
   intersections: base.intersections.map(({ id }) => ({ id, offsetS: 3, splits })),
 };
-export const district = withDefaults({ ...base, plans: [plan] });
+export const district = withDefaults({ ...base, plans: [plan], timeZone: 'UTC' });
 
 type Report = Partial<InboundMessageOf<'node.alarms'>>;
 
