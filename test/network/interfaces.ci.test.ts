@@ -20,7 +20,7 @@ test.skipIf(shouldSkip)(
     const network = await Network.open(['host'], folder, 1);
     onTestFinished(() => network.close());
     const file = join(folder, 'crossroads.json');
-    writeFileSync(file, JSON.stringify(crossroads(2, 5007)));
+    writeFileSync(file, JSON.stringify({ ...crossroads(2, 5007), expect: 1 }));
     const start = (node: string, address: string) => {
       // Give each node its own lamp driver and store, as if another user had started it.
       const home = join(folder, `${node}-${address}`);
