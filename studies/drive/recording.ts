@@ -1,5 +1,5 @@
 /**
- * Records a run for its statistics and diagrams: lamp changes, arrivals and, for a limited period,
+ * Records a run for its diagrams: lamp changes, arrivals and, for a limited period,
  * the position of every vehicle. Times are in milliseconds since the start of the scenario.
  */
 
@@ -38,7 +38,7 @@ export class Recording {
   readonly #span: TimeRange | undefined;
   #nowMs = 0;
 
-  /** @param span - The period in which vehicle positions are recorded. */
+  /** @param span - The period in which vehicle positions are recorded. Without it, only lamps are. */
   constructor(
     district: Pick<District, 'intersections'>,
     roads: Pick<SumoNetwork, 'edges'>,
@@ -54,8 +54,9 @@ export class Recording {
 
   observe(ms: number, sightings: readonly VehicleObservation[]): void {
     this.#nowMs = ms;
+    if (!this.#span) return;
     this.#arrivals.observe(ms / 1000, sightings);
-    if (this.#span && ms >= this.#span.fromMs && ms <= this.#span.toMs) {
+    if (ms >= this.#span.fromMs && ms <= this.#span.toMs) {
       this.moments.push({ ms, sightings });
     }
   }

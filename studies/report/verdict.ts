@@ -39,7 +39,7 @@ export const describeVerdict = (pair: RunPair): Verdict => {
   const delayText = delay
     ? describeChange('Delay per vehicle', delay, { digits: 1, unit: ' s' })
     : 'There is no delay to compare';
-  const gainText = gains.length > 0 ? `; ${formatNames(gains)} improve significantly` : '';
+  const gainText = gains.length > 0 ? `; significantly better: ${formatNames(gains)}` : '';
   const losses = [...measures, ...listDelays(pair)].filter((one) => lossOf(one) > 0);
   return [`${delayText}${gainText}.`, describeLosses(pair, losses), describeAssumptions(pair)];
 };

@@ -32,7 +32,7 @@ describe.skipIf(!canRun)('--report', () => {
     const { run, report } = prepare();
     const line =
       'drive town.sumocfg --control fixed --seeds 101..102 --jobs 1 --json --report r.html';
-    const { means } = JSON.parse((await run(line)).stdout.trim().split('\n').at(-1) ?? '');
+    const { means, verdict } = JSON.parse((await run(line)).stdout.trim().split('\n').at(-1) ?? '');
     const browser = await launchBrowser();
     onTestFinished(() => browser.close());
     const page = await browser.newPage();
@@ -44,6 +44,12 @@ describe.skipIf(!canRun)('--report', () => {
     expect(await page.locator('pre').textContent()).toBe(`greenwave ${line}`);
     const cell = await page.locator('tr:has-text("Delay per vehicle") td').first().textContent();
     expect(Math.abs(Number.parseFloat(cell ?? '') - means[0].meanDelayS)).toBeLessThan(0.06);
+    expect(await page.locator('.finding').first().locator('p').allTextContents()).toEqual(verdict);
+    const ambers = await page.locator('tr:has-text("Ambers") td').first().textContent();
+    expect(Number.parseFloat(ambers ?? '')).toBeCloseTo(
+      means[1].riskChanges.ambersPerHour.before,
+      1,
+    );
     expect(await page.locator('.finding').last().textContent()).toMatch(
       /Compared with SUMO’s actuated control.*Longest wait at red: \d+ s before, \d+ s after/s,
     );
@@ -76,6 +82,7 @@ describe.skipIf(!canRun)('--report', () => {
     expect(stderr).toContain('warning: there is no comparison with sumo-actuated: SUMO');
     expect(Object.keys(JSON.parse(stdout.trim().split('\n').at(-1) ?? ''))).toEqual([
       'settings',
+      'verdict',
       'means',
     ]);
     expect(readFileSync(report, 'utf8')).not.toContain('Compared with');

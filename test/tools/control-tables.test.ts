@@ -77,6 +77,29 @@ test('the corridor table compares both kinds of detection with both timings', ()
   );
 });
 
+test('the corridors get a table of risks with paired intervals only if those were measured', () => {
+  const worstMovement = {
+    light: '9',
+    movement: 'EBL',
+    before: 30,
+    after: 42,
+    change: 12,
+    changeMargin: 3,
+  };
+  const rows = createCorridorRows(({ control }) =>
+    control === 'Existing'
+      ? { figures: { dilemmaZonePercent: [2, 3], arrivalsOnGreenPercent: [60, 70] } }
+      : {
+          figures: { dilemmaZonePercent: [1, 4], arrivalsOnGreenPercent: [50, 60] },
+          worstMovement,
+        },
+  );
+  expect(TABLE_FORMATS.corridors(rows)).toContain(
+    '| 2.5 → 2.5 (0.0 ± 12.7) | **65.0 → 55.0 (−10.0 ± 0.0)** | EBL at 9: 30.0 → 42.0 (+12.0 ± 3.0) |',
+  );
+  expect(TABLE_FORMATS.corridors(createCorridorRows())).not.toContain('loses most');
+});
+
 test('an overloaded street stays in the table, marked, and is left out of its means', () => {
   const text = TABLE_FORMATS.corridors(
     createCorridorRows(editElliot('Existing', { ...SHORTFALL, figures: { delayS: [900, 900] } })),

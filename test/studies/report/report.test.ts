@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
 import { createDistrict } from '../../../simulation/district/generated-district.ts';
 import { readTrips } from '../../../studies/drive/results/trips.ts';
+import { createRiskCounts, type RiskCounts } from '../../../studies/drive/summary/risk-counts.ts';
 import { levelOfServiceOf } from '../../../studies/report/comparison.ts';
 import { listCaveats } from '../../../studies/report/control-text.ts';
 import { renderReport } from '../../../studies/report/report.ts';
@@ -117,6 +118,41 @@ test('approaches, classes and pedestrians that lose are listed despite an overal
   );
   expect(losers).not.toMatch(/from W|passenger/);
   expect(text).toMatch(/A0 100 61.0 ± 12.7 E 20.5 ± 6.4 C/);
+});
+
+const withRisks = (delayS: number, counts: Partial<RiskCounts>, sideS = 10) =>
+  createRun(delayS, {
+    sense: 'loops',
+    sideS,
+    classes: [],
+    riskCounts: { ...createRiskCounts(), leftTurns: 500, arrivals: 1000, ...counts },
+  });
+
+test('the verdict names significant gains and losses, and keeps chance apart', () => {
+  const text = renderText(
+    [2, 3, 4].map((k) => withRisks(50, { strandedTurns: k, arrivalsOnGreen: 400 })),
+    [0, 1, 8].map((k) =>
+      withRisks(40, { strandedTurns: 20 + k, arrivalsOnGreen: 500, splitFailures: k }, 30),
+    ),
+  );
+  expect(text).toContain(
+    'Results Delay per vehicle falls from 50.0 s to 40.0 s, by 20.0 ± 0.0 %; significantly better: arrivals on green. ' +
+      'Significantly worse: stranded left turns (6.0 → 46.0 per 1,000 left turns) and the delay of approach N at A0 (10.0 → 30.0 s); ' +
+      'worse on average, but not significantly: split failures. ' +
+      'The study is a simulation with 3 seeds, and assumes SUMO’s drivers, the scenario’s demand without pedestrians ' +
+      'and Greenwave’s detection (induction loops; no detection errors).',
+  );
+  // The differences are 36, 36 and 48, so the margin is 4.303 × 4.
+  expect(text).toContain('left turns) 6.0 ± 5.0 46.0 ± 21.7 +40.0 ± 17.2 3.0 → 23.0 worse');
+  expect(text).toContain('loses most: approach N at A0 (delay in s) 10.0 30.0 +20.0 worse');
+  expect(text).toMatch(/gives no figure for .*drivers in the dilemma zone/);
+});
+
+test('the verdict of one seed names what is worse, and calls nothing significant', () => {
+  const text = renderText([withRisks(50, {})], [withRisks(20, { strandedTurns: 400 })]);
+  const [verdict] = text.split('Conditions');
+  expect(verdict).toContain('Worse in this one run, perhaps by chance: stranded left turns.');
+  expect(verdict).not.toMatch(/significant/i);
 });
 
 test('a safety violation is stated first', () => {
