@@ -302,16 +302,6 @@ export const TIMING_CASES = {
     },
     shows: { walk: 'flashingRed 60' },
   },
-  'rejects a yellow trap in a file without opposing': {
-    intersection: timedCrossing({}),
-    act: sends({ left: [...permissive(10, 20), ...RED], south: [...green(10, 40), ...RED] }),
-    refused: /^left: yellow trap/,
-  },
-  'rejects a late walk in a file without leadingIntervalS': {
-    intersection: timedCrossing({}),
-    act: sends({ left: [...permissive(10, 20), ...RED], walk: [...green(12, 20), ...RED] }),
-    refused: /violates the leading interval of 0 ms of walk/,
-  },
   'enforces no minimum red that the file does not state': {
     intersection: timedCrossing({}),
     act: sends({ left: [...permissive(10, 20), ...permissive(23.1, 30), ...RED] }),

@@ -11,6 +11,17 @@ describe('the lamp driver', () => {
   test.each(Object.entries(TIMING_CASES))('%s', (_, timingCase) => {
     expect(findDeviations(timingCase)).toEqual([]);
   });
+
+  test('enforces the defaults of opposing and leadingIntervalS', () => {
+    const send = (other: string, fromS: number) =>
+      setUpDriver({ intersection: timedCrossing({}) }).send({
+        left: ['red', 10, 'greenPermissive', 20, 'amber', 23, 'red', 60],
+        [other]: ['red', fromS, 'green', 40, 'amber', 43, 'red', 60],
+      });
+    expect(send('south', 10)).toMatch(/^left: yellow trap/);
+    expect(send('walk', 12)).toMatch(/violates the leading interval of 0 ms of walk/);
+    expect(send('walk', 10)).toBeUndefined();
+  });
 });
 
 test('the shutdown time covers a turn that waits for oncoming traffic, and its intergreen', () => {
