@@ -1,5 +1,6 @@
 /** Builds the district that `greenwave drive` runs for a SUMO scenario. */
 
+import { existsSync } from 'node:fs';
 import type { Warning } from '../../formats/import/imported-district.ts';
 import { addMainStreetPriority } from '../../formats/import/main-street-priority.ts';
 import {
@@ -91,6 +92,10 @@ export const importScenarioDistrict = (
   const { lights } = options;
   assertNoImportOptions(options);
   const ownFile = selectOwnDistrict(scenario, options);
+  if (ownFile !== undefined && !existsSync(ownFile))
+    throw new OperatorError(
+      `${ownFile} does not exist; copy it with the scenario, or build the scenario again`,
+    );
   const districtFile = options.districtFile ?? ownFile;
   const signals = indexSignals(scenario.roads);
   const {
