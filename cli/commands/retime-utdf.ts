@@ -27,6 +27,7 @@ import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import {
   assertReplaceable,
   type ForceOption,
+  isReplaceable,
   type OutputFile,
   writeProtectedFiles,
 } from '../../runtime/files/protected-files.ts';
@@ -42,7 +43,7 @@ import {
   type VerificationOptions,
   verifyInSumo,
 } from '../../studies/scenario/verification.ts';
-import { describeVerification } from '../../studies/scenario/verification-text.ts';
+import { describeVerification, findsLoss } from '../../studies/scenario/verification-text.ts';
 import { startProgressBar } from '../output/progress-bar.ts';
 import { printOutput } from '../output/result.ts';
 import { formatSheet, formatUtdfRetiming } from '../output/retime-utdf-text.ts';
@@ -83,29 +84,31 @@ export const runUtdfRetiming = async (
   const input = await readSynchroInput(file, options);
   const files = prepareFiles(file, options);
   const { cycle: cycles, minGreen: minGreenS, fitCrossings, breakCoordination, leadLag } = options;
-  const retiming = await withStudyErrors(file, input, async () =>
-    retimeUtdf(input, {
-      name,
-      cycles,
-      minGreenS,
-      fitCrossings,
-      breakCoordination,
-      leadLag,
-      progression,
-      analyseOnly: options.analyseOnly,
-    }),
-  );
-  const utdf = options.writeCounts ? writeVolumes(retiming.text, input.tables) : retiming.text;
-  const timingFiles: OutputFile[] = [
-    [files.utdf, await encodeLike(file, utdf)],
-    toRetimedDistrict(files.district, retiming.district),
-  ];
-  // The verification takes minutes, and does not change these files.
-  if (options.verify) assertReplaceable(timingFiles, options);
-  const summary = summariseUtdfRetiming(retiming);
-  const timings = { before: input.tables, after: retiming.tables, ids: input.ids };
+  const limits = { cycles, minGreenS, fitCrossings, breakCoordination, leadLag };
+  const { analyseOnly, writeCounts } = options;
+  const prepareResult = async ({ isRejected }: { isRejected: boolean }) => {
+    const retiming = await withStudyErrors(file, input, async () =>
+      retimeUtdf(input, { ...limits, name, progression, analyseOnly, isRejected }),
+    );
+    const utdf = writeCounts ? writeVolumes(retiming.text, input.tables) : retiming.text;
+    const timingFiles: OutputFile[] = [
+      [files.utdf, await encodeLike(file, utdf)],
+      toRetimedDistrict(files.district, retiming.district),
+    ];
+    return { retiming, timingFiles, summary: summariseUtdfRetiming(retiming) };
+  };
+  const proposed = await prepareResult({ isRejected: false });
+  const isForced = proposed.summary.signals.some(({ forcedBy }) => forcedBy.length > 0);
+  // A timing that a requirement forces is written even if it adds delay.
+  const fallback =
+    options.verify && !isForced ? await prepareResult({ isRejected: true }) : proposed;
+  // The verification takes minutes, so it starts only if one of its two results can be written.
+  if (options.verify && !isReplaceable(fallback.timingFiles, options))
+    assertReplaceable(proposed.timingFiles, options);
+  const timings = { before: input.tables, after: proposed.retiming.tables, ids: input.ids };
   const verification = options.verify && (await verify(file, timings, { ...options, signal }));
-  const isForced = summary.signals.some(({ forcedBy }) => forcedBy.length > 0);
+  const { retiming, timingFiles, summary } =
+    verification && findsLoss(verification) ? fallback : proposed;
   const findings = verification ? describeVerification(verification, { isForced }) : [];
   const objection = verification?.verdict === 'worse' ? findings[0] : undefined;
   const fileVolumes = options.writeCounts ? 'counts' : 'input';

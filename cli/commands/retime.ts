@@ -214,7 +214,7 @@ greenwave drive town.sumocfg --district town-retimed/district.json --control fix
     ],
     exits: {
       0: 'a better or required timing was written, or none was found',
-      1: 'the time budget was too short; the existing timing was written. With --verify: SUMO finds the new timing worse',
+      1: 'the time budget was too short; the existing timing was written. With --verify: SUMO finds the timing of the search significantly worse, which is then written only if a limit requires it',
     },
   })
   .action(async (file: string, options: Options) => {

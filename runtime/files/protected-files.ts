@@ -44,6 +44,9 @@ const wouldLoseContent = ([path, contents]: PlannedFile): boolean => {
   }
 };
 
+export const isReplaceable = (files: readonly PlannedFile[], { force }: ForceOption): boolean =>
+  force === true || !files.some(wouldLoseContent);
+
 /** Throws an `OperatorError` that names the files whose content would be lost. */
 export const assertReplaceable = (files: readonly PlannedFile[], { force }: ForceOption): void => {
   const paths = force ? [] : files.filter(wouldLoseContent).map(([path]) => path);

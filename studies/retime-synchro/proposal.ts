@@ -4,11 +4,15 @@
  * costs. A second search follows if that result loses progression, or if the user named a street.
  * Systems that share a protected band are joined for that second search. A result that is worth
  * proposing is repaired if it lets a lane group fall to level of service F, and is then judged again.
+ * If the proposal shortens a green of an approach whose queue then overflows, the searches are
+ * repeated with that green reserved.
  */
 import type { Controller, Timing } from '../../formats/synchro/utdf/controller.ts';
+import { selectPhases } from '../../formats/synchro/utdf/phases.ts';
 import type { CycleRange } from '../retime-sumo/timing.ts';
 import type { ServedTiming } from './analysis/capacity-profiles.ts';
-import { runsFree, type Signal } from './analysis/network.ts';
+import { listOverflowing } from './analysis/link-storage.ts';
+import { type Approach, runsFree, type Signal } from './analysis/network.ts';
 import { assessSignal, averageDelayS } from './analysis/performance.ts';
 import { computeTraffic } from './analysis/platoons.ts';
 import { searchSystem } from './search/cycle-search.ts';
@@ -24,6 +28,7 @@ import { measureCycleS, splitsOf } from './search/rings.ts';
 import { findGuardedGroups } from './search/service-level.ts';
 import { repairServiceLevels } from './search/service-repair.ts';
 import { buildSignalTrees, type SignalTree } from './search/signal-tree.ts';
+import { computeReservesS, listApproachPhases } from './search/split-reserves.ts';
 import { SplitSearch } from './search/split-search.ts';
 import { type KeptReason, type SignalStudy, serveTiming } from './signal-study.ts';
 
@@ -55,13 +60,40 @@ export interface Proposal {
   readonly leastDelay: Timings;
 }
 
+interface ProposalOptions extends Pick<SignalSystem, 'arterials' | 'goals'> {
+  readonly cycles: CycleRange | undefined;
+}
+
+interface SearchRound extends ProposalOptions {
+  readonly overflowing: ReadonlySet<Approach>;
+}
+
 export const proposeTimings = (
   studies: readonly SignalStudy[],
-  {
-    cycles,
-    arterials,
-    goals,
-  }: Pick<SignalSystem, 'arterials' | 'goals'> & { cycles: CycleRange | undefined },
+  options: ProposalOptions,
+): Proposal => {
+  const existing: Timings = new Map(studies.map((one) => [one.signal, one.existing]));
+  const overflowing = new Set(listOverflowing(computeTraffic(existing)));
+  // Each round but the last adds an approach, so the number of approaches bounds the loop.
+  for (;;) {
+    const proposal = searchSystems(studies, { ...options, overflowing });
+    const timings = applyDecisions(existing, [...proposal.decisions]);
+    const added = listOverflowing(computeTraffic(timings)).filter((one) => !overflowing.has(one));
+    if (!added.some((approach) => losesGreen(approach, existing, timings))) return proposal;
+    for (const approach of added) overflowing.add(approach);
+  }
+};
+
+const losesGreen = (approach: Approach, before: Timings, after: Timings): boolean => {
+  const [old = [], current = []] = [before, after].map((timings) =>
+    selectPhases(timings.get(approach.signal)?.phases ?? [], listApproachPhases(approach)),
+  );
+  return old.some(({ splitS }, k) => (current[k]?.splitS ?? 0) < splitS);
+};
+
+const searchSystems = (
+  studies: readonly SignalStudy[],
+  { cycles, arterials, goals, overflowing }: SearchRound,
 ): Proposal => {
   // Offsets spread from the root of a tree, so it should be a signal whose offset is given.
   const rank = ({ kept, isMaster }: SignalStudy) => (kept ? 0 : isMaster ? 1 : 2);
@@ -71,7 +103,7 @@ export const proposeTimings = (
   const signals = ordered.map(({ signal }) => signal);
   const listMembers = (tree: SignalTree) => ordered.filter(({ signal }) => tree.has(signal));
   const systems = buildSignalTrees(signals).map((tree) =>
-    buildSystem(tree, listMembers(tree), arterials),
+    buildSystem(tree, listMembers(tree), { arterials, overflowing }),
   );
   const guarded = findGuardedGroups(computeTraffic(timings));
   const decide = (system: SignalSystem, found: Timings): Decisions => {
@@ -122,18 +154,22 @@ const joinMaps = <K, V>(maps: readonly ReadonlyMap<K, V>[]): Map<K, V> =>
 const buildSystem = (
   tree: SignalTree,
   members: readonly SignalStudy[],
-  arterials: SignalSystem['arterials'],
+  { arterials, overflowing }: Pick<SearchRound, 'arterials' | 'overflowing'>,
 ): SignalSystem => {
   const movable = members.filter(({ kept }) => !kept);
-  const mayOverload = movable.some((one) => listUnmetLimits(one, one.existing).length > 0);
+  const isForced = movable.some((one) => listUnmetLimits(one, one.existing).length > 0);
   const searches = new Map(
-    movable.map((one) => [one.signal, new SplitSearch(one, { mayOverload })]),
+    movable.map((one) => {
+      const listReservesS = (cycleS: number) =>
+        computeReservesS(one, { cycleS, isForced, overflowing });
+      return [one.signal, new SplitSearch(one, { isForced, listReservesS })];
+    }),
   );
   return {
     tree,
     existing: new Map(members.map(({ signal, existing }) => [signal, existing])),
     searches,
-    requirements: listRequirements(movable, searches),
+    requirements: listRequirements(movable, { isForced }),
     arterials,
     goals: [],
   };
@@ -156,17 +192,17 @@ const addsLosses = ({ goals }: SignalSystem, timings: Timings, decisions: Decisi
 /**
  * The analysis cannot see what a new cycle costs the neighbours that were not chosen. They therefore
  * hold the cycle, unless a chosen signal breaks a user's limit, or is over capacity and stays so with
- * the best splits for that cycle.
+ * the best splits for that cycle. Those ignore the reserves, which are no reason to leave a neighbour.
  */
 const listRequirements = (
   movable: readonly SignalStudy[],
-  searches: SignalSystem['searches'],
+  options: { isForced: boolean },
 ): SignalSystem['requirements'] => {
   const isOverCapacity = ({ services }: ServedTiming) =>
     [...services.values()].some(({ degree }) => degree > 1);
-  const needsOtherCycle = ({ signal, existing }: SignalStudy) =>
-    isOverCapacity(existing) &&
-    isOverCapacity(searches.get(signal)?.findTiming(existing.cycleS) ?? existing);
+  const needsOtherCycle = (one: SignalStudy) =>
+    isOverCapacity(one.existing) &&
+    isOverCapacity(new SplitSearch(one, options).findTiming(one.existing.cycleS) ?? one.existing);
   const mayLeave = movable.some(
     (one) =>
       needsOtherCycle(one) ||

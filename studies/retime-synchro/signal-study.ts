@@ -38,7 +38,8 @@ export interface KeptReason {
     | 'uncoordinated'
     | 'irregular-rings'
     | 'no-allowed-timing'
-    | 'no-clear-gain';
+    | 'no-clear-gain'
+    | 'worse-in-sumo';
   readonly message: string;
 }
 
@@ -59,6 +60,8 @@ export interface SearchLimits extends SplitOptions {
   readonly leadLag?: boolean | undefined;
   /** Keeps every timing, so that no search runs. */
   readonly analyseOnly?: boolean | undefined;
+  /** Keeps every timing, because the one that the search finds has lost in a verification. */
+  readonly isRejected?: boolean | undefined;
 }
 
 export const serveTiming = (signal: Signal, timing: Timing): ServedTiming =>
@@ -96,16 +99,7 @@ export const prepareSignal = (
   const isSet = (record: string) =>
     readCells(tables, column, warn).optional(record, integers(0, 1)) === 1;
   const rings = readRings(controller.phases);
-  const reserved = computeSplitLimits(signal, { ...options, reservesArrows: true });
-  // A reserve is no safety time, so it yields to the user's limit.
-  const limits =
-    cycles &&
-    measureCycleS(
-      rings,
-      reserved.map(({ floorS }) => Math.ceil(floorS)),
-    ) > cycles.maxS
-      ? computeSplitLimits(signal, { ...options, reservesArrows: false })
-      : reserved;
+  const limits = computeSplitLimits(signal, options);
   const floorsS = limits.map(({ floorS }) => floorS);
   const neededS = measureCycleS(rings, floorsS);
   const obstacles: [KeptReason['code'], string | false | undefined][] = [
@@ -132,6 +126,7 @@ export const prepareSignal = (
       neededS > (cycles?.maxS ?? Math.max(CYCLE_S_MAX, controller.cycleS)) &&
         `its minimum splits need a cycle of ${neededS} s${neededS > CYCLE_S_MAX ? '' : '; raise --cycle'}`,
     ],
+    ['worse-in-sumo', options.isRejected && 'the timing found has more delay in SUMO'],
   ];
   return {
     signal,

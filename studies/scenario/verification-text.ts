@@ -5,11 +5,19 @@ import { describeUnservedCounts } from '../comparison/unserved-counts.ts';
 import { GEH_LIMIT, MATCHING_SHARE_MIN } from './turning-flows.ts';
 import type { SimulatedTiming, Verification } from './verification.ts';
 
-const VERDICTS = {
-  better: 'SUMO confirms a gain',
-  worse: 'SUMO finds the new timing worse, so do not install it',
-  unclear: 'SUMO shows no clear change',
+/** A timing must earn its installation, so a rise counts even if it is not significant. */
+export const findsLoss = ({ delayChangePercent }: Verification): boolean =>
+  delayChangePercent.mean > 0;
+
+const describeVerdict = (verification: Verification, isForced: boolean): string => {
+  if (verification.verdict === 'better') return 'SUMO confirms a gain';
+  if (isForced && verification.verdict === 'worse')
+    return 'SUMO finds that meeting the limits adds delay';
+  return findsLoss(verification) && !isForced
+    ? 'SUMO finds more delay with the timing of the search, so the existing timing is kept'
+    : 'SUMO shows no clear change';
 };
+
 /** At any moment, a few vehicles wait for a gap in which to enter the network. */
 const WAITING_SHARE_USUAL = 0.005;
 
@@ -44,11 +52,8 @@ export const describeVerification = (
   verification: Verification,
   { isForced = false } = {},
 ): string[] => {
-  const { before, after, seeds, actuated, withoutActuation, isFixedTime, verdict } = verification;
-  const finding =
-    isForced && verdict === 'worse'
-      ? 'SUMO finds that meeting the limits adds delay'
-      : VERDICTS[verdict];
+  const { before, after, seeds, actuated, withoutActuation, isFixedTime } = verification;
+  const finding = describeVerdict(verification, isForced);
   const fixed = nameSignals(withoutActuation);
   const control =
     actuated.length > 0

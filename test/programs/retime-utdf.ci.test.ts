@@ -1,8 +1,10 @@
 /** `greenwave retime` on a Synchro file. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { hasSumo } from '../../formats/sumo/io/executables.ts';
 import { generateUtdfStreet } from '../../tools/bench/utdf-street.ts';
 import { Sandbox } from '../e2e/processes.ts';
+import { retime, street } from '../studies/retime-synchro/street-fixture.ts';
 
 const LIMIT_MS = 120_000;
 
@@ -35,6 +37,41 @@ test('a Synchro file is retimed into five files, and is never overwritten', asyn
   expect(await again.ended(LIMIT_MS)).toBe(2);
   expect(again.stderr).toContain('would replace a file of this study');
 });
+
+test.runIf(hasSumo('sumo', process.env))(
+  'a timing that loses in SUMO is in none of the files',
+  async () => {
+    // The westbound wave stops the eastbound traffic, which is ten times as heavy.
+    const text = street(2, ...[1, 2].map((id) => `Volume,${id},5,20,5,5,20,5,5,500,5,5,50,5`));
+    const file = sandbox.file('street.csv', retime(text, { progression: 'least-delay' }).text);
+    const run = async (folder: string, ...options: string[]) => {
+      const started = sandbox.start(
+        'retime',
+        file,
+        ...options,
+        '-o',
+        sandbox.path(folder),
+        '--json',
+      );
+      await started.ended(LIMIT_MS);
+      const read = (name: string) => readFileSync(sandbox.path(`${folder}/${name}`), 'utf8');
+      return { summary: JSON.parse(started.stdout), read };
+    };
+    const wave = ['--progression', 'Main Street', '--direction', 'westbound', '--cycle', '90'];
+    const verified = await run('verified', ...wave, '--verify');
+    const existing = await run('existing', '--analyse-only');
+    expect(verified.summary.verification.delayChangePercent.mean).toBeGreaterThan(0);
+    expect(verified.summary).toMatchObject({
+      outcome: 'nothing-better',
+      signals: [{ kept: { code: 'worse-in-sumo' } }, { kept: { code: 'worse-in-sumo' } }],
+    });
+    expect(verified.read('UTDF.csv')).toBe(readFileSync(file, 'utf8'));
+    for (const name of ['district.json', 'analysis.csv'])
+      expect(verified.read(name)).toBe(existing.read(name));
+    expect(verified.read('controller-sheet.csv')).toContain('has more delay in SUMO');
+    expect(verified.read('report.html')).toContain('so the existing timing is kept');
+  },
+);
 
 test('a file with the counts of two volume files reproduces the study when it is analysed', async () => {
   const file = sandbox.file('street.csv', generateUtdfStreet(2));

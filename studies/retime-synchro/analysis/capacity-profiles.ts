@@ -48,7 +48,8 @@ export interface ServedTiming extends Timing {
 /** The part of the lost time that falls at the start of a green. */
 const START_UP_LOSS_S = 2;
 const LEFT_TURN_GAPS = { criticalS: 4.5, followUpS: 2.5 };
-const TURN_ON_RED_GAPS = { criticalS: 6.2, followUpS: 3.3 };
+/** Fitted to SUMO, like `STOP_LOSS_S`. With the manual's 6.2 s and 3.3 s, a turn on red saves twice as much. */
+const TURN_ON_RED_GAPS = { criticalS: 8, followUpS: 6 };
 const NO_FLOWS = new Float64Array();
 const ROUNDING_S = 0.25;
 /** Keeps the ratio finite if a split is much shorter than the average green. */

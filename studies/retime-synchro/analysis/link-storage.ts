@@ -1,11 +1,14 @@
 /**
- * Finds the streets between signals that are too short for the traffic of one cycle. Their queues
- * fit only while the platoon meets a green, and otherwise block the previous signal. The analysis
- * does not model that, so the search avoids half cycles there and the finding asks for a simulation.
+ * Finds the queues that overflow their bay or street, and the streets between signals that are too
+ * short for the traffic of one cycle. The queues of those fit only while the platoon meets a green.
+ * The analysis does not model what a queue blocks, so the search shortens no green of an approach that
+ * overflows, and avoids half cycles on a short street.
  */
 import type { LaneGroup } from './lane-groups.ts';
 import type { Approach, Signal } from './network.ts';
-import { computeQueue95M } from './queues.ts';
+import { assessApproach, type GroupPerformance } from './performance.ts';
+import type { Traffic } from './platoons.ts';
+import { assessQueues, computeQueue95M, type Queues } from './queues.ts';
 
 /** Distances run from centre to centre, so they include one junction, assumed to be 80 ft wide. */
 const JUNCTION_M = 24.4;
@@ -13,6 +16,21 @@ const JUNCTION_M = 24.4;
 /** Returns the length in which vehicles can queue behind the previous signal, if there is one. */
 export const measureLinkRoomM = ({ feeder }: Approach): number | undefined =>
   feeder && Math.max(0, feeder.lengthM - JUNCTION_M);
+
+export const findOverflows = ({ approach, group, queue95M }: GroupPerformance & Queues) => ({
+  overflowsBay: queue95M > (group.column.storageM ?? Number.POSITIVE_INFINITY),
+  overflowsLink: queue95M > (measureLinkRoomM(approach) ?? Number.POSITIVE_INFINITY),
+});
+
+/** Lists the counted approaches on which a queue overflows its bay, or reaches the previous signal. */
+export const listOverflowing = (traffic: Traffic): Approach[] =>
+  [...traffic.discharges.keys()].filter(
+    (approach) =>
+      !approach.signal.missingCounts &&
+      assessApproach(approach, traffic).some((one) =>
+        Object.values(findOverflows({ ...one, ...assessQueues(one, traffic) })).includes(true),
+      ),
+  );
 
 /** Returns the length of all lanes of a group. A full bay overflows into one lane of the street. */
 const measureStorageM = ({ column }: LaneGroup, roomM: number): number => {

@@ -1,6 +1,6 @@
 /**
  * Computes how far each queue reaches back, from the arrivals in each second that also give the
- * delay. Only the report needs queues, so the search does not compute them.
+ * delay. That takes long, so only the report and the check of a search's result compute them.
  *
  * The delay model stacks vehicles at the stop line. In the street, a departure makes room at the
  * m-th place only m saturation headways later (Newell's simplified kinematic wave theory, 1993). With

@@ -6,12 +6,12 @@
  * plus a fixed time for the stop. Here that capacity changes within the cycle, and a red is too short
  * for a steady state. The queue is therefore stepped with the pointwise stationary fluid flow
  * approximation (Wang, Tipper and Banerjee, INFOCOM 1996): while its mean length is q, the stop line
- * is occupied for the share q / (1 + q) of the time. Under a constant capacity, this converges to the manual's delay.
+ * is occupied for the share q / (1 + q) of the time. Under a constant capacity, this converges to the manual's formula.
  */
 import type { LaneGroup } from './lane-groups.ts';
 
-/** The time that a vehicle loses by braking for the stop line and accelerating from it. */
-export const STOP_LOSS_S = 5;
+/** The time that a vehicle loses by stopping, looking for a gap and accelerating. */
+export const STOP_LOSS_S = 12;
 
 interface RightTurn {
   readonly group: LaneGroup;

@@ -25,6 +25,7 @@ export const listOutcomeSentences = (
   return [
     isNew && delayS && verification && describeDisagreement(verification, delayS.changePercent),
     describePrediction(summary),
+    !verification && describeExpectedGain(summary),
     ...listLossSentences(summary),
     ...describeLostCoordination(summary),
     describeOmittedTraffic(summary),
@@ -62,6 +63,11 @@ const describePrediction = ({ signals, skipped, delayS, isAnalysisOnly }: UtdfSu
     `The predicted control delay ${change} s per vehicle and signal.${remark}`
   );
 };
+
+const describeExpectedGain = ({ expectedGainPercent: gain }: UtdfSummary): string | undefined =>
+  gain && gain.most >= 1
+    ? `Expect the delay per trip to fall by ${Math.floor(gain.least)} to ${Math.ceil(gain.most)} %, or by more if the street is overloaded today; simulations of other streets support that range.`
+    : undefined;
 
 const describeUnreadColumns = ({ warnings }: UtdfSummary): string | undefined =>
   warnings.some(({ location, message }) => omitsContent(location, message))

@@ -197,7 +197,9 @@ for a walk signal, with the same weight for every crossing.</p>
 <p><strong>Not modelled:</strong> ${notModelled.join('; ')}.</p>
 <p>Unless a limit, a crossing or the priority of a street calls for it,
 a new timing is proposed only if it saves at least
-${GAIN_MIN_PERCENT}&nbsp;% of the delay and overloads no lane group. It always passes the
+${GAIN_MIN_PERCENT}&nbsp;% of the delay and overloads no lane group.
+No split is shortened below what its traffic needs, and none on an approach whose queue
+overflows. A new timing always passes the
 safety checker with the rules of the existing timing. A <strong>minimum
 split</strong> is the larger of minimum green and walk plus pedestrian clearance, plus yellow and
 all-red, and at least the file’s MinSplit. Nothing was measured on the street.</p>`;

@@ -5,7 +5,7 @@ import { FOOT_M } from '../../../protocol/length.ts';
 import { computeMean } from '../../comparison/statistics.ts';
 import { levelOfServiceOf } from '../../report/comparison.ts';
 import { sumVolumes, wholeVolumeOf } from '../analysis/lane-groups.ts';
-import { isShortLink, measureLinkRoomM } from '../analysis/link-storage.ts';
+import { findOverflows, isShortLink, measureLinkRoomM } from '../analysis/link-storage.ts';
 import { listPedestrianDelaysS } from '../analysis/pedestrian-delay.ts';
 import { averageDelayS, averageStops } from '../analysis/performance.ts';
 import { nameLanes } from '../analysis/volume-checks.ts';
@@ -27,6 +27,13 @@ const NOT_MODELLED = [
   'the effect of pedestrians on left turns',
   'parking, bicycles, transit priority and preemption',
 ];
+
+/**
+ * The parts of a predicted gain that SUMO shows in the delay per trip, on the streets of the benchmark
+ * that are not overloaded. A trip also loses time between signals, which no timing saves, and real
+ * platoons are less regular than those of the analysis.
+ */
+const REALISED_SHARES = { least: 0.1, most: 0.8 };
 
 export const mapSides = <T, U>(
   { before, after }: BeforeAndAfter<T>,
@@ -54,6 +61,7 @@ export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
   const counted = signals.filter((one) => one.hasUsableCounts);
   const before = averageDelayS(counted.flatMap(({ performance }) => performance.before));
   const after = averageDelayS(counted.flatMap(({ performance }) => performance.after));
+  const gainPercent = before > 0 ? 100 * (1 - after / before) : 0;
   const summaries = signals.map((one) => summariseSignal(one, retiming));
   const isForced = summaries.some(({ forcedBy }) => forcedBy.length > 0);
   const change = isForced && after >= before ? ('limits-met' as const) : ('improved' as const);
@@ -69,6 +77,11 @@ export const summariseUtdfRetiming = (retiming: UtdfRetiming) => {
     isMetric: readUnits(input.tables, () => {}).lengthM === 1,
     /** The mean control delay per vehicle and signal. Undefined without usable counts. */
     delayS: before > 0 ? { before, after, changePercent: 100 * (after / before - 1) } : undefined,
+    /** The fall in the delay per trip that measurements support. Undefined unless a gain is predicted. */
+    expectedGainPercent:
+      gainPercent > 0
+        ? { least: REALISED_SHARES.least * gainPercent, most: REALISED_SHARES.most * gainPercent }
+        : undefined,
     /** The mean number of stops per vehicle and signal. */
     stops:
       before > 0
@@ -202,15 +215,10 @@ const summariseSignal = (result: SignalResult, { district, volumes }: UtdfRetimi
       storageM: before.group.column.storageM,
       /** The room for a queue behind the previous signal, if that signal was chosen. */
       linkRoomM: measureLinkRoomM(before.approach),
-      ...mapSides(
-        { before, after: performance.after[k] ?? before },
-        ({ approach, group, flowVph, incrementalDelayS, ...figures }) => ({
-          ...figures,
-          overflowsBay: figures.queue95M > (group.column.storageM ?? Number.POSITIVE_INFINITY),
-          overflowsLink:
-            figures.queue95M > (measureLinkRoomM(approach) ?? Number.POSITIVE_INFINITY),
-        }),
-      ),
+      ...mapSides({ before, after: performance.after[k] ?? before }, (side) => {
+        const { approach, group, flowVph, incrementalDelayS, ...figures } = side;
+        return { ...figures, ...findOverflows(side) };
+      }),
     })),
   };
 };

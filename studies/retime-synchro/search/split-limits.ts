@@ -16,7 +16,6 @@ import { roundToMs } from '../../../protocol/arithmetic.ts';
 import { phaseNumbersOf } from '../analysis/capacity-profiles.ts';
 import { isActuated, runsFree, type Signal } from '../analysis/network.ts';
 import { findUncountedGroups } from '../analysis/volume-checks.ts';
-import { computeArrowReserveS } from './arrow-reserve.ts';
 import { estimateCrossingS } from './unstated-crossings.ts';
 
 export interface SplitLimit {
@@ -57,13 +56,7 @@ const runsOnCall = ({ controller }: Signal, { hasPushButton, recall }: Phase): b
 
 export const computeSplitLimits = (
   signal: Signal,
-  {
-    tables,
-    minGreenS = 0,
-    fitCrossings,
-    reservesArrows,
-    warn,
-  }: SplitOptions & { reservesArrows: boolean; tables: Tables; warn: Warn },
+  { tables, minGreenS = 0, fitCrossings, warn }: SplitOptions & { tables: Tables; warn: Warn },
 ): SplitLimit[] => {
   const { controller, approaches } = signal;
   const lamps = buildSignalGroups(controller);
@@ -104,7 +97,6 @@ export const computeSplitLimits = (
     );
     const neededS = Math.max(
       minimumS,
-      reservesArrows ? Math.ceil(computeArrowReserveS(signal, phase)) : 0,
       crossingSplitS,
       dontWalkS ? 0 : estimateCrossingS(signal, number, { tables, warn }) + changeOf(phase),
     );

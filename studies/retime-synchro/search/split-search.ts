@@ -31,6 +31,13 @@ export interface AdjustableSignal {
   readonly swappable: readonly (readonly PhasePair[])[];
 }
 
+interface SearchOptions {
+  /** True if a requirement forces a change. An overload then only adds to the cost. */
+  readonly isForced: boolean;
+  /** Returns the splits that the phases keep at a cycle, beyond their floors. */
+  readonly listReservesS?: (cycleS: number) => Splits;
+}
+
 const STEPS_S = [6, 2];
 const SWEEPS_MAX = 12;
 /** Phase changes in two rings that are further apart than this do not affect each other. */
@@ -39,17 +46,18 @@ const STAGGER_MAX_S = 8;
 export class SplitSearch {
   readonly #adjustable: AdjustableSignal;
   readonly #serveTiming: (timing: Timing) => ServedTiming;
-  readonly #mayOverload: boolean;
+  readonly #options: SearchOptions;
+  /** The floors with the reserves, for each cycle so far. */
+  readonly #floors = new Map<number, Splits>();
   /** Above the floors, the rules depend on how the rings overlap, so verdicts are cached by that. */
   readonly #verdicts = new Map<string, boolean>();
   /** The best splits for each cycle so far. */
   readonly #best = new Map<number, Splits | undefined>();
 
-  /** With `mayOverload`, an overload only adds to the cost, because a limit may force it. */
-  constructor(adjustable: AdjustableSignal, { mayOverload }: { mayOverload: boolean }) {
+  constructor(adjustable: AdjustableSignal, options: SearchOptions) {
     this.#adjustable = adjustable;
     this.#serveTiming = createServiceModel(adjustable.signal);
-    this.#mayOverload = mayOverload;
+    this.#options = options;
   }
 
   get transfers(): readonly Splits[] {
@@ -80,8 +88,7 @@ export class SplitSearch {
   /** Returns the existing timing as a starting point, or another with its cycle if it is not allowed. */
   findExistingTiming(): ServedTiming | undefined {
     const { rings, floorsS, existing } = this.#adjustable;
-    const raised = splitsOf(existing).map((splitS, k) => Math.max(splitS, floorsS[k] ?? 0));
-    const splitsS = fillCycle(rings, raised, existing.cycleS);
+    const splitsS = fillCycle(rings, raiseSplits(splitsOf(existing), floorsS), existing.cycleS);
     const timing = splitsS && this.#serve(splitsS, existing.offsetS);
     return timing && this.isAllowed(timing) ? timing : this.findTiming(existing.cycleS);
   }
@@ -91,7 +98,7 @@ export class SplitSearch {
     const splitsS = timing.phases.map(({ splitS }, k) =>
       roundToMs(splitS + stepS * (transfer[k] ?? 0)),
     );
-    const fits = this.#adjustable.floorsS.every((floorS, k) => (splitsS[k] ?? 0) >= floorS);
+    const fits = this.#floorsAt(timing.cycleS).every((floorS, k) => (splitsS[k] ?? 0) >= floorS);
     return fits ? this.#serve(splitsS, timing.offsetS, this.#ringsOf(timing)) : undefined;
   }
 
@@ -111,7 +118,7 @@ export class SplitSearch {
 
   isAllowed(timing: ServedTiming): boolean {
     return (
-      (this.#mayOverload || !this.overloads(timing)) &&
+      (this.#options.isForced || !this.overloads(timing)) &&
       this.#keepsRules(splitsOf(timing), this.#ringsOf(timing))
     );
   }
@@ -123,6 +130,19 @@ export class SplitSearch {
         computeApproachCost(approach, timing, { existing: existing.services }),
       ),
     );
+  }
+
+  /** A reserve is no safety time, so it yields to a requirement if the cycle cannot hold both. */
+  #floorsAt(cycleS: number): Splits {
+    const known = this.#floors.get(cycleS);
+    if (known) return known;
+    const { rings, floorsS } = this.#adjustable;
+    const reservedS = raiseSplits(floorsS, this.#options.listReservesS?.(cycleS) ?? []);
+    const yields =
+      this.#options.isForced && measureCycleS(rings, reservedS.map(Math.ceil)) > cycleS;
+    const chosenS = yields ? floorsS : reservedS;
+    this.#floors.set(cycleS, chosenS);
+    return chosenS;
   }
 
   /** Returns the rings in the order that a timing has. */
@@ -153,7 +173,11 @@ export class SplitSearch {
       [...this.#best]
         .filter(([otherS, splitsS]) => splitsS && otherS < cycleS)
         .sort(([a], [b]) => b - a)[0] ?? [];
-    const start = [...(shorter ? [shorter] : []), ...listStartingSplits(this.#adjustable)]
+    const floorsS = this.#floorsAt(cycleS);
+    const start = [
+      ...(shorter ? [raiseSplits(shorter, floorsS)] : []),
+      ...listStartingSplits(rings, floorsS),
+    ]
       .map((splitsS) => fillCycle(rings, splitsS.map(Math.ceil), cycleS))
       .find((splitsS) => splitsS && this.#keepsRules(splitsS));
     if (!start) return undefined;
@@ -183,11 +207,14 @@ export class SplitSearch {
   }
 }
 
+const raiseSplits = (splitsS: Splits, floorsS: Splits): Splits =>
+  splitsS.map((splitS, k) => Math.max(splitS, floorsS[k] ?? 0));
+
 /**
  * Lists short splits from which to fill a cycle. The floors alone may overlap the rings in a way that
  * breaks a rule. Turn phases of equal length, or of their existing length, rarely do.
  */
-const listStartingSplits = ({ rings, floorsS }: AdjustableSignal): Splits[] => {
+const listStartingSplits = (rings: Rings, floorsS: Splits): Splits[] => {
   const [equal, kept] = [[...floorsS], [...floorsS]];
   for (const barrier of rings.barriers) {
     const minor = barrier.flatMap((ring) => ring.filter((k) => k !== findMainPhase(rings, ring)));

@@ -6,6 +6,7 @@ import { readControllers } from '../../../formats/synchro/utdf/controller-reader
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { buildAnalysisSheet } from '../../../studies/retime-synchro/output/analysis-sheet.ts';
+import { describeOutcome } from '../../../studies/retime-synchro/output/finding.ts';
 import { renderUtdfReport } from '../../../studies/retime-synchro/output/report.ts';
 import { buildControllerSheet } from '../../../studies/retime-synchro/output/sheets.ts';
 import { layOutSplits } from '../../../studies/retime-synchro/search/rings.ts';
@@ -38,6 +39,8 @@ test('only the timing of the chosen signals changes, and the neighbour is named'
     expect(line).toMatch(/^(Cycle Length|Offset|MaxGreen|Start|End|LocalStart),[12],.*,,\r$/);
   }
   expect(result.delayS?.changePercent).toBeLessThan(-20);
+  expect(result.expectedGainPercent?.most).toBeLessThan(-(result.delayS?.changePercent ?? 0));
+  expect(describeOutcome(result)).toMatch(/Expect the delay per trip to fall by \d to \d+ %/);
   expect(result.lostCoordination).toMatchObject([
     { id: '3', with: '2', name: 'Avenue 3 / Main Street' },
   ]);

@@ -25,15 +25,15 @@ test.each([
 });
 
 test('of two failing lane groups, one stays at F if helping both costs too much', () => {
-  const text = withVolumes(PRETIMED, '88,461,96,123,286,85,85,857,41,57,1233,84');
+  const text = withVolumes(PRETIMED, '81,512,103,125,247,77,95,835,36,54,1385,96');
   const result = retime(text, { minS: 150 });
   expect(listFailing(result)).toHaveLength(1);
-  // The delay falls from 43.7 s to 42.6 s with both at F, and to 43.2 s with neither.
-  expect(result.delayS?.after).toBeLessThan(42.9);
+  // The delay falls from 45.5 s to 44.8 s with both at F, and rises to 45.6 s with neither.
+  expect(result.delayS?.after).toBeLessThan(45);
 });
 
 test('a signal keeps its timing if only a fall to F would lift the gain to 5 %', () => {
-  const text = withVolumes(ACTUATED, '27,566,94,61,287,47,84,1099,89,156,1148,93');
+  const text = withVolumes(PRETIMED, '76,371,82,122,265,86,88,761,36,69,1042,87');
   expect(retime(text, { minS: 140 }).signals[0]?.kept).toEqual({
     code: 'no-clear-gain',
     message: expect.stringContaining('would fall to F'),

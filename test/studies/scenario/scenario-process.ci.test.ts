@@ -113,7 +113,7 @@ describe.skipIf(!isInstalled)('with SUMO', () => {
     const result = await verifyInSumo(timings, { seeds: [1, 2, 3], jobs: 1 });
     expect(result).toMatchObject({ verdict: 'worse', before: { movements: 2, mismatches: [] } });
     expect(result.after.vehicles).toBe(result.before.vehicles);
-    expect(describeVerification(result)[0]).toContain('do not install it');
+    expect(describeVerification(result)[0]).toContain('the existing timing is kept');
   });
 
   test('says that an actuated controller loses its turns on red', async () => {
