@@ -5,6 +5,7 @@
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
 import { Icon } from '../elements/icon.tsx';
+import { readFragment, writeFragment } from '../sources/page-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { views } from '../views/views.ts';
 import { ViewTabs } from './view-tabs.tsx';
@@ -12,8 +13,8 @@ import { ViewTabs } from './view-tabs.tsx';
 const PANES_MAX = 2;
 
 const openIds = signal<readonly string[]>(
-  (new URLSearchParams(location.hash.slice(1)).get('view') ?? views[0]?.id ?? '')
-    // `URLSearchParams` decodes a plus sign as a space.
+  (readFragment('view') ?? views[0]?.id ?? '')
+    // A space is a plus sign in the address.
     .split(/[+ ]/)
     .filter((id) => views.some((view) => view.id === id))
     .slice(0, PANES_MAX),
@@ -21,7 +22,7 @@ const openIds = signal<readonly string[]>(
 
 const setOpenIds = (ids: readonly string[]): void => {
   openIds.value = ids;
-  history.replaceState(null, '', `#view=${ids.join('+')}`);
+  writeFragment({ view: ids.join(' ') });
 };
 
 export const panes = {
