@@ -23,6 +23,7 @@ import { printOutput } from '../output/result.ts';
 interface Options extends SynchroInputOptions {
   readonly output?: string;
   readonly fixedTime?: true;
+  readonly pedestrians: boolean;
   readonly json?: true;
 }
 
@@ -33,6 +34,7 @@ export const scenarioCommand: DocumentedCommand = synchroOptions()
   .addOption(
     new Option('--fixed-time', 'run actuated controllers on fixed times').conflicts('nema'),
   )
+  .option('--no-pedestrians', 'omit the pedestrians of the file’s PedCalls')
   .option('-o, --output <folder>', 'directory for the scenario (default: UTDF-sumo)')
   .option('--json', 'print the summary as JSON')
   .document({
@@ -53,12 +55,12 @@ greenwave drive main-street/corridor.sumocfg --until 5m`,
     exits: { 0: 'the scenario was written' },
   })
   .action(async (file: string, options: Options) => {
-    const { fixedTime, output = `${defaultDistrictName(file)}-sumo` } = options;
+    const { fixedTime, pedestrians, output = `${defaultDistrictName(file)}-sumo` } = options;
     await asOperatorError(() => assertNoStreetMap(file));
     const input = await readSynchroInput(file, options);
     const { tables, ids, peakHour } = input;
     const scenario = await withStudyErrors(file, input, () =>
-      asOperatorError(() => buildScenario(tables, { ids, fixedTime })),
+      asOperatorError(() => buildScenario(tables, { ids, fixedTime, pedestrians })),
     );
     withWriteErrors(output, () => makeWritableFolder(output));
     const files = writeScenario(output, { ...scenario, peakHour });

@@ -2,7 +2,7 @@
  * The measures that a city needs beside the delay. The terminal, the JSON output, the report, the
  * verdict and the benchmark all read this table, so a new measure needs only a row here.
  */
-import type { RiskCounts } from '../drive/summary/risk-counts.ts';
+import { type RiskCounts, summarisePedestrianWaits } from '../drive/summary/risk-counts.ts';
 import type { RunFigures } from '../drive/summary/run-figures.ts';
 
 export interface RiskMeasure {
@@ -69,6 +69,18 @@ export const RISK_MEASURES = {
     unit: '% of vehicles',
     digits: 1,
     ...rate('splitFailures', 'arrivals', 100),
+  },
+  meanPedestrianWaitS: {
+    name: 'mean pedestrian waits',
+    unit: 's',
+    digits: 1,
+    figure: (run) => summarisePedestrianWaits(run)?.meanS,
+  },
+  longestPedestrianWaitS: {
+    name: 'longest pedestrian waits',
+    unit: 's',
+    digits: 0,
+    figure: (run) => summarisePedestrianWaits(run)?.longestS,
   },
 } satisfies Record<string, RiskMeasure>;
 

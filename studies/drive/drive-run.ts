@@ -20,7 +20,6 @@ import type { RetimingExclusion } from '../../protocol/retiming-exclusion.ts';
 import { withStudyTiming } from '../../simulation/district/study-timing.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { RedWaitTracker } from '../../simulation/traffic/longest-red.ts';
-import { PedestrianWaits } from '../../simulation/traffic/pedestrian-waits.ts';
 import { type LightSummary, selectControlled, summariseLights } from './controlled-lights.ts';
 import type { DetectionNote } from './detection/detection-notes.ts';
 import type { Detection } from './detection/detection-spec.ts';
@@ -49,7 +48,7 @@ import {
   type ScenarioStep,
   startScenario,
 } from './simulator/running-scenario.ts';
-import type { RiskCounts } from './summary/risk-counts.ts';
+import { type RiskCounts, summarisePedestrianWaits } from './summary/risk-counts.ts';
 import type { RunFigures } from './summary/run-figures.ts';
 import { computeWarmUpS } from './warm-up.ts';
 
@@ -221,6 +220,7 @@ const driveInDirectory = async (
     sensing,
     rangeM: options.detection?.rangeM,
     sights: true,
+    pedestrianSeed: seed,
     environment: process.env,
     ...(gui && { program: 'sumo-gui' as const }),
     args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
@@ -228,7 +228,6 @@ const driveInDirectory = async (
   const redWaits = new RedWaitTracker();
   const risks = new RiskMeter(scenario.roads, options.measuredFromS);
   const recording = new Recording({ intersections }, scenario.roads, trajectorySpan);
-  const pedestrianWaits = new PedestrianWaits();
   const leadMs = districts.now() - scenario.beginS * 1000;
   const reportScenario = (status: 'started' | 'ended', timeS: number) =>
     onJournalLine({ t: leadMs + timeS * 1000, node: 'traffic', kind: 'scenario', status, timeS });
@@ -241,7 +240,6 @@ const driveInDirectory = async (
     lamps,
     redWaits,
     risks,
-    pedestrianWaits,
     faultEffects,
     recording,
     log,
@@ -255,13 +253,14 @@ const driveInDirectory = async (
   const { unsafe, unlisted } = safetyChecker.verdict();
   const wallMs = performance.now() - startedMs;
   const trips = await results.read();
+  const waits = summarisePedestrianWaits({ ...trips, riskCounts: risks.counts });
   const notRetimed = districts.listNotRetimed();
   const violations = districts.violations.map(({ node, message }) => `${node}: ${message}`);
   return {
     ...trips,
     ...summariseLights(options),
-    meanPeopleWaitingS: trips.people > 0 ? pedestrianWaits.totalS / trips.people : 0,
-    longestPeopleWaitingS: pedestrianWaits.longestS,
+    meanPeopleWaitingS: waits?.meanS ?? 0,
+    longestPeopleWaitingS: waits?.longestS ?? 0,
     ...faultEffects.end(),
     ...requests.summarise(),
     fallbackPercent: fallback.percent,
@@ -319,7 +318,6 @@ interface RunComponents {
   readonly lamps: ReadonlyMap<string, Lamps>;
   readonly redWaits: RedWaitTracker;
   readonly risks: RiskMeter;
-  readonly pedestrianWaits: PedestrianWaits;
   readonly faultEffects: FaultEffects;
   readonly recording: Recording;
   readonly log: DriveLog | undefined;
@@ -334,7 +332,6 @@ const runSteps = async (
     lamps,
     redWaits,
     risks,
-    pedestrianWaits,
     faultEffects,
     recording,
     log,
@@ -343,7 +340,6 @@ const runSteps = async (
 ): Promise<{ sumoMs: number; fallback: FallbackTime; plans: PlanHistory }> => {
   const { scenario, district, keptPrograms, endS, faults = [], onProgress, onStep } = setup;
   const { beginS } = scenario;
-  const { measuredFromS = beginS } = setup;
   const { stepS } = traffic;
   const left = district.intersections.filter(({ id }) => keptPrograms?.has(id));
   const readProgramLamps = createLampReader(left, scenario);
@@ -393,7 +389,6 @@ const runSteps = async (
     recording.observe((k + 1) * stepS * 1000, step.sightings);
     risks.observe(step, stepS);
     redWaits.observe(findApproaching(step), (id) => shown.get(id) ?? {}, stepS);
-    if (traffic.timeS >= measuredFromS) pedestrianWaits.observe(step.people, stepS);
     if (onStep) await onStep({ districts, traffic, step, lamps: shown });
     const frames = detection.filter(step.reads);
     for (const [id, frame] of frames) if (!keptPrograms?.has(id)) log?.sense(id, frame, endMs);

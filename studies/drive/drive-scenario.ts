@@ -15,7 +15,7 @@ import { prepareDrive } from './drive-setup.ts';
 import type { PlanOutcome } from './plan-choice.ts';
 import type { RequestOutcome } from './request-types.ts';
 import type { EndToEnd, IntersectionDelay, MovementDelay } from './summary/output-figures.ts';
-import type { RiskCounts } from './summary/risk-counts.ts';
+import { countPedestrians, type RiskCounts } from './summary/risk-counts.ts';
 import type { ClassDelay, VehicleAccount } from './summary/run-figures.ts';
 
 /** The result of a SUMO run. `atS` is in seconds since the start of the scenario. */
@@ -68,6 +68,7 @@ export interface DriveResult extends RequestOutcome {
   readonly occupants?: { readonly count: number; readonly meanDelayS: number };
   readonly pedestrians: {
     readonly count: number;
+    /** The mean time loss of those who walk in SUMO's network. */
     readonly meanDelayS: number;
     /** The mean time that a pedestrian waited at signalised crossings. */
     readonly meanWaitingS: number;
@@ -184,7 +185,7 @@ const toDriveResult = (
     occupants: { count: outcome.occupants, meanDelayS: outcome.meanOccupantDelayS ?? 0 },
   }),
   pedestrians: {
-    count: outcome.people,
+    count: countPedestrians(outcome),
     meanDelayS: outcome.meanPeopleDelayS,
     meanWaitingS: outcome.meanPeopleWaitingS,
     maxWaitingS: outcome.longestPeopleWaitingS,

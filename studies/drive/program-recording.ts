@@ -65,6 +65,7 @@ export const recordPrograms = async (
       scenario: { ...results.scenario, additional: [...results.scenario.additional, programFile] },
       intersections,
       sights: true,
+      pedestrianSeed: seed,
       environment: process.env,
       args: ['--seed', `${seed}`, '--time-to-teleport', `${teleportS}`, ...results.args],
     });

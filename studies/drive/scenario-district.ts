@@ -13,7 +13,7 @@ import { indexSignals, type SignalIndex } from '../../formats/sumo/match/signal-
 import { NetworkError } from '../../formats/sumo/network/sumo-network.ts';
 import {
   warnAboutUncalledCrossings,
-  withoutUncalledCrossings,
+  withStudyCrossings,
 } from '../../formats/sumo/programs/uncalled-crossings.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { Sensing } from '../../protocol/cabinet/sensor-readings.ts';
@@ -87,7 +87,7 @@ export const importScenarioDistrict = (
   onWarnings?: WarningListener,
   options: GivenOptions = {},
 ): { district: DistrictFile; left: KeptPrograms; planChoice?: PlanChoice } => {
-  const programs = original.roads.programs.map(withoutUncalledCrossings);
+  const programs = original.roads.programs.map(withStudyCrossings);
   const scenario = { ...original, roads: { ...original.roads, programs } };
   const { lights } = options;
   assertNoImportOptions(options);

@@ -1,12 +1,13 @@
 /** Compares a district file with the safety times that the programs of a scenario state. */
 
 import type { Warning } from '../../formats/import/imported-district.ts';
-import { sanitiseId } from '../../formats/sumo/import/ids.ts';
+import { findCrossingGroup } from '../../formats/sumo/import/on-call-crossings.ts';
 import type { SignalIndex } from '../../formats/sumo/match/signal-links.ts';
 import type { SumoNetwork } from '../../formats/sumo/network/sumo-network.ts';
 import { withCrossingMinimums } from '../../formats/sumo/programs/crossing-minimums.ts';
 import { mergePrograms } from '../../formats/sumo/programs/signal-programs.ts';
 import type { StatedCrossing } from '../../formats/sumo/programs/stated-times.ts';
+import { listUsedCrossings } from '../../formats/sumo/programs/used-crossings.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 
 /**
@@ -18,30 +19,37 @@ export const findUnkeptTimes = (
   { programs }: SumoNetwork,
   signals: SignalIndex,
 ): Warning[] => {
-  const statedByLight = new Map(
-    mergePrograms(programs).map((one) => [one.light, withCrossingMinimums(one).stated]),
-  );
+  const programByLight = new Map(mergePrograms(programs).map((one) => [one.light, one]));
   return intersections.flatMap((intersection) => {
-    if (signals.namesStreets(intersection)) return [];
-    const { minGreensS = [], uncovered = [] } =
-      statedByLight.get(signals.findLight(intersection) ?? '') ?? {};
+    const program = programByLight.get(signals.findLight(intersection) ?? '');
+    if (!program) return [];
+    const unused = listUsedCrossings(program)
+      .filter((crossing) => !findCrossingGroup(intersection.groups, crossing))
+      .map(({ id }) => ({
+        place: intersection.id,
+        message: `has no signal group ${id}, so neither side has the pedestrians of that crossing; give its group that name`,
+      }));
+    if (signals.namesStreets(intersection)) return unused;
+    const { minGreensS = [], uncovered = [] } = withCrossingMinimums(program).stated ?? {};
     const greens = intersection.groups.flatMap(({ id, minGreenS, movements = [] }) => {
       const statedS = Math.max(0, ...movements.map(({ link = -1 }) => minGreensS[link] ?? 0));
       return minGreenS < statedS
         ? `${id} has a minimum green of ${minGreenS} s, but the scenario's safety times need ${statedS} s; raise minGreenS`
         : [];
     });
-    const isKept = ({ id, walkS, clearanceS }: StatedCrossing) =>
-      intersection.groups.some(
-        (group) =>
-          group.id === sanitiseId(id) && group.minGreenS >= walkS && group.amberS >= clearanceS,
-      );
+    const isKept = (crossing: StatedCrossing) => {
+      const { minGreenS = 0, amberS = 0 } = findCrossingGroup(intersection.groups, crossing) ?? {};
+      return minGreenS >= crossing.walkS && amberS >= crossing.clearanceS;
+    };
     const crossings = uncovered
       .filter((crossing) => !isKept(crossing))
       .map(
         ({ id, neededS }) =>
           `no signal group guarantees the ${neededS} s of crossing ${id}; import the scenario again`,
       );
-    return [...crossings, ...greens].map((message) => ({ place: intersection.id, message }));
+    return [
+      ...unused,
+      ...[...crossings, ...greens].map((message) => ({ place: intersection.id, message })),
+    ];
   });
 };

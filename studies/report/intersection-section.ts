@@ -2,6 +2,7 @@
 import { joinStreets, withStreet } from '../../formats/sumo/network/approach-names.ts';
 import { LOSS_S_MIN } from '../comparison/movement-losses.ts';
 import { type Comparison, type Estimate, isSignificant } from '../comparison/statistics.ts';
+import { countPedestrians, summarisePedestrianWaits } from '../drive/summary/risk-counts.ts';
 import {
   compare,
   formatChange,
@@ -112,8 +113,11 @@ export const renderServiceLevels = (pair: Pair): Markup => {
 };
 
 export const renderLosers = (pair: Pair): Markup => {
-  const pedestrians = compare(pair, pedestrianDelayOf);
-  const people = compare(pair, (run) => run.people)?.after.mean ?? 0;
+  // A pedestrian at a simulated button has no trip, so the wait is the whole delay.
+  const pedestrians =
+    compare(pair, pedestrianDelayOf) ??
+    compare(pair, (run) => summarisePedestrianWaits(run)?.meanS);
+  const people = compare(pair, countPedestrians)?.after.mean ?? 0;
   const classes = compareClasses(pair).map((one) => ({ ...one, name: `Class ${one.name}` }));
   const approaches = compareIntersections(pair).flatMap(({ name, approaches }) =>
     approaches.map((one) => ({ ...one, name: html`${name}, ${one.name}` })),

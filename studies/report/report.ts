@@ -10,6 +10,7 @@ import { pluralise } from '../../runtime/pluralise.ts';
 import { findInvalidReason } from '../comparison/invalid-run.ts';
 import { formatTimeOfDay } from '../diagrams/svg.ts';
 import { renderTimeSpaceElement, type TimeSpaceDiagram } from '../diagrams/time-space-diagram.ts';
+import { countPedestrians } from '../drive/summary/risk-counts.ts';
 import { listFindingCaveats, renderImportWarnings } from './caveats.ts';
 import {
   compare,
@@ -127,7 +128,7 @@ ${renderServiceLevels(pair)}`;
 const listConditions = (chapter: Chapter): Condition[] => {
   const { study, before, after } = chapter;
   const vehicles = compare(chapter, (run) => run.vehicles)?.before.mean ?? 0;
-  const people = compare(chapter, (run) => run.people)?.before.mean ?? 0;
+  const people = compare(chapter, countPedestrians)?.before.mean ?? 0;
   const [first = 0] = study.seeds;
   const isRange = study.seeds.length > 2 && study.seeds.every((seed, k) => seed === first + k);
   const seeds = isRange ? `${first} to ${study.seeds.at(-1)}` : study.seeds.join(', ');

@@ -14,6 +14,10 @@ import { type Content, html, type Markup, row, table } from './html.ts';
 
 const HEADINGS = ['Measure', 'Before', 'After', 'Change', 'Number per run', 'Result'];
 
+const PUSH_BUTTONS =
+  'Pedestrians press the buttons at the same times under both controls, and do not delay turning vehicles. ' +
+  'For each call, the existing program holds the parallel green until the walk and the clearance are over.';
+
 const renderRow = (
   { name, unit, digits, isMoreBetter }: Omit<RiskMeasure, 'figure'>,
   { before, after, change }: Comparison,
@@ -57,5 +61,6 @@ if it still waits inside the junction 5 s into its red, and caught if it is insi
 street gets green. The dilemma zone is 2.5 to 5.5 s before the stop line when the amber begins, on
 approaches of 40 mph (64 km/h) or more. A split failure is a queued vehicle that its green does not
 serve. SUMO’s collisions are overlaps that real drivers would mostly avoid, so they compare
-controls and predict no crashes.</p>`;
+controls and predict no crashes.
+${pair.after.runs.some(({ riskCounts }) => riskCounts?.pedestrianCalls) && PUSH_BUTTONS}</p>`;
 };

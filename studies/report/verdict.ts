@@ -8,6 +8,7 @@ import { LOSS_S_MIN, listMovementLosses, nameMovement } from '../comparison/move
 import { RISK_MEASURES, type RiskMeasure } from '../comparison/risk-measures.ts';
 import { type Comparison, isSignificant } from '../comparison/statistics.ts';
 import { findUnservedCounts } from '../comparison/unserved-counts.ts';
+import { summarisePedestrianWaits } from '../drive/summary/risk-counts.ts';
 import { compare, formatNumber, type RunPair } from './comparison.ts';
 import { describeDetection } from './control-text.ts';
 import {
@@ -103,7 +104,7 @@ const describeAssumptions = ({ before, after: { runs } }: RunPair): string => {
   const [{ sense } = {}] = runs;
   const assumptions = [
     'SUMO’s drivers',
-    `the scenario’s demand${runs.some(({ people }) => people > 0) ? '' : ' without pedestrians'}`,
+    `the scenario’s demand${runs.some(summarisePedestrianWaits) ? '' : ' without pedestrians'}`,
     ...(sense === undefined
       ? []
       : [

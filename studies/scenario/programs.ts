@@ -23,6 +23,7 @@ import { numbersOf } from '../../protocol/district/numbers.ts';
 import { withAverageGreens } from './average-greens.ts';
 import { assignZones } from './baseline-zones.ts';
 import type { Layout } from './layout.ts';
+import { addPedestrians } from './pedestrians.ts';
 
 interface ProgramOptions {
   readonly layout: Layout;
@@ -32,11 +33,13 @@ interface ProgramOptions {
   readonly actuated: readonly string[];
   /** Gives an actuated controller on fixed times its average greens, instead of its full splits. */
   readonly averagesGreens: boolean;
+  /** States the pedestrians of the crossings, which SUMO alone ignores. */
+  readonly hasPedestrians?: boolean;
 }
 
 export const buildPrograms = (
   tables: Tables,
-  { layout, network, street, actuated, averagesGreens }: ProgramOptions,
+  { layout, network, street, actuated, averagesGreens, hasPedestrians }: ProgramOptions,
   warn: Warn,
 ): readonly SumoProgram[] => {
   const only = [...layout.signals.values()];
@@ -79,7 +82,13 @@ export const buildPrograms = (
   return exported.programs.map((exportedProgram) => {
     const program = assignZones(exportedProgram, layout, street);
     const fitted = lights.find(({ light }) => light.id === program.light);
-    return fitted ? { ...program, numbers: listNumbers(imported.district, fitted) } : program;
+    if (!fitted) return program;
+    const numbered = { ...program, numbers: listNumbers(imported.district, fitted) };
+    const { intersection } = fitted;
+    const controller = controllers.get(intersection.id);
+    return hasPedestrians && controller
+      ? addPedestrians(numbered, { tables, controller, intersection }, warn)
+      : numbered;
   });
 };
 

@@ -42,12 +42,14 @@ interface ScenarioOptions {
   readonly ids: readonly string[];
   /** Runs actuated controllers on their full splits, instead of as SUMO's NEMA programs. */
   readonly fixedTime?: boolean | undefined;
+  /** Gives the crossings the pedestrians of the file's `PedCalls`. Default: true. */
+  readonly pedestrians?: boolean | undefined;
 }
 
 /** Rejects with `SynchroError` if the file lacks data, and with `SumoError` if netconvert fails. */
 export const buildScenario = async (
   tables: Tables,
-  { ids, fixedTime = false }: ScenarioOptions,
+  { ids, fixedTime = false, pedestrians = true }: ScenarioOptions,
 ): Promise<CorridorScenario> => {
   const warnings: Warning[] = [];
   const warn: Warn = (warning) => warnings.push(warning);
@@ -71,6 +73,7 @@ export const buildScenario = async (
       street: recorded,
       actuated: fixedTime ? [] : ids,
       averagesGreens: !fixedTime,
+      hasPedestrians: pedestrians,
     };
     const programs = buildPrograms(tables, options, (warning) => reported.push(warning));
     const street = keepActuatedZones(recorded, layout, programs);

@@ -79,7 +79,11 @@ export const verifyInSumo = async (
   options: VerificationOptions,
 ): Promise<Verification> => {
   const nema = !options.fixedTime;
-  const corridor = await buildScenario(timings.before, { ids: timings.ids, fixedTime: !nema });
+  const corridor = await buildScenario(timings.before, {
+    ids: timings.ids,
+    fixedTime: !nema,
+    pedestrians: false,
+  });
   const actuated = nema ? findActuated(corridor, timings) : [];
   const [existing = '', retimed = ''] = [timings.before, timings.after].map((tables) =>
     formatProgramFile(

@@ -56,12 +56,11 @@ export const buildNemaProgram = (
   if (shortPhase)
     return { reason: `the minimum green of phase ${shortPhase.number} exceeds its split` };
   const { states, unseen } = computePhaseStates(fitted, phases, lamps, network.connections);
-  const isOnCall = ({ number }: ActuatedPhase) =>
-    !lamps.some(
-      ({ group }) => group.kind === 'pedestrian' && group.number === number && !group.onCall,
-    );
+  const findCrossing = ({ number }: ActuatedPhase) =>
+    lamps.find(({ group }) => group.kind === 'pedestrian' && group.number === number)?.group;
+  const isOnCall = (phase: ActuatedPhase) => !findCrossing(phase) || findCrossing(phase)?.onCall;
   const crossings = phases.flatMap((phase, k) =>
-    describeCrossing(phase, k).map((one) =>
+    describeCrossing(phase, k, findCrossing(phase)?.id).map((one) =>
       isOnCall(phase) ? { ...one, isOnCall: true as const } : one,
     ),
   );
@@ -94,10 +93,14 @@ export const buildNemaProgram = (
   return { program, remarks: describeDifferences(phases, redS) };
 };
 
-const describeCrossing = (phase: ActuatedPhase, index: number): StatedCrossing[] => {
-  const { number, walkS, flashingDontWalkS: clearanceS } = phase;
+const describeCrossing = (
+  phase: ActuatedPhase,
+  index: number,
+  id = `ped${phase.number}`,
+): StatedCrossing[] => {
+  const { walkS, flashingDontWalkS: clearanceS } = phase;
   const neededS = roundToMs(walkS + clearanceS);
-  return walkS > 0 ? [{ id: `ped${number}`, walkS, clearanceS, neededS, phases: [index] }] : [];
+  return walkS > 0 ? [{ id, walkS, clearanceS, neededS, phases: [index] }] : [];
 };
 
 const describeDifferences = (

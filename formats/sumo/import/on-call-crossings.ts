@@ -18,7 +18,7 @@ import type { StatedCrossing } from '../programs/stated-times.ts';
 import { listOnCallCrossings } from '../programs/uncalled-crossings.ts';
 import type { ConvertedLight } from './convert-light.ts';
 import { CHANGE_S_MAX, INTERVAL_S_MIN } from './crossing-groups.ts';
-import { toUniqueIds } from './ids.ts';
+import { sanitiseId, toUniqueIds } from './ids.ts';
 import { linksOf } from './phase-classes.ts';
 import { modToMs } from './program-greens.ts';
 import type { Pair } from './signal-groups.ts';
@@ -46,6 +46,13 @@ export const addOnCallCrossings = (
   });
   return { description, messages: [...warnAboutScatteredPhases(original), ...messages] };
 };
+
+/** Returns the signal group of a district that has the name of a stated crossing. */
+export const findCrossingGroup = <G extends Group>(
+  groups: readonly G[],
+  { id }: StatedCrossing,
+): G | undefined =>
+  groups.find((group) => group.kind === 'pedestrian' && group.id === sanitiseId(id));
 
 /** A mistyped index would remove the conflicts between the crossing and the greens of that phase. */
 const warnAboutScatteredPhases = (original: SumoProgram): string[] => {

@@ -15,6 +15,8 @@ export interface StatedCrossing {
   readonly delayS?: number;
   /** True if it runs only after a call, as from a push button. */
   readonly isOnCall?: true;
+  /** The pedestrians that a study simulates. */
+  readonly pedestriansPerHour?: number;
 }
 
 export interface StatedTimes {
@@ -45,6 +47,9 @@ export const formatStatedTimes = (stated: StatedTimes = {}): [key: string, value
       `${isOnCall ? 'crossingOnCall' : 'crossing'}:${phases.join(',')}:${id}`,
       `${walkS} ${clearanceS} ${neededS}${delayS ? ` ${delayS}` : ''}`,
     ]),
+    ...crossings.flatMap(({ id, pedestriansPerHour }) =>
+      pedestriansPerHour ? [[`pedestrians:${id}`, `${pedestriansPerHour}`]] : [],
+    ),
   ].map(([key, value = '']) => [`${STATED_PREFIX}${key}`, value]);
 };
 
@@ -56,17 +61,28 @@ export const addStatedTime = (
   { key, value }: { readonly key: string; readonly value: string },
   fail: (message: string) => never,
 ): StatedTimes => {
+  const [, name = ''] = /^\s*greenwave\.(.*)$/is.exec(key) ?? [];
+  const [, used] = /^pedestrians:(.+)$/i.exec(name) ?? [];
+  if (used) {
+    const { crossings = [] } = stated ?? {};
+    const index = crossings.findIndex(({ id }) => id === used);
+    const crossing =
+      crossings[index] ?? fail(`${key} must follow the parameter of crossing ${used}`);
+    const pedestriansPerHour = Number.parseFloat(value) >= 0 ? Number(value) : Number.NaN;
+    if (!Number.isFinite(pedestriansPerHour))
+      fail(`${key} must be a number of pedestrians per hour`);
+    return { ...stated, crossings: crossings.with(index, { ...crossing, pedestriansPerHour }) };
+  }
   const timesS = value.trim().split(/\s+/).map(Number);
   if (value.trim() === '' || !timesS.every((s) => s >= 0 && s <= SECONDS_MAX))
     fail(`${key} must list times of 0 to ${SECONDS_MAX} s, separated by spaces`);
-  const [, name = ''] = /^\s*greenwave\.(.*)$/is.exec(key) ?? [];
   if (/^minGreens$/i.test(name)) return { ...stated, minGreensS: timesS };
   const [, link] = /^intergreens:(\d+)$/i.exec(name) ?? [];
   if (link) return { ...stated, intergreensS: { ...stated?.intergreensS, [Number(link)]: timesS } };
   const [, onCall, phases, id] = /^crossing(OnCall)?:(\d+(?:, *\d+)*):(.+)$/i.exec(name) ?? [];
   if (!phases || !id)
     return fail(
-      `${key} is unknown; use minGreens, intergreens:LINK, crossing:PHASES:NAME or crossingOnCall:PHASES:NAME after “${STATED_PREFIX}”`,
+      `${key} is unknown; use minGreens, intergreens:LINK, crossing:PHASES:NAME, crossingOnCall:PHASES:NAME or pedestrians:NAME after “${STATED_PREFIX}”`,
     );
   if (timesS.length < 2) fail(`${key} must list the walk and the pedestrian clearance`);
   const [walkS = 0, clearanceS = 0, neededS = walkS + clearanceS, delayS] = timesS;

@@ -1,13 +1,14 @@
 /**
- * Gives both sides of a comparison the same pedestrians. Nobody calls a crossing that the network
- * lacks, so Greenwave holds no green for one that is on call. In a NEMA program, that applies to all
- * stated crossings, because SUMO keeps only its own `minDur`, which includes those on recall.
+ * Gives both sides of a comparison the same pedestrian times. Nobody calls a stated crossing that
+ * has no pedestrians, so Greenwave holds no green for one that is on call. In a NEMA program, that
+ * applies to all of them, because SUMO keeps only its own `minDur`, which includes those on recall.
  * `greenwave import` serves them all, because its file may control a street with pedestrians.
  */
 import type { Warning } from '../../import/imported-district.ts';
 import { findParallelLinks, isCovered } from './crossing-minimums.ts';
 import type { SumoProgram } from './signal-programs.ts';
 import type { StatedCrossing } from './stated-times.ts';
+import { listUsedCrossings } from './used-crossings.ts';
 
 const isBesideTraffic = (program: SumoProgram, { phases }: StatedCrossing): boolean =>
   phases.some((k) => program.phases[k]?.state.includes('G'));
@@ -52,13 +53,22 @@ export const withoutUncalledCrossings = (program: SumoProgram): SumoProgram => {
   };
 };
 
+/** Returns the program that a study imports, in which each crossing with pedestrians has a button. */
+export const withStudyCrossings = (program: SumoProgram): SumoProgram => {
+  const used = listUsedCrossings(program).map((one) => ({ ...one, isOnCall: true as const }));
+  const rest = withoutUncalledCrossings(program);
+  const crossings = [...(rest.stated?.crossings ?? []), ...used];
+  return used.length > 0 ? { ...rest, stated: { ...rest.stated, crossings } } : rest;
+};
+
 /** Returns one warning for all programs whose crossings need more time than they get. */
 export const warnAboutUncalledCrossings = (programs: readonly SumoProgram[]): Warning[] => {
   const hasUncalled = programs.some((program) => {
     const { type, phases, stated } = program;
-    if (type !== 'NEMA') return listOnCallCrossings(program).length > 0;
-    return stated?.crossings?.some((one) =>
-      one.phases.some((k) => (phases[k]?.minS ?? 0) < one.neededS),
+    if (type !== 'NEMA') return listOnCallCrossings(program).some((one) => !one.pedestriansPerHour);
+    return stated?.crossings?.some(
+      (one) =>
+        !one.pedestriansPerHour && one.phases.some((k) => (phases[k]?.minS ?? 0) < one.neededS),
     );
   });
   const message = 'have crossings that nobody calls in this scenario; no green is held for them';

@@ -5,9 +5,10 @@
  */
 import { ByteReader, ByteWriter } from './bytes.ts';
 import { TraciError } from './error.ts';
-import { formatHex, readValue, writeValue } from './value-types.ts';
+import { formatHex, integer, readValue, writeValue } from './value-types.ts';
 import {
   type Domain,
+  laneArea,
   type Setting,
   trafficLight,
   trafficLightSettings,
@@ -156,4 +157,12 @@ export const setTrafficLight = <K extends keyof Settings>(
     bytes: writer.block(code),
     read: readNothing,
   };
+};
+
+/** Makes a lane area detector report a number of vehicles, until a negative number ends that. */
+export const overrideDetector = (id: string, vehicles: number): Command<undefined> => {
+  const code = 0xc0 + laneArea.number;
+  const writer = new ByteWriter().unsignedByte(0x22).text(id);
+  writeValue(writer, integer, vehicles);
+  return { name: `override detector ${id}`, code, bytes: writer.block(code), read: readNothing };
 };

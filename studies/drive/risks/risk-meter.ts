@@ -1,9 +1,10 @@
 /**
  * Counts the risks of a run at all traffic lights of the network. It reads only the link states,
- * vehicles and collisions that SUMO reports after each step, and nothing of a node or its district,
+ * road users and collisions that SUMO reports after each step, and nothing of a node or its district,
  * so the existing program and Greenwave's control are measured alike.
  */
 import type { SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
+import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts';
 import type { ScenarioStep } from '../simulator/running-scenario.ts';
 import { createRiskCounts, type RiskCounts } from '../summary/risk-counts.ts';
 import { ApproachMeter } from './approach-meter.ts';
@@ -17,6 +18,7 @@ export class RiskMeter {
   readonly #history: SignalHistory;
   readonly #meters: readonly (ApproachMeter | TurnMeter)[];
   readonly #measuredFromS: number;
+  readonly #pedestrianWaits = new PedestrianWaits();
   /** SUMO repeats a collision in every step for which it lasts. */
   readonly #collidedPairs = new Set<string>();
 
@@ -39,6 +41,14 @@ export class RiskMeter {
     counts.approachHours += (mainSignals.size * stepS) / 3600;
     for (const meter of this.#meters) meter.observe(step, changes, counts);
     this.#countCollisions(step, counts);
+    if (counts === this.counts) this.#countPedestrians(step, stepS);
+  }
+
+  #countPedestrians({ people, pedestrianCalls }: ScenarioStep, stepS: number): void {
+    this.#pedestrianWaits.observe(people, stepS);
+    this.counts.pedestrianCalls += pedestrianCalls;
+    this.counts.pedestrianWaitS = this.#pedestrianWaits.totalS;
+    this.counts.longestPedestrianWaitS = this.#pedestrianWaits.longestS;
   }
 
   #countCollisions({ collisions }: ScenarioStep, counts: RiskCounts): void {

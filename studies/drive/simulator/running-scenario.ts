@@ -42,7 +42,8 @@ import type { VehicleObservation } from '../../../simulation/traffic/vehicle-obs
 import { createCabinetSensors } from './cabinet-sensors.ts';
 import { type DetectionLevel, isExistingLevel, sensingOf } from './detection-levels.ts';
 import { selectExistingDetectors } from './existing-detection.ts';
-import { createPedestrianSensor, type PedestrianSensor } from './pedestrian-sensor.ts';
+import { createPedestrianSensor, type PedestrianSensor } from './pedestrians/pedestrian-sensor.ts';
+import { createPushButtons, type PushButtons } from './pedestrians/push-buttons.ts';
 import { createSensors, type Sensors } from './sensors.ts';
 import { createSightingSensor, type SightingSensor, type TrueVehicles } from './sightings.ts';
 import { SumoTrafficLight } from './traffic-light.ts';
@@ -61,6 +62,8 @@ export interface RunningScenarioOptions
    * statistics and diagrams.
    */
   readonly sights?: boolean;
+  /** The seed of the pedestrians that the programs state. Default: they are not simulated. */
+  readonly pedestrianSeed?: number;
   /**
    * Additional SUMO command-line arguments, such as `['--seed', '7', '--time-to-teleport', '300']`.
    */
@@ -91,6 +94,8 @@ export interface ScenarioStep {
    * simulated.
    */
   readonly people: readonly WaitingPedestrian[];
+  /** The number of pedestrians who arrived at the crossings that the programs state. */
+  readonly pedestrianCalls: number;
   /** The vehicles that are at a planned stop, such as a bus stop or a parking space. */
   readonly atPlannedStop: ReadonlySet<string>;
   readonly departed: readonly string[];
@@ -146,7 +151,20 @@ export const startScenario = async (options: RunningScenarioOptions): Promise<Ru
   try {
     lights = await queryLights(sumo, options);
     const start = await initialiseSubscriptions(sumo, { sensors, people, spotter });
-    return createRunningScenario({ sumo, sensing, sensors, people, spotter, lights, ...start });
+    const { pedestrianSeed: seed } = options;
+    const site = { roads: scenario.roads, intersections, lights, stepS: start.stepS };
+    const buttons =
+      seed === undefined ? undefined : await createPushButtons(sumo.client, { ...site, seed });
+    return createRunningScenario({
+      sumo,
+      sensing,
+      sensors,
+      people,
+      buttons,
+      spotter,
+      lights,
+      ...start,
+    });
   } catch (error) {
     await sumo.close();
     throw error;
@@ -241,17 +259,23 @@ interface ScenarioComponents {
   readonly sensing: Sensing | undefined;
   readonly sensors: Sensors;
   readonly people: PedestrianSensor;
+  readonly buttons: PushButtons | undefined;
   readonly spotter: SightingSensor | undefined;
   readonly lights: readonly MatchedLight[];
   readonly timeS: number;
   readonly stepS: number;
 }
 
+const throwSumoError = (error: unknown): never => {
+  throw toSumoError(error);
+};
+
 const createRunningScenario = ({
   sumo,
   sensing,
   sensors,
   people,
+  buttons,
   spotter,
   lights,
   stepS,
@@ -267,14 +291,13 @@ const createRunningScenario = ({
   };
   let nowS = startS;
   const atPlannedStop = new Set<string>();
+  const lampsByIntersection = new Map<string, Lamps>();
   const step = async (toS?: number): Promise<ScenarioStep> => {
     const lampCommands = [...trafficLights.values()].flatMap((sumoLight) => sumoLight.commands());
     const subscriptions = [...sensors.next(), ...people.next(), ...(spotter?.next() ?? [])];
     const observations = await sumo.client
-      .step([...lampCommands, ...subscriptions], toS)
-      .catch((error) => {
-        throw toSumoError(error);
-      });
+      .step([...lampCommands, ...(buttons?.next() ?? []), ...subscriptions], toS)
+      .catch(throwSumoError);
     const status = simulationSubscription.in(observations).get('');
     if (!status) throw new SumoError('SUMO did not report the simulation time');
     nowS = status.timeS;
@@ -291,8 +314,11 @@ const createRunningScenario = ({
     for (const { intersection: id, laneNames } of lights) {
       if (laneNames) readings.set(id, renameLanes(readings.get(id) ?? [], laneNames));
     }
-    const waiting = people.observe(observations);
-    const pedestrianReadings = people.readingsOf(waiting);
+    const pressed = await buttons
+      ?.observe({ timeS: nowS, states, lamps: lampsByIntersection })
+      .catch(throwSumoError);
+    const waiting = [...people.observe(observations), ...(pressed?.waiting ?? [])];
+    const pedestrianReadings = people.readingsOf(waiting, buttons?.signals);
     const edges = sensors.edges?.(nowS);
     const buildFrame = (id: string, list: readonly Reading[], sensing: Sensing): SensorFrame => {
       const [calls, detectorEdges] = [pedestrianReadings.get(id), edges?.get(id)];
@@ -316,6 +342,7 @@ const createRunningScenario = ({
       ...(spotter?.observe(observations, driving) ?? { vehicles: new Map(), sightings: [] }),
       states,
       people: waiting,
+      pedestrianCalls: pressed?.arrivals ?? 0,
       atPlannedStop,
       departed,
       arrived,
@@ -333,7 +360,10 @@ const createRunningScenario = ({
     },
     stepS,
     sumo,
-    show: (intersection, lamps) => trafficLightOf(intersection).show(lamps),
+    show: (intersection, lamps) => {
+      trafficLightOf(intersection).show(lamps);
+      lampsByIntersection.set(intersection, lamps);
+    },
     fault: (intersection) => trafficLightOf(intersection).fault,
     step,
     close: () => sumo.close(),

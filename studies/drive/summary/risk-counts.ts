@@ -24,6 +24,11 @@ export interface RiskCounts {
   arrivals: number;
   arrivalsOnGreen: number;
   splitFailures: number;
+  /** The pedestrians at the crossings that only the programs state. SUMO counts its own. */
+  pedestrianCalls: number;
+  /** The time that all pedestrians together have waited at signals. */
+  pedestrianWaitS: number;
+  longestPedestrianWaitS: number;
 }
 
 export const createRiskCounts = (): RiskCounts => ({
@@ -41,4 +46,23 @@ export const createRiskCounts = (): RiskCounts => ({
   arrivals: 0,
   arrivalsOnGreen: 0,
   splitFailures: 0,
+  pedestrianCalls: 0,
+  pedestrianWaitS: 0,
+  longestPedestrianWaitS: 0,
 });
+
+interface PedestrianFigures {
+  /** SUMO's pedestrians. */
+  readonly people: number;
+  readonly riskCounts?: RiskCounts;
+}
+
+export const countPedestrians = ({ people, riskCounts }: PedestrianFigures): number =>
+  people + (riskCounts?.pedestrianCalls ?? 0);
+
+/** Returns undefined if a run has no pedestrians, or has not measured their waits. */
+export const summarisePedestrianWaits = (run: PedestrianFigures) => {
+  const [count, counts] = [countPedestrians(run), run.riskCounts];
+  if (!counts || count === 0) return undefined;
+  return { meanS: counts.pedestrianWaitS / count, longestS: counts.longestPedestrianWaitS };
+};

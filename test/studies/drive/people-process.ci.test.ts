@@ -7,8 +7,10 @@ import { hasSumo } from '../../../formats/sumo/io/executables.ts';
 import { readScenario } from '../../../formats/sumo/scenario.ts';
 import { SENSING, type Sensing } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { Control } from '../../../protocol/district/district.ts';
+import { performRun } from '../../../studies/comparison/study-run.ts';
 import { drive } from '../../../studies/drive/drive-run.ts';
 import { buildScenarioDistrict } from '../../../studies/drive/scenario-district.ts';
+import { summarisePedestrianWaits } from '../../../studies/drive/summary/risk-counts.ts';
 import { makeCrossing } from '../../formats/sumo/crossing-network.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
 
@@ -48,6 +50,14 @@ describe.skipIf(!canRun)('pedestrians at a crossing', () => {
     expect(outcome.meanPeopleWaitingS).toBeGreaterThan(1);
     expect(outcome.longestPeopleWaitingS).toBeLessThan(90);
     expect(outcome.longestRedS).toBeGreaterThan(outcome.meanPeopleWaitingS);
+  });
+
+  test('have their waits measured under the existing program too', async () => {
+    const { figures } = await performRun({ file, options: { control: 'filed', warmUpS: 0 } });
+    const waits = summarisePedestrianWaits(figures);
+    expect(waits?.meanS).toBeGreaterThan(1);
+    expect(waits?.meanS).toBeLessThan(figures.meanPeopleDelayS);
+    expect(waits?.longestS).toBeLessThan(90);
   });
 
   test('place calls under actuated control', async () => {

@@ -19,6 +19,8 @@ export interface Corridor extends Named {
   readonly signals: readonly number[];
   /** The names of the main street's approaches, if a table shows the side streets. */
   readonly mainApproaches?: readonly string[];
+  /** Omits the pedestrians of the file. */
+  readonly pedestrians?: false;
 }
 
 /** A SUMO scenario in `scenarios` or `maps` of `GREENWAVE_TEST_DATA`, or a generated one. */

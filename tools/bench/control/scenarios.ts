@@ -42,7 +42,11 @@ const writeFiles = async (
     const input = await readCorridor(network, data);
     const { tables } = isRetimed ? retimeUtdf(input, { name }) : input;
     const fixedTime = kind === 'pretimed corridor';
-    const scenario = await buildScenario(tables, { ids: input.ids, fixedTime });
+    const scenario = await buildScenario(tables, {
+      ids: input.ids,
+      fixedTime,
+      pedestrians: network.pedestrians,
+    });
     return writeScenario(folder, scenario, fixedTime ? PRETIMED_DEMAND_S : undefined).scenario;
   }
   if (kind === 'generated map') return generateMap(folder, name);

@@ -63,7 +63,13 @@ interface Street {
 export const prepareStreet = async ({ utdf, signals, timing, work }: Street) => {
   const text = await readFile(utdf, 'utf8');
   const name = [timing, ...signals].join('-');
-  const corridor: Corridor = { kind: 'corridor', name, file: `${timing}.csv`, signals };
+  const corridor: Corridor = {
+    kind: 'corridor',
+    name,
+    file: `${timing}.csv`,
+    signals,
+    pedestrians: false,
+  };
   await mkdir(work, { recursive: true });
   await writeFile(join(work, corridor.file), timing === 'free' ? toFreeTiming(text) : text);
   const file = await prepareScenario(corridor, { data: work, work });

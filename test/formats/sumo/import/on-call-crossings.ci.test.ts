@@ -141,3 +141,26 @@ test('the key of the phase numbers may have any letter case too', async () => {
   };
   expect(await readPrograms('Greenwave.phasenumbers')).toContain('"phases":[7,18]');
 });
+
+describe('the pedestrians of a crossing', () => {
+  const read = (key: string, value: string) =>
+    readSumoNetwork([
+      buildStreets('30 Gr, 3 yr, 8 rG, 3 ry', 'crossingOnCall').replace(
+        '</tlLogic>',
+        `<param key="greenwave.${key}" value="${value}"/>$&`,
+      ),
+    ]);
+
+  test('are written as they were read', async () => {
+    const { programs } = await read('pedestrians:west', '900');
+    expect(formatProgramFile(programs)).toContain('"greenwave.pedestrians:west" value="900"');
+  });
+
+  test.each([
+    ['pedestrians:east', '5', 'must follow the parameter of crossing east'],
+    ['pedestrians:west', '-5', 'must be a number of pedestrians per hour'],
+    ['pedestrians:west', '', 'must be a number of pedestrians per hour'],
+  ])('are refused as %s="%s"', (key, value, message) =>
+    expect(read(key, value)).rejects.toThrow(message),
+  );
+});

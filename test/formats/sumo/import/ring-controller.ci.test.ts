@@ -108,7 +108,7 @@ describe('a crossing that needs 21 s beside a minimum green of 8 s', () => {
 
   test('becomes a signal group on call in an imported district file', async () => {
     const district = await importRoads();
-    const crossing = district.intersections[0]?.groups.find(({ id }) => id === 'ped4');
+    const crossing = district.intersections[0]?.groups.find(({ id }) => id === 'N-ped');
     expect(groupOf(district, 4).minGreenS).toBe(8);
     expect(crossing).toMatchObject({ onCall: true });
     expect((crossing?.minGreenS ?? 0) + (crossing?.amberS ?? 0)).toBe(21);

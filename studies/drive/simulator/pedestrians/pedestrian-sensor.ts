@@ -6,13 +6,17 @@
  * such a walking area.
  */
 
-import type { SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
-import type { Command } from '../../../formats/sumo/traci/commands.ts';
-import { createSubscription, type Observations } from '../../../formats/sumo/traci/observations.ts';
-import { edge, person } from '../../../formats/sumo/traci/variables.ts';
-import type { PedestrianReading } from '../../../protocol/cabinet/sensor-readings.ts';
-import type { Intersection } from '../../../protocol/district/district.ts';
-import type { WaitingPedestrian } from '../../../simulation/traffic/pedestrian-waits.ts';
+import type { SumoNetwork } from '../../../../formats/sumo/network/sumo-network.ts';
+import type { Command } from '../../../../formats/sumo/traci/commands.ts';
+import {
+  createSubscription,
+  type Observations,
+} from '../../../../formats/sumo/traci/observations.ts';
+import { edge, person } from '../../../../formats/sumo/traci/variables.ts';
+import type { PedestrianReading } from '../../../../protocol/cabinet/sensor-readings.ts';
+import { groupBy } from '../../../../protocol/collections.ts';
+import type { Intersection } from '../../../../protocol/district/district.ts';
+import type { WaitingPedestrian } from '../../../../simulation/traffic/pedestrian-waits.ts';
 
 export interface PedestrianSensor {
   /** Returns the TraCI commands to send before the first step. */
@@ -21,16 +25,17 @@ export interface PedestrianSensor {
   next(): readonly Command<unknown>[];
   /** Returns the pedestrians who are waiting after a step. */
   observe(observations: Observations): WaitingPedestrian[];
-  /** Returns one reading per signalised crossing, keyed by intersection. */
+  /** Returns one reading per crossing of the network and per button, keyed by intersection. */
   readingsOf(
     waiting: readonly WaitingPedestrian[],
+    buttons?: readonly CrossingSignal[],
   ): ReadonlyMap<string, readonly PedestrianReading[]>;
 }
 
 /** Speed below which a pedestrian counts as waiting. */
 const STOPPED_MPS = 0.5;
 
-type CrossingSignal = Omit<WaitingPedestrian, 'person'>;
+export type CrossingSignal = Omit<WaitingPedestrian, 'person'>;
 
 const walkingAreaSubscription = createSubscription(edge, ['personIds']);
 const personSubscription = createSubscription(person, ['speedMps', 'edge', 'nextEdge']);
@@ -43,13 +48,11 @@ export const createPedestrianSensor = (
   const walkingAreas = [
     ...new Set([...signalsByEntry.keys()].map((key) => key.split(' ')[0] ?? '')),
   ];
-  const groupsByIntersection = new Map<string, Set<string>>();
-  for (const { intersection, group } of signalsByEntry.values()) {
-    groupsByIntersection.set(
-      intersection,
-      (groupsByIntersection.get(intersection) ?? new Set()).add(group),
-    );
-  }
+  const signals = [
+    ...new Map(
+      [...signalsByEntry.values()].map((one) => [`${one.intersection} ${one.group}`, one]),
+    ).values(),
+  ];
   let pendingIds: readonly string[] = [];
   return {
     begin: () => walkingAreas.map((id) => walkingAreaSubscription.on(id)),
@@ -70,15 +73,18 @@ export const createPedestrianSensor = (
         return signal ? [{ person: id, ...signal }] : [];
       });
     },
-    readingsOf: (waiting) =>
+    readingsOf: (waiting, buttons = []) =>
       new Map(
-        [...groupsByIntersection].map(([id, groups]) => [
-          id,
-          [...groups].map((group) => ({
-            group,
-            waiting: waiting.filter((one) => one.intersection === id && one.group === group).length,
-          })),
-        ]),
+        [...groupBy([...signals, ...buttons], ({ intersection }) => intersection)].map(
+          ([id, own]) => [
+            id,
+            own.map(({ group }) => ({
+              group,
+              waiting: waiting.filter((one) => one.intersection === id && one.group === group)
+                .length,
+            })),
+          ],
+        ),
       ),
   };
 };

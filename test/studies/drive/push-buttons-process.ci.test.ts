@@ -1,0 +1,170 @@
+/**
+ * The pedestrians of a Synchro scenario, at a signal with a cycle of 60 s whose side street has no
+ * traffic and a green of at most 15 s. With 3,600 calls an hour, somebody arrives in every second.
+ * If the walk lasts 5 s in each cycle, 55 of 60 pedestrians wait for 55, 54, … 1 s.
+ */
+import { describe, expect, test } from 'vitest';
+import { readTables } from '../../../formats/synchro/utdf/tables.ts';
+import { buildShownStrip, findGreenPeriods } from '../../../simulation/traffic/lamp-strip.ts';
+import { mapRisks } from '../../../studies/comparison/risk-measures.ts';
+import { performRun, type StudyOptions } from '../../../studies/comparison/study-run.ts';
+import { inTemporaryFolder } from '../../../studies/retime-sumo/plain-run.ts';
+import { buildScenario, writeScenario } from '../../../studies/scenario/scenario.ts';
+import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
+
+warnIfSumoMissing('the pedestrians of a Synchro scenario');
+
+const CONTROL_TYPES = { pretimed: 0, free: 2, coordinated: 3 };
+
+interface Signal {
+  readonly type: keyof typeof CONTROL_TYPES;
+  readonly clearanceS: number;
+  /** The cells of `PedCalls` for phases 2, 4, 6 and 8. */
+  readonly calls?: string;
+}
+
+const formatUtdf = ({ type, clearanceS, calls = '0,3600,0,0' }: Signal) => `[Network]
+RECORDNAME,DATA
+Metric,0
+[Nodes]
+INTID,X,Y
+1,0,0
+10,-900,0
+11,0,900
+12,0,-900
+13,900,0
+[Links]
+RECORDNAME,INTID,NB,SB,EB,WB
+Up ID,1,12,11,10,13
+Distance,1,900,900,900,900
+Speed,1,30,30,30,30
+[Lanes]
+RECORDNAME,INTID,NBT,SBT,EBT,WBT
+Lanes,1,1,1,1,1
+Phase1,1,8,4,2,6
+Volume,1,0,0,100,100
+[Timeplans]
+RECORDNAME,INTID,DATA
+Control Type,1,${CONTROL_TYPES[type]}
+Cycle Length,1,60
+Offset,1,0
+Reference Phase,1,206
+Referenced To,1,0
+[Phases]
+RECORDNAME,INTID,D2,D4,D6,D8
+BRP,1,112,212,122,222
+MinGreen,1,5,5,5,5
+MaxGreen,1,35,15,35,15
+Yellow,1,4,4,4,4
+AllRed,1,1,1,1,1
+VehExt,1,2,2,2,2
+Recall,1,3,0,3,0
+Walk,1,5,5,5,5
+DontWalk,1,8,${clearanceS},8,8
+PedCalls,1,${calls}
+DualEntry,1,1,1,1,1
+`;
+
+const PERIOD = { fromMs: 120_000, toMs: 360_000 };
+
+/** Returns the figures of four cycles, and the lengths of the side street's greens. */
+const run = (signal: Signal, options: StudyOptions) =>
+  inTemporaryFolder(async (folder) => {
+    const text = formatUtdf(signal);
+    const { scenario } = writeScenario(
+      folder,
+      await buildScenario(readTables(text), { ids: ['1'] }),
+    );
+    const period = { warmUpS: PERIOD.fromMs / 1000, endS: PERIOD.toMs / 1000 };
+    let greensS: number[] = [];
+    const { figures } = await performRun(
+      { file: scenario, options: { ...period, ...options } },
+      {
+        span: PERIOD,
+        onRecording: (recording) => {
+          const changes = recording.changesOf('1');
+          const side = Object.keys(changes[0]?.lamps ?? {}).filter((id) => /^N-s/.test(id));
+          greensS = findGreenPeriods(buildShownStrip(changes, side, PERIOD))
+            .filter(({ fromMs, toMs }) => fromMs > PERIOD.fromMs && toMs < PERIOD.toMs)
+            .map(({ fromMs, toMs }) => Math.round((toMs - fromMs) / 1000));
+        },
+      },
+    );
+    const { meanPedestrianWaitS, longestPedestrianWaitS } = mapRisks(({ figure }) =>
+      figure(figures),
+    );
+    const { riskCounts, unsafe = 0 } = figures;
+    expect(unsafe).toBe(0);
+    return {
+      calls: riskCounts?.pedestrianCalls,
+      meanS: meanPedestrianWaitS,
+      longestS: longestPedestrianWaitS,
+      greensS: [...new Set(greensS)],
+    };
+  });
+
+/** The figures if the pedestrians of each cycle wait for `longestS`, … 2, 1 s. */
+const countByHand = (longestS: number, cycleS = 60) => ({
+  calls: 240,
+  longestS,
+  meanS: expect.closeTo((longestS * (longestS + 1)) / 2 / cycleS, 5),
+});
+
+describe.skipIf(!isInstalled)('the existing program', () => {
+  test.each([
+    ['calls a phase without traffic, and holds it for walk and clearance', 'coordinated', 8, 13],
+    ['holds a green beyond its force-off, and keeps its cycle', 'coordinated', 20, 25],
+    ['holds a fixed green for a longer crossing, and catches up', 'pretimed', 20, 25],
+  ] as const)('%s', async (_, type, clearanceS, greenS) => {
+    expect(await run({ type, clearanceS }, { control: 'filed' })).toEqual({
+      ...countByHand(55),
+      greensS: [greenS],
+    });
+  });
+
+  test('walks on recall for as long as the clearance allows', async () => {
+    // The green of 15 s leaves 7 s of walk.
+    expect(await run({ type: 'pretimed', clearanceS: 8 }, { control: 'filed' })).toEqual({
+      ...countByHand(53),
+      greensS: [15],
+    });
+  });
+
+  test('holds a free green beyond its maximum', async () => {
+    const { greensS } = await run({ type: 'free', clearanceS: 20 }, { control: 'filed' });
+    expect(greensS).toEqual([25]);
+  });
+
+  test.each(['free', 'coordinated'] as const)(
+    'repeats the walk in a %s green that rests',
+    async (type) => {
+      const figures = await run({ type, clearanceS: 8, calls: '3600,0,0,0' }, { control: 'filed' });
+      // A walk follows the last clearance, every 13 s. Under coordination, the one at second 28 of the
+      // cycle does not fit before the force-off at 35, so it starts at 36, 16 s after the last one ended.
+      expect(figures).toMatchObject({ greensS: [], longestS: type === 'free' ? 8 : 16 });
+    },
+  );
+});
+
+describe.skipIf(!isInstalled).each([
+  ['the import of the network', { fromNetwork: true }],
+  ['the import of the Synchro file', {}],
+])('nodes that run %s', (_, source) => {
+  test('give the same calls the same times under the same timing', async () => {
+    const signal = { type: 'coordinated', clearanceS: 8 } as const;
+    expect(await run(signal, { control: 'coordinated', ...source })).toEqual({
+      ...countByHand(55),
+      greensS: [13],
+    });
+  });
+
+  test('get the calls of the existing program’s seed', async () => {
+    const signal = { type: 'coordinated', clearanceS: 20, calls: '0,300,0,0' } as const;
+    const countCalls = async (seed: number) =>
+      (await run(signal, { control: 'filed', seed, ...source })).calls;
+    const own = await run(signal, { control: 'adaptive', seed: 1, ...source });
+    expect(own.calls).toBe(await countCalls(1));
+    expect(own.calls).not.toBe(await countCalls(2));
+    expect(Math.min(...own.greensS)).toBe(25);
+  });
+});
