@@ -1,12 +1,17 @@
 /** Keeps the displayed intersection in the page's address: `?intersection=a1#view=intersection`. */
 import { useLayoutEffect } from 'preact/hooks';
-import { readParameter, writeParameters } from '../../view-model/address.ts';
 
 const PARAMETER = 'intersection';
 
-export const readAddressedIntersection = (): string | undefined => readParameter(PARAMETER);
+export const readAddressedIntersection = (): string | undefined =>
+  new URLSearchParams(location.search).get(PARAMETER) ?? undefined;
 
-const writeAddress = (id: string | undefined): void => writeParameters({ [PARAMETER]: id });
+const writeAddress = (id: string | undefined): void => {
+  const url = new URL(location.href);
+  if (id === undefined) url.searchParams.delete(PARAMETER);
+  else url.searchParams.set(PARAMETER, id);
+  history.replaceState(history.state, '', url);
+};
 
 /** Names the intersection in the address for as long as the component is mounted. */
 export const useIntersectionAddress = (id: string): void => {
