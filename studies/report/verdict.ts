@@ -56,10 +56,32 @@ const formatNames = (findings: readonly Finding[]): string =>
 const formatFinding = ({ name, comparison: { before, after }, digits, unit }: Finding): string =>
   `${name} (${formatNumber(before.mean, digits)} → ${formatNumber(after.mean, digits)}${unit})`;
 
-const STOPS = { name: 'stops', unit: 'per vehicle', digits: 2, figure: stopsOf };
+const OTHER_MEASURES: readonly RiskMeasure[] = [
+  { name: 'stops', unit: 'per vehicle', digits: 2, figure: stopsOf },
+  {
+    name: 'travel time from end to end',
+    unit: 's',
+    digits: 1,
+    figure: (run) => run.endToEnd?.meanTripS,
+  },
+  {
+    name: 'stops from end to end',
+    unit: 'per trip',
+    digits: 2,
+    figure: (run) => run.endToEnd?.meanStops,
+  },
+  { name: 'CO₂', unit: 'kg', digits: 0, figure: (run) => run.co2Kg },
+  {
+    name: 'vehicles that could not enter',
+    unit: 'a run',
+    digits: 1,
+    figure: (run) => run.waitingOutside,
+  },
+  { name: 'teleports', unit: 'a run', digits: 1, figure: (run) => run.teleports },
+];
 
 const listMeasures = (pair: RunPair): Finding[] =>
-  [...Object.values(RISK_MEASURES), STOPS].flatMap((measure: RiskMeasure) => {
+  [...Object.values(RISK_MEASURES), ...OTHER_MEASURES].flatMap((measure: RiskMeasure) => {
     const comparison = compare(pair, measure.figure);
     return comparison ? { ...measure, unit: ` ${measure.unit}`, comparison } : [];
   });

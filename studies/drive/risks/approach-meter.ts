@@ -102,8 +102,9 @@ const countCrossing = ({ signal, isDetected }: Driver, counts: RiskCounts): void
   if (signal.isFastThrough) counts.fastCrossings += 1;
 };
 
+/** A slow vehicle, as in a moving queue, can stop without effort. */
 const isInDilemmaZone = ({ signal, distanceM, speedMps }: Driver): boolean =>
   signal.isFastThrough &&
-  speedMps >= STOPPED_MPS &&
+  speedMps >= signal.speedMps / 2 &&
   distanceM >= DILEMMA_ZONE.fromS * speedMps &&
   distanceM <= DILEMMA_ZONE.untilS * speedMps;

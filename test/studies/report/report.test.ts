@@ -148,6 +148,11 @@ test('the verdict names significant gains and losses, and keeps chance apart', (
   expect(text).toMatch(/gives no figure for .*drivers in the dilemma zone/);
 });
 
+test('the verdict includes losses from the other tables of the report', () => {
+  const text = renderText(createRuns([50, 52], { co2Kg: 20 }), createRuns([50, 52], { co2Kg: 30 }));
+  expect(text).toContain('Significantly worse: CO₂ (20 → 30 kg).');
+});
+
 test('the verdict of one seed names what is worse, and calls nothing significant', () => {
   const text = renderText([withRisks(50, {})], [withRisks(20, { strandedTurns: 400 })]);
   const [verdict] = text.split('Conditions');

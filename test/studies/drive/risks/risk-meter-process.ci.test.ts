@@ -92,8 +92,8 @@ describe.skipIf(!canRun)('the risks of a run', () => {
   });
 
   test.each([
-    [20, 1, 200 / 3],
-    [20, 0.5, 200 / 3],
+    [20, 1, 50],
+    [20, 0.5, 50],
     [17, 1, undefined],
   ])('at %i m/s and steps of %d s, the dilemma zone has %s %', async (speedMps, stepS, percent) => {
     // At 20 m/s, the amber finds them about 1, 3 and 5 s from the stop line.
@@ -102,20 +102,22 @@ describe.skipIf(!canRun)('the risks of a run', () => {
     );
     const file = await makeScenario(
       [
-        [20, { top: 'G' }],
-        [5, { top: 'y' }],
+        [20, { top: 'G', bottom: 'G' }],
+        [5, { top: 'y', bottom: 'y' }],
         [25, {}],
       ],
       {
-        routes: EXACT + trips.join(''),
+        // The slow vehicle is 4 s from its stop line.
+        routes: `${EXACT}<vType id="slow" sigma="0" maxSpeed="5"/>${trips.join('')}
+          <trip id="slow" type="slow" ${FROM_SOUTH} depart="17" departPos="113" departSpeed="max"/>`,
         network: ['-W', '--default.speed', `${speedMps}`],
         options: { 'step-length': stepS },
       },
     );
     const figures = await run(file);
     expect(RISK_MEASURES.dilemmaZonePercent.figure(figures)).toBe(percent);
-    // One of four approaches has an amber at 20 s and at 70 s of two minutes.
-    expect(RISK_MEASURES.ambersPerHour.figure(figures)).toBeCloseTo(15);
+    // Two of four approaches have an amber at 20 s and at 70 s of two minutes.
+    expect(RISK_MEASURES.ambersPerHour.figure(figures)).toBeCloseTo(30);
   });
 
   test.each([
