@@ -28,6 +28,7 @@ import { describeBrokenRule, namePhase } from './refusal-text.ts';
 import { createRingTiming, type RingTiming, withPhaseTimes } from './ring-timing.ts';
 import { applyTiming, type LightTiming, type PhaseLimits, timingOf } from './timing.ts';
 import { findBrokenRule, type TimingRules } from './timing-check.ts';
+import { createCrossingEstimator, type UnstatedCrossings } from './unstated-crossings.ts';
 
 export interface ExistingLight extends PhaseLimits {
   readonly id: string;
@@ -42,6 +43,7 @@ export interface ExistingLight extends PhaseLimits {
   /** The import of the existing program, with its intergreens as inferred. */
   readonly imported: ConvertedLight;
   readonly rings?: RingTiming['rings'];
+  readonly unstatedCrossings: UnstatedCrossings;
   /** The import's warnings about the existing program, such as a yellow trap. */
   readonly faults: readonly string[];
   /** Why the program must stay as it is. Undefined if it may be retimed. */
@@ -63,13 +65,20 @@ export const listExistingLights = (network: SumoNetwork, minGreenS?: number): Ex
   };
   const search = createRoadSearch(network);
   const zones = findApproachZones(network);
+  const estimateCrossings = createCrossingEstimator(network);
   const describe = (light: Light) => convertLight(light, roads, { keepsExistingTimes: true });
   const programs = network.programs.map(withCyclicCrossings);
   return extractLights({ ...network, programs }).lights.flatMap((extracted): ExistingLight | [] => {
     const source = network.programs.findLast((one) => one.light === extracted.id) as SumoProgram;
     const rings = source.type === 'NEMA' ? readDualRing(source) : undefined;
+    const unstatedCrossings = estimateCrossings(source);
     const ringTiming =
-      rings && createRingTiming(rings, describe(extracted).description.groups, minGreenS);
+      rings &&
+      createRingTiming(
+        rings,
+        { groups: describe(extracted).description.groups, unstatedCrossings },
+        minGreenS,
+      );
     const variables = ringTiming ?? createIntervalTiming(source);
     const { program, existing, toFixedTime } = variables;
     const light = rings ? { ...extracted, programs: [toFixedTime(existing)] } : extracted;
@@ -101,6 +110,7 @@ export const listExistingLights = (network: SumoNetwork, minGreenS?: number): Ex
       rules,
       imported,
       convert,
+      unstatedCrossings,
       faults: imported.warnings.map(({ message }) => message),
     };
     const keep = (keptBecause: string) => ({
@@ -118,6 +128,7 @@ export const listExistingLights = (network: SumoNetwork, minGreenS?: number): Ex
       findPhaseLimits({
         program,
         groups: rules.groups,
+        unstatedCrossings,
         minGreenS,
         keepsRules: (durationsS) => 'program' in convert({ durationsS, offsetS: 0 }),
       });

@@ -10,10 +10,12 @@ import type { SumoProgram } from '../../formats/sumo/programs/signal-programs.ts
 import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import type { PhaseLimits } from './timing.ts';
+import type { UnstatedCrossings } from './unstated-crossings.ts';
 
 interface LimitsInput {
   readonly program: SumoProgram;
   readonly groups: readonly Group[];
+  readonly unstatedCrossings: UnstatedCrossings;
   /** A minimum that the operator sets for every adjustable phase that starts a green. */
   readonly minGreenS: number | undefined;
   /** True if the program keeps the signal timing rules with these phase durations. */
@@ -28,7 +30,7 @@ export const findPhaseLimits = (input: LimitsInput): PhaseLimits => {
   const adjustable = roles.flatMap((role, k) => (role === 'fixed' ? [] : [k]));
   const minimumsS = classes.map(({ minS }) => minS);
   // A green that is already shorter than it needs to be keeps its length.
-  for (const { phases, neededS } of listNeeds(program, groups)) {
+  for (const { phases, neededS } of listNeeds(input)) {
     for (const k of phases.toSorted((a, b) => (existingS[b] ?? 0) - (existingS[a] ?? 0))) {
       const minS = minimumsS[k] ?? 0;
       const missingS = neededS - sumOf(phases.map((phase) => minimumsS[phase] ?? 0));
@@ -54,7 +56,7 @@ export const computeWalkS = ({ crossingLengthM = 0, minGreenS }: Group, changeS:
   Math.max(WALK_S, minGreenS) + Math.max(0, crossingLengthM / WALK_MPS + BUFFER_S - changeS);
 
 /** Lists the time that consecutive phases need for walks and stated minimums, fewest phases first. */
-const listNeeds = ({ phases, stated }: SumoProgram, groups: readonly Group[]) => {
+const listNeeds = ({ program: { phases, stated }, groups, unstatedCrossings }: LimitsInput) => {
   const listForLink = (link: number, signal: RegExp, neededS: number) =>
     listRuns(phases, ({ state }) => signal.test(state[link] ?? '')).map((run) => ({
       phases: run,
@@ -75,6 +77,7 @@ const listNeeds = ({ phases, stated }: SumoProgram, groups: readonly Group[]) =>
       [/G/, /g/i].flatMap((signal) => listForLink(link, signal, minS)),
     ),
     ...(stated?.crossings ?? []),
+    ...[...unstatedCrossings].flatMap(([link, neededS]) => listForLink(link, /g/i, neededS)),
   ].sort((a, b) => a.phases.length - b.phases.length);
 };
 

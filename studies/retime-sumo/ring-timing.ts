@@ -25,6 +25,7 @@ import { roundToMs, sumOf } from '../../protocol/arithmetic.ts';
 import type { Group } from '../../protocol/district/district.ts';
 import { computeWalkS } from './phase-limits.ts';
 import { cycleOf, type LightTiming, type PhaseLimits } from './timing.ts';
+import type { UnstatedCrossings } from './unstated-crossings.ts';
 
 export interface RingTiming extends PhaseLimits {
   readonly rings: DualRing & { readonly minSplitsS: readonly number[] };
@@ -37,18 +38,19 @@ export interface RingTiming extends PhaseLimits {
 export const greenOf = ({ maxS, durationS }: SumoPhase): number => maxS ?? durationS;
 export const splitOf = (phase: SumoPhase): number => roundToMs(greenOf(phase) + changeOf(phase));
 
-export const createRingTiming = (
-  rings: DualRing,
-  groups: readonly Group[],
-  minGreenS = 0,
-): RingTiming => {
+interface Needs {
+  readonly groups: readonly Group[];
+  readonly unstatedCrossings: UnstatedCrossings;
+}
+
+export const createRingTiming = (rings: DualRing, needs: Needs, minGreenS = 0): RingTiming => {
   const { program: source, barriers, isCoordinated } = rings;
   const { light, id, phases } = source;
   const marked = withCrossingMinimums(withCyclicCrossings(source));
   const { minGreensS: statedS, uncovered = [] } = marked.stated ?? {};
   const existingS = alignRings(barriers, phases.map(splitOf));
   const minSplitsS = phases.map((phase, k) => {
-    const neededS = Math.ceil(roundToMs(findNeededGreenS(source, k, groups) + changeOf(phase)));
+    const neededS = Math.ceil(roundToMs(findNeededGreenS(source, k, needs) + changeOf(phase)));
     return Math.max(
       Math.min(neededS, splitOf(phase)),
       roundToMs(Math.max(minGreenS, phase.minS ?? 0) + changeOf(phase)),
@@ -129,7 +131,7 @@ export const createRingTiming = (
 const findNeededGreenS = (
   { phases, stated }: SumoProgram,
   k: number,
-  groups: readonly Group[],
+  { groups, unstatedCrossings }: Needs,
 ): number => {
   const phase = phases[k] as SumoPhase;
   const walks = groups.filter(
@@ -143,6 +145,7 @@ const findNeededGreenS = (
     phase.minS ?? 0,
     ...walks.map((crossing) => computeWalkS(crossing, 0)),
     ...(stated?.minGreensS ?? []).filter((_, link) => timesLink(link)),
+    ...[...unstatedCrossings].flatMap(([link, neededS]) => (timesLink(link) ? neededS : [])),
     ...(stated?.crossings ?? [])
       .filter((one) => one.phases.includes(k))
       .map(({ neededS }) => neededS),

@@ -53,7 +53,7 @@ type Row = [
 ];
 
 const NO_PEDESTRIAN_TIMES =
-  'the network has no pedestrian times here; if people cross, check walk and clearance ' +
+  'the network has no pedestrian times here, and no internal lanes to estimate them; if people cross, check walk and clearance ' +
   'against the new greens before use';
 
 export const nameStreets = ({ approaches }: ExistingLight): string =>
@@ -86,7 +86,7 @@ export const listSheetWarnings = (retimed: RetimedLight): Warning[] => {
     light.keptBecause === undefined &&
       light.faults.length > 0 &&
       'the existing program has faults that new times do not correct; the timing sheet lists them',
-    crossings.length + stated.length === 0 && NO_PEDESTRIAN_TIMES,
+    crossings.length + stated.length + light.unstatedCrossings.size === 0 && NO_PEDESTRIAN_TIMES,
     short.length > 0 &&
       `the existing pedestrian clearance of ${short.map(({ id }) => id).join(', ')} is too short to cross at ${WALK_MPS} m/s`,
     tight.size > 0 &&

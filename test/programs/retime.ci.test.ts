@@ -67,7 +67,9 @@ describe.skipIf(!isInstalled || !hasSumo('netgenerate', process.env))('with SUMO
       for (const k of [1, 2, 4, 5]) expect(after.durationsS[k]).toBe(before.durationsS[k]);
     const sheet = read('town-retimed/timing-sheet.csv');
     expect(sheet).toContain(`A0,program,cycle,90,${summary.intersections[0]?.after.cycleS},`);
-    expect(sheet).toMatch(/^B0,program,WARNING,,,"the network has no pedestrian times/m);
+    // The network has no crossings. Its streets are at least 6.4 m wide.
+    for (const { after } of summary.intersections)
+      for (const k of [0, 3]) expect(after.durationsS[k]).toBeGreaterThan(7 + 6.4 / 1.2);
     expect(read('report.html')).toMatch(/SUMO \d+\.\d+.*split of stage.*v\/c after/s);
     expect(read('report.html')).toContain('on green</text>');
     expect(read('report.html').replaceAll(/<.*?>/g, '')).toContain(summary.command);

@@ -81,6 +81,20 @@ describe('limits', () => {
     expect(describeLimits(light)).toBe('[12] 4 2 20 3 2');
   });
 
+  test.each([
+    [12, '[17] 4 2 [5] 3 2'],
+    [60, '[30] 4 2 [5] 3 2'],
+  ])(
+    'without crossings, a green keeps the time to walk the %i m of its through traffic',
+    async (lengthM, limits) => {
+      const edge = `<edge id=":j" function="internal"><lane id=":j_0" index="0" speed="10" length="${lengthM}" shape="0,0 1,0"/></edge>`;
+      const { light } = await read(PLAIN, (xml) =>
+        xml.replace('<edge ', `${edge}$&`).replace('linkIndex="0"', '$& via=":j_0"'),
+      );
+      expect(describeLimits(light)).toBe(limits);
+    },
+  );
+
   test('the operator’s minimum green raises every adjustable green', async () => {
     expect(describeLimits((await read(PLAIN, undefined, 25)).light)).toBe('[25] 4 2 [25] 3 2');
   });
