@@ -32,4 +32,5 @@ export const createInspector = (options: InspectorOptions = {}): Inspect =>
   connectInspector(options, {
     connect: (url, listeners) => new SendingWebSocket(url, { ...listeners, greeting: GREETING }),
     schedule: (callback, delayMs) => void setTimeout(callback, delayMs).unref(),
+    sendsHeartbeats: true,
   });

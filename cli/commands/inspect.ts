@@ -99,7 +99,7 @@ export const inspectCommand: DocumentedCommand = new DocumentedCommand('inspect'
     else print(formatInspectorAddresses(addresses, opensFrame ? frame : undefined));
     if (acceptActors && !json) print(formatActorsHint(addresses));
     const hintTimer = setTimeout(() => {
-      if (!json && !hasFoundNode) print(NO_NODE_HINT);
+      if (!json && !acceptActors && !hasFoundNode) print(NO_NODE_HINT);
     }, FIRST_NODE_MS);
     await stopped;
     clearTimeout(hintTimer);

@@ -20,6 +20,7 @@ import {
   computeActors,
   STEPS_MAX,
 } from '../../visualizer/model/actor-log.ts';
+import { OLDER_CHARS_MAX, OLDER_STEPS_MAX } from '../../visualizer/model/older-steps.ts';
 import {
   ACTORS_MAX,
   ActorRecorder,
@@ -27,7 +28,11 @@ import {
 } from '../../visualizer/server/actor-recorder.ts';
 import { findChart, nameActor } from '../../visualizer/views/actors/actor-chart.ts';
 import { labelStatus } from '../../visualizer/views/actors/actor-text.ts';
-import { createSelection, findSuccessor } from '../../visualizer/views/actors/selection.ts';
+import {
+  createSelection,
+  findSelected,
+  followSelection,
+} from '../../visualizer/views/actors/selection.ts';
 import { findFittingTransitions } from '../../visualizer/views/actors/taken-transitions.ts';
 import { readChart } from '../../visualizer/views/statecharts/read-chart.ts';
 import { washer } from './sample-machines.ts';
@@ -120,7 +125,7 @@ const counter = createMachine({
 
 test('the history is bounded, and a page that opens late has the same one', () => {
   const { actor, recorder, page } = record(counter);
-  for (let k = 0; k < STEPS_MAX + 50; k += 1) {
+  for (let k = 0; k < STEPS_MAX + OLDER_STEPS_MAX + 50; k += 1) {
     actor.send({ type: 'add' });
     vi.runAllTimers();
   }
@@ -128,18 +133,70 @@ test('the history is bounded, and a page that opens late has the same one', () =
   for (const change of recorder.log.listChanges()) late.apply(change);
   const history = late.toHistory();
   expect(history).toEqual(page.toHistory());
-  expect(history.steps).toHaveLength(STEPS_MAX);
+  expect(history.steps).toHaveLength(STEPS_MAX + OLDER_STEPS_MAX);
   const [oldest] = computeActors(history, history.steps[0]?.sequence).values();
   expect(oldest?.state.data['context']).toBe('{"count":51,"text":""}');
 });
 
+/** Records an event and its snapshot, whose state value is the event's type. */
+const deliver = (recorder: ActorRecorder, sessionId: string, type: string, status = 'active') => {
+  const message = { sessionId, event: { type }, snapshot: { status, value: type } };
+  for (const kind of ['@xstate.event', '@xstate.snapshot'])
+    recorder.record(sessionId.split('/')[0] ?? '', { ...message, type: kind }, 0);
+};
+
+test.each<[string, (recorder: ActorRecorder, k: number) => void]>([
+  ['a ticking actor', (recorder) => deliver(recorder, 'app/busy', 'tick')],
+  ['thirty ticking actors', (recorder, k) => deliver(recorder, `app/busy${k % 30}`, 'tick')],
+  [
+    'a new child for each poll',
+    (recorder, k) =>
+      deliver(recorder, `app/poll${Math.floor(k / 6)}`, 'tick', k % 6 === 5 ? 'done' : 'active'),
+  ],
+  [
+    'a program that restarts again and again',
+    (recorder, k) => {
+      const program = `run${Math.floor(k / 100)}`;
+      deliver(recorder, `${program}/${k % 15}`, 'tick');
+      if (k % 100 === 99) recorder.recordDisconnection(program, 0);
+    },
+  ],
+])('a quiet actor keeps its history beside %s, also after a reload', (_, act) => {
+  const page = new ActorLog();
+  const recorder = new ActorRecorder((change) => page.apply(change));
+  const types = Array.from({ length: 25 }, (_, k) => `rare${k}`);
+  for (const type of types) deliver(recorder, 'app/quiet', type);
+  const reloaded = new ActorLog();
+  for (let k = 0; k < 5_000; k += 1) act(recorder, k);
+  for (const change of recorder.log.listChanges()) reloaded.apply(change);
+  const history = page.toHistory();
+  expect(reloaded.toHistory()).toEqual(history);
+  const own = history.steps.filter(({ delivery }) => delivery?.actorId === 'app/quiet');
+  expect(own.map(({ snapshot }) => snapshot?.value)).toEqual(types);
+  const kept = history.steps.filter(({ delivery }) => delivery);
+  expect(kept.length).toBeLessThanOrEqual(STEPS_MAX + OLDER_STEPS_MAX);
+});
+
+test('at an old event, an actor whose steps were dropped shows no later state', () => {
+  const recorder = new ActorRecorder(() => {});
+  deliver(recorder, 'app/busy', 'early');
+  deliver(recorder, 'app/quiet', 'elected');
+  for (let k = 0; k < STEPS_MAX + OLDER_STEPS_MAX + 5; k += 1)
+    deliver(recorder, 'app/busy', 'late');
+  const actors = [...computeActors(recorder.log.toHistory(), 1).values()];
+  expect(actors.map((one) => [labelStatus(one), one.state.value])).toEqual([
+    ['state not kept', undefined],
+    ['running', 'elected'],
+  ]);
+});
+
 test('a long context is truncated, and fewer such events are kept', async () => {
   const { actor, page, listStatuses } = record(counter);
-  for (let k = 0; k < 90; k += 1) actor.send({ type: 'fill' });
+  for (let k = 0; k < 150; k += 1) actor.send({ type: 'fill' });
   actor.send({ type: 'write' });
   await listStatuses();
   const { steps } = page.toHistory();
-  expect(steps.length).toBeLessThan(82);
+  expect(steps.length).toBeLessThan(82 + OLDER_CHARS_MAX / DATA_CHARS_MAX);
   expect(steps.at(-1)?.snapshot?.data['context']).toMatch(/x… \(200000 characters\)"}$/);
 });
 
@@ -210,9 +267,9 @@ test('inline actors without ids are told apart by their states and positions', a
 
 test.each([
   ['follows a restart', ['a', '-a', 'b'], ['a'], 'b/job'],
-  ['stays in a program that still runs', ['a', 'b'], ['a'], undefined],
-  ['does not move to a program that ran at the same time', ['a', 'b', '-a'], ['a'], undefined],
-  ['stays in an earlier run that the user has chosen', ['a', '-a', 'b'], ['a', 'b'], undefined],
+  ['stays in a program that still runs', ['a', 'b'], ['a'], 'a/job'],
+  ['does not move to a program that ran at the same time', ['a', 'b', '-a'], ['a'], 'a/job'],
+  ['stays in an earlier run that the user has chosen', ['a', '-a', 'b'], ['a', 'b'], 'a/job'],
 ])('the selection %s', (_, changes, programs, expected) => {
   const recorder = new ActorRecorder(() => {});
   const start = (program: string, name: string, parent?: string) => {
@@ -235,7 +292,8 @@ test.each([
   }
   const actors = computeActors(recorder.log.toHistory());
   const known = new Map([...actors].filter(([, { program }]) => programs.includes(program)));
-  expect(findSuccessor(actors, createSelection(known, 'a/job'))).toBe(expected);
+  const selection = createSelection(known, 'a/job');
+  expect(selection && findSelected(actors, followSelection(actors, selection))?.id).toBe(expected);
 });
 
 test.each([

@@ -1,5 +1,5 @@
 /** Tests what the Actors view reads from `greenwave/inspect`, with the oldest and the newest XState. */
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import * as newest from 'xstate';
 import * as oldest from 'xstate-oldest';
 import { createInspector } from '../../library/inspect.ts';
@@ -8,8 +8,12 @@ import { prefixActorIds } from '../../visualizer/inspector/application-messages.
 import { computeActors } from '../../visualizer/model/actor-log.ts';
 import { ActorRecorder } from '../../visualizer/server/actor-recorder.ts';
 import { findChart, nameActor } from '../../visualizer/views/actors/actor-chart.ts';
-import { isIgnored, labelStatus } from '../../visualizer/views/actors/actor-text.ts';
-import { createSelection, findSuccessor } from '../../visualizer/views/actors/selection.ts';
+import { isIgnored, isUnprocessed, labelStatus } from '../../visualizer/views/actors/actor-text.ts';
+import {
+  createSelection,
+  findSelected,
+  followSelection,
+} from '../../visualizer/views/actors/selection.ts';
 import {
   findFittingTransitions,
   listTakenTransitions,
@@ -164,6 +168,73 @@ describe.each([
     expect([...readActors().values()][0]?.state.data['error']).toMatch(/"message":"[^"]*broken"/);
   });
 
+  const startFailing = (machine: newest.AnyStateMachine) => {
+    const connection = connect();
+    const actor = createActor(machine, { inspect: connection.inspect });
+    actor.subscribe({ error: () => {} });
+    return { ...connection, actor: actor.start() };
+  };
+
+  test('the event in which an actor has failed stays beside its error', async () => {
+    const { actor, link, listStatuses, readActors } = startFailing(
+      createMachine({ on: { add: { actions: ({ event }) => event['k'] === 4 && fail() } } }),
+    );
+    vi.spyOn(console, 'warn').mockImplementation(() => {});
+    for (let k = 1; k <= 8; k += 1) {
+      actor.send({ type: 'add', k });
+      if (k >= 6) await listStatuses();
+    }
+    const [root] = readActors().values();
+    expect(root?.state.lastEvent).toMatchObject({ payload: '{"k":4}', hasSnapshot: true });
+    const unprocessed = link.recorder.log
+      .toHistory()
+      .steps.filter((one) => isUnprocessed(one, root));
+    expect(unprocessed).toHaveLength(4);
+  });
+
+  const refuse = () => false;
+  const child = { initial: 'end', states: { end: { type: 'final' } } } as const;
+  test.each<[string, object, object, string[]]>([
+    ['its action', { target: 'b', actions: fail }, {}, ['a go 0']],
+    ['an assignment', { actions: xstate.assign(fail) }, {}, ['a go 0']],
+    ['the entry action of its target', { target: 'b' }, { entry: fail }, ['a go 0']],
+    ['its guard', [{ guard: fail }, { target: 'b' }], {}, ['a go 0']],
+    ['a later alternative', [{ guard: refuse }, { actions: fail }], {}, ['a go 1']],
+    ['an eventless one', { target: 'b' }, { always: { target: 'a', actions: fail } }, ['b  0']],
+    [
+      'that of a raised event',
+      { target: 'b', actions: [xstate.raise({ type: 'one' }), xstate.raise({ type: 'two' })] },
+      { on: { one: {}, two: { actions: fail } } },
+      ['b two 0'],
+    ],
+    [
+      'that of a completed state',
+      { target: 'b' },
+      { ...child, id: 'b', onDone: { actions: fail } },
+      ['b xstate.done.state.b 0'],
+    ],
+  ])('the transition is named if %s throws', async (_, go, b, expected) => {
+    const { actor, listStatuses, readActors } = startFailing(
+      createMachine({ initial: 'a', states: { a: { on: { go } }, b } }),
+    );
+    actor.send({ type: 'go' });
+    await listStatuses();
+    const [root] = readActors().values();
+    const failed = root?.state.lastEvent?.failedTransitions ?? [];
+    expect(failed.map((one) => `${one.source} ${one.eventType} ${one.index}`)).toEqual(expected);
+  });
+
+  test('an event that is sent before the start is listed once, after it', () => {
+    const { inspect, link, readActors } = connect();
+    const states = { a: { on: { go: 'b' } }, b: {} };
+    const actor = createActor(createMachine({ initial: 'a', states }), { inspect });
+    actor.send({ type: 'go' });
+    actor.start();
+    const { steps } = link.recorder.log.toHistory();
+    expect(steps.map(({ delivery }) => delivery?.event.type)).toEqual(['xstate.init', 'go']);
+    expect([...readActors().values()][0]?.state.value).toBe('b');
+  });
+
   test('an event that a guard refuses is marked, and the start is not', () => {
     const { inspect, link } = connect();
     createActor(createMachine({ on: { go: { guard: () => false } } }), { inspect })
@@ -232,7 +303,8 @@ describe.each([
     if (action === 'stop') first.stop();
     else first.send({ type: action });
     createActor(edit ? createMachine({ ...run, ...edit }) : machine, { inspect }).start();
-    expect(findSuccessor(readActors(), selection)).toBe(follows ? 'app/x:1' : undefined);
+    const shown = selection && findSelected(readActors(), followSelection(readActors(), selection));
+    expect(shown?.id).toBe(follows ? 'app/x:1' : 'app/x:0');
   });
 });
 

@@ -7,6 +7,7 @@
 /** Receives what applications send, with prefixed ids and in the order of arrival. */
 export interface ApplicationListener {
   onMessage(application: string, message: object): void;
+  onHeartbeat?(application: string): void;
   onClose(application: string): void;
 }
 

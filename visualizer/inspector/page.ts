@@ -101,11 +101,17 @@ interface InspectorPage {
 
 export const buildInspectorPage = (
   inspector: URL,
-  { hasStatecharts }: { readonly hasStatecharts: boolean },
+  {
+    hasStatecharts,
+    acceptsApplications,
+  }: { readonly hasStatecharts: boolean; readonly acceptsApplications: boolean },
 ): InspectorPage => {
   const link = `<a href="${STATECHARTS_PATH}">Statecharts view</a>`;
   const fallback =
     '<span id="fallback">If it does not load, the Statecharts view opens. <button>Keep waiting</button></span>';
+  const hint = acceptsApplications
+    ? 'No program has sent an actor. Give <code>createActor</code> the option <code>inspect: createInspector()</code>, from <code>greenwave/inspect</code>.'
+    : 'No node is running. Start one with <code>npx greenwave node</code> in another terminal, and it appears here.';
   const script = buildScript(inspector.origin);
   const policy = [
     "default-src 'none'",
@@ -130,7 +136,7 @@ export const buildInspectorPage = (
 ${hasStatecharts ? link : ''}
 <div role="status">
 <p id="waiting">Waiting for the inspector from ${escapeHtml(inspector.host)}. ${hasStatecharts ? fallback : ''}</p>
-<p id="no-node" hidden>No node is running. Start one with <code>npx greenwave node</code> in another terminal, and it appears here.</p>
+<p id="no-node" hidden>${hint}</p>
 </div>
 </header>
 <script>${script}</script>

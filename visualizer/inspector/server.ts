@@ -24,7 +24,7 @@ import {
 } from '../../runtime/http/local-http.ts';
 import { checkLocalUser } from '../../runtime/http/local-user.ts';
 import { INSPECTOR_HEADER, NODE_HEADER } from '../../runtime/inspector-client.ts';
-import { CLIENT_PATH, GREETING } from '../../xstate-tools/inspector-client/messages.ts';
+import { CLIENT_PATH, GREETING, HEARTBEAT } from '../../xstate-tools/inspector-client/messages.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
 import { type ApplicationListener, prefixActorIds } from './application-messages.ts';
 import { History, parseMessage } from './history.ts';
@@ -52,6 +52,7 @@ const APPLICATION_PAYLOAD_BYTES_MAX = 64 * 2 ** 20;
  * milliseconds.
  */
 const PING_INTERVAL_MS = 15_000;
+const HEARTBEAT_BYTES = Buffer.from(HEARTBEAT);
 const ACCEPT_HINT = 'to show your own actors, use --accept-actors';
 const NO_LOCAL_VIEW = `this installation has no web UI; Stately's inspector at ${STATELY_PATH} receives every definition, context and event`;
 
@@ -126,7 +127,10 @@ export class InspectorServer {
         : new History(bytesMax);
     const { frame, opensFrame, statecharts } = options;
     this.#statecharts = statecharts;
-    const page = buildInspectorPage(frame, { hasStatecharts: statecharts !== undefined });
+    const page = buildInspectorPage(frame, {
+      hasStatecharts: statecharts !== undefined,
+      acceptsApplications: this.#acceptsApplications,
+    });
     this.#server = createServer(requestTimeouts, (request, response) => {
       const refusal = checkRequestOrigin(request);
       const isRead = ['GET', 'HEAD'].includes(request.method ?? '');
@@ -224,11 +228,14 @@ export class InspectorServer {
     socket.close(1008, reason);
   }
 
-  /** Registers a node or an application. Returns the listener for its messages. */
+  /**
+   * Registers a node or an application. Returns the listener for its messages. `adapt` returns the
+   * message to store, or why it is invalid, or undefined if there is nothing to store.
+   */
   #acceptSender(
     socket: WebSocket,
     node: string,
-    adapt: (bytes: Buffer) => Buffer | string,
+    adapt: (bytes: Buffer) => Buffer | string | undefined,
   ): Listener {
     // A restarted node may reconnect before its previous connection is detected as dead.
     this.#nodes.get(node)?.terminate();
@@ -236,8 +243,9 @@ export class InspectorServer {
     if (!this.#feeds.has(node)) this.#onEvent({ kind: 'nodeCame', node });
     const store = this.#createStore(node);
     const receive: Listener = (data, isBinary) => {
-      if (this.#nodes.get(node) === socket)
-        store(isBinary ? 'binary messages are not supported' : adapt(data as Buffer));
+      if (this.#nodes.get(node) !== socket) return;
+      const adapted = isBinary ? 'binary messages are not supported' : adapt(data as Buffer);
+      if (adapted !== undefined) store(adapted);
     };
     socket.on('message', receive);
     socket.on('close', () => {
@@ -300,6 +308,10 @@ export class InspectorServer {
     socket.on('error', ({ message }) => this.#reportRefusal(`${name}: ${message}`));
     this.#applications.add(socket);
     return this.#acceptSender(socket, name, (received) => {
+      if (received.equals(HEARTBEAT_BYTES)) {
+        this.#applicationListener?.onHeartbeat?.(name);
+        return undefined;
+      }
       const parsed = parseMessage(received);
       if (typeof parsed === 'string') return parsed;
       const message = prefixActorIds(parsed, name);

@@ -3,15 +3,18 @@
  * each page hold a log and apply the same changes to it, so a page that opens late can step back as
  * far as any other.
  *
- * A step is one event. When the oldest step is evicted, it is applied to the baseline of its actor,
- * so the state at any retained step can be computed. Actors and steps are immutable, so a page
- * pauses by keeping a copy of the two lists.
+ * A step is one event. The newest steps are all kept, and `OlderSteps` keeps the last ones of each
+ * actor before those. A dropped step is applied to the baseline of its actor, so an actor's state can
+ * be computed from its last dropped step on. Actors and steps are immutable, so a page pauses by
+ * keeping a copy of the two lists.
  */
 import { boundValue, LABEL } from '../../xstate-tools/inspector-client/bounded-value.ts';
 import type { TransitionAddress } from '../../xstate-tools/inspector-client/microstep.ts';
+import { OlderSteps } from './older-steps.ts';
 
 /** URL path of the WebSocket endpoint, which sends `ActorBatch`es and accepts nothing. */
 export const ACTORS_PATH = '/actors';
+/** The limits of the newest steps. */
 export const STEPS_MAX = 2_000;
 const STEP_CHARS_MAX = 8_000_000;
 /** The limit of all baselines together. Beyond it, a baseline keeps only the start of its data. */
@@ -32,7 +35,9 @@ export type ActorStatus =
   | 'stopped'
   | 'disconnected'
   | 'created'
-  | 'unreadable';
+  | 'unreadable'
+  /** The displayed step precedes the actor's baseline. */
+  | 'unknown';
 
 export interface ActorSnapshot {
   readonly status: ActorStatus;
@@ -43,7 +48,7 @@ export interface ActorSnapshot {
 }
 
 export interface Step {
-  /** Consecutive steps have consecutive numbers. */
+  /** Later steps have higher numbers. */
   readonly sequence: number;
   readonly atMs: number;
   readonly program: string;
@@ -53,11 +58,15 @@ export interface Step {
   readonly snapshot?: ActorSnapshot;
   /** The transitions that the event has caused, in order. Only `greenwave/inspect` sends them. */
   readonly transitions?: readonly TransitionAddress[];
+  /** The transitions in one of which a guard or an action has thrown. */
+  readonly failedTransitions?: readonly TransitionAddress[];
   /** The child whose failure the event reports, and its error as JSON. */
   readonly failure?: { readonly actorId: string; readonly error: string };
 }
 
-export interface LastEvent extends ActorEvent, Pick<Step, 'atMs' | 'transitions'> {
+export interface LastEvent
+  extends ActorEvent,
+    Pick<Step, 'atMs' | 'transitions' | 'failedTransitions'> {
   readonly hasSnapshot: boolean;
   /** The state value and the context that the event's snapshot has replaced. */
   readonly before?: { readonly value: unknown; readonly context: string | undefined };
@@ -77,6 +86,8 @@ export interface Actor {
   readonly id: string;
   readonly parentId?: string;
   readonly program: string;
+  /** Identifies the program's process. Unlike `program`, it survives a restart of the inspector. */
+  readonly process: string;
   readonly name?: string;
   /** The machine's config as JSON. Absent if it has not arrived, or was refused. */
   readonly definition?: string;
@@ -86,7 +97,9 @@ export interface Actor {
   readonly refusal?: string;
   /** The first step at which the actor exists. */
   readonly firstSequence: number;
-  /** In a log, the state before the oldest retained step. */
+  /** The last of the actor's steps that was dropped. */
+  readonly lastDropped?: Pick<Step, 'sequence' | 'atMs'>;
+  /** In a log, the baseline: the state before the actor's oldest retained step. */
   readonly state: ActorState;
 }
 
@@ -99,6 +112,8 @@ export type ActorChange =
   | { readonly kind: 'actor'; readonly actor: Actor }
   /** Appends a step, or replaces the one with the same number. */
   | { readonly kind: 'step'; readonly step: Step }
+  /** Removes one of the newest steps. */
+  | { readonly kind: 'withdrawn'; readonly sequence: number }
   | { readonly kind: 'evicted'; readonly ids: readonly string[] };
 
 export interface ActorBatch {
@@ -106,12 +121,19 @@ export interface ActorBatch {
   readonly acceptsActors: boolean;
   /** The number of actors that were refused, because too many were running. */
   readonly refusedCount: number;
+  /** For each program whose heartbeats have stopped, the time of its last message. */
+  readonly silentSinceMs: Readonly<Record<string, number>>;
   readonly changes: readonly ActorChange[];
 }
 
 export class ActorLog {
   readonly #actors = new Map<string, Actor>();
-  readonly #steps: Step[] = [];
+  /** The newest steps by their numbers, oldest first. */
+  readonly #steps = new Map<number, Step>();
+  readonly #older = new OlderSteps<Step>();
+  /** The older disconnections, by program. Each stays as long as an actor of its program. */
+  readonly #disconnections = new Map<string, Step>();
+  #nextSequence = 0;
   #stepChars = 0;
   readonly #charsById = new Map<string, number>();
   #baselineChars = 0;
@@ -121,53 +143,99 @@ export class ActorLog {
   }
 
   get nextSequence(): number {
-    return (this.#steps.at(-1)?.sequence ?? -1) + 1;
+    return this.#nextSequence;
   }
 
-  /** Returns undefined if the step has been evicted. */
+  /** Returns undefined unless the step is among the newest. */
   stepOf(sequence: number): Step | undefined {
-    return this.#steps[this.#indexOf(sequence)];
+    return this.#steps.get(sequence);
   }
 
   apply(change: ActorChange): void {
-    if (change.kind === 'step') this.#storeStep(change.step);
-    else if (change.kind === 'actor') {
-      this.#actors.set(change.actor.id, change.actor);
-      this.#limitBaseline(change.actor.id);
-    } else {
-      for (const id of change.ids) {
-        this.#actors.delete(id);
-        this.#limitBaseline(id);
-      }
+    switch (change.kind) {
+      case 'step':
+        this.#storeStep(change.step);
+        break;
+      case 'withdrawn':
+        this.#removeStep(change.sequence);
+        break;
+      case 'actor':
+        this.#actors.set(change.actor.id, change.actor);
+        this.#limitBaseline(change.actor.id);
+        break;
+      case 'evicted':
+        this.#removeActors(change.ids);
+        break;
     }
   }
 
   toHistory(): ActorHistory {
-    return { actors: [...this.#actors.values()], steps: [...this.#steps] };
+    const older = [...this.#older.list(), ...this.#disconnections.values()];
+    older.sort((a, b) => a.sequence - b.sequence);
+    return { actors: [...this.#actors.values()], steps: [...older, ...this.#steps.values()] };
   }
 
   /** Returns the changes that turn an empty log into this one. */
   listChanges(): ActorChange[] {
+    const { actors, steps } = this.toHistory();
     return [
-      ...[...this.#actors.values()].map((actor): ActorChange => ({ kind: 'actor', actor })),
-      ...this.#steps.map((step): ActorChange => ({ kind: 'step', step })),
+      ...actors.map((actor): ActorChange => ({ kind: 'actor', actor })),
+      ...steps.map((step): ActorChange => ({ kind: 'step', step })),
     ];
-  }
-
-  #indexOf(sequence: number): number {
-    return sequence - (this.#steps[0]?.sequence ?? sequence);
   }
 
   #storeStep(step: Step): void {
     this.#stepChars += measureStep(step) - measureStep(this.stepOf(step.sequence));
-    this.#steps[this.#indexOf(step.sequence)] = step;
-    while (this.#steps.length > STEPS_MAX || this.#stepChars > STEP_CHARS_MAX) {
-      const oldest = this.#steps.shift();
-      this.#stepChars -= measureStep(oldest);
-      if (oldest) applyStep(this.#actors, oldest);
-      for (const part of [oldest?.delivery, oldest?.failure])
-        if (part) this.#limitBaseline(part.actorId);
+    this.#steps.set(step.sequence, step);
+    this.#nextSequence = Math.max(this.#nextSequence, step.sequence + 1);
+    while (this.#steps.size > STEPS_MAX || this.#stepChars > STEP_CHARS_MAX) {
+      const [oldest] = this.#steps.values();
+      if (!oldest) break;
+      this.#removeStep(oldest.sequence);
+      if (oldest.delivery) this.#storeOlderStep(oldest.delivery.actorId, oldest);
+      else this.#storeOlderDisconnection(oldest);
     }
+  }
+
+  #removeStep(sequence: number): void {
+    this.#stepChars -= measureStep(this.stepOf(sequence));
+    this.#steps.delete(sequence);
+  }
+
+  #storeOlderStep(actorId: string, step: Step): void {
+    const actor = this.#actors.get(actorId);
+    if (!actor) return;
+    const status = step.snapshot?.status ?? this.#older.statusOf(actorId) ?? actor.state.status;
+    this.#older.add(actorId, step, { chars: measureStep(step), status });
+    for (let dropped = this.#older.dropExcess(); dropped; dropped = this.#older.dropExcess())
+      this.#addToBaseline(dropped);
+  }
+
+  #storeOlderDisconnection(step: Step): void {
+    for (const { id, program } of this.#actors.values()) {
+      if (program !== step.program) continue;
+      this.#disconnections.set(program, step);
+      this.#older.setStatus(id, 'disconnected');
+    }
+  }
+
+  #addToBaseline(step: Step): void {
+    const { sequence, atMs, delivery, failure } = step;
+    applyStep(this.#actors, step);
+    const actor = this.#actors.get(delivery?.actorId ?? '');
+    if (actor) this.#actors.set(actor.id, { ...actor, lastDropped: { sequence, atMs } });
+    for (const part of [delivery, failure]) if (part) this.#limitBaseline(part.actorId);
+  }
+
+  #removeActors(ids: readonly string[]): void {
+    for (const id of ids) {
+      this.#actors.delete(id);
+      this.#older.deleteActor(id);
+      this.#limitBaseline(id);
+    }
+    const programs = new Set([...this.#actors.values()].map(({ program }) => program));
+    for (const program of this.#disconnections.keys())
+      if (!programs.has(program)) this.#disconnections.delete(program);
   }
 
   /** Call this after an actor has been added, changed or removed. */
@@ -191,7 +259,12 @@ const measureState = ({ value, data, lastEvent }: ActorState): number =>
     ...Object.values(data),
     lastEvent?.payload,
     lastEvent?.before?.context,
-    JSON.stringify([value, lastEvent?.before?.value, lastEvent?.transitions]),
+    JSON.stringify([
+      value,
+      lastEvent?.before?.value,
+      lastEvent?.transitions,
+      lastEvent?.failedTransitions,
+    ]),
   ].reduce((sum, text) => sum + (text?.length ?? 0), 0);
 
 const shortenJson = (text: string): string => {
@@ -215,14 +288,30 @@ export const computeActors = (
   // An actor that was created but not started has no step.
   const isLast = sequence >= (steps.at(-1)?.sequence ?? sequence);
   const existing = actors.filter(({ firstSequence }) => isLast || firstSequence <= sequence);
-  const result = new Map(existing.map((actor) => [actor.id, actor]));
+  const result = new Map(existing.map((actor) => [actor.id, rewindBaseline(actor, sequence)]));
   for (const step of steps) if (step.sequence <= sequence) applyStep(result, step);
   return result;
 };
 
+/** A baseline includes dropped steps, which may be later than the displayed one. */
+const rewindBaseline = (actor: Actor, sequence: number): Actor => {
+  const { lastDropped, state } = actor;
+  if (lastDropped && sequence < lastDropped.sequence)
+    return { ...actor, state: { status: 'unknown', data: {} } };
+  // The step that reports a child's failure is its parent's, and may be dropped before its own.
+  const hasFailedLater = sequence < (state.endSequence ?? sequence);
+  if (!hasFailedLater) return actor;
+  const { hasFailed: _failed, endSequence: _end, ...earlier } = state;
+  const { error: _error, ...data } = state.data;
+  return { ...actor, state: { ...earlier, data } };
+};
+
 export const statusOf = ({ state }: Actor): ActorStatus => {
   if (state.hasFailed) return 'error';
-  const isUnstarted = state.startSequence === undefined && state.status !== 'unreadable';
+  const isUnstarted =
+    state.startSequence === undefined &&
+    state.status !== 'unreadable' &&
+    state.status !== 'unknown';
   return isUnstarted ? 'created' : state.status;
 };
 
@@ -231,7 +320,8 @@ export const hasEnded = ({ state }: Actor): boolean =>
   state.hasFailed === true || state.status !== 'active';
 
 const applyStep = (actors: Map<string, Actor>, step: Step): void => {
-  const { sequence, atMs, program, delivery, snapshot, transitions, failure } = step;
+  const { sequence, atMs, program, delivery, snapshot, transitions, failedTransitions, failure } =
+    step;
   const update = (id: string, change: (state: ActorState) => Partial<ActorState>) => {
     const actor = actors.get(id);
     if (!actor) return;
@@ -247,18 +337,24 @@ const applyStep = (actors: Map<string, Actor>, step: Step): void => {
   }
   const { actorId, event } = delivery;
   const isStart = event.type === 'xstate.init';
-  update(actorId, ({ value, data, hasFailed, startSequence }) => ({
-    ...snapshot,
-    ...(hasFailed && { data: { ...data, ...snapshot?.data } }),
-    ...((isStart || (snapshot && startSequence === undefined)) && { startSequence: sequence }),
-    lastEvent: {
-      ...event,
-      atMs,
-      hasSnapshot: snapshot !== undefined,
-      ...(transitions && { transitions }),
-      ...(snapshot && !isStart && { before: { value, context: data['context'] } }),
-    },
-  }));
+  update(actorId, ({ value, data, hasFailed, status, startSequence, lastEvent }) => {
+    // An event waits behind one that has no snapshot yet, and an ended actor processes none.
+    const isBlocked = status !== 'active' || lastEvent?.hasSnapshot === false;
+    if (isBlocked && !snapshot && !isStart) return {};
+    return {
+      ...snapshot,
+      ...(hasFailed && { data: { ...data, ...snapshot?.data } }),
+      ...((isStart || (snapshot && startSequence === undefined)) && { startSequence: sequence }),
+      lastEvent: {
+        ...event,
+        atMs,
+        hasSnapshot: snapshot !== undefined,
+        ...(transitions && { transitions }),
+        ...(failedTransitions && { failedTransitions }),
+        ...(snapshot && !isStart && { before: { value, context: data['context'] } }),
+      },
+    };
+  });
   if (failure)
     update(failure.actorId, ({ data }) => ({
       hasFailed: true,

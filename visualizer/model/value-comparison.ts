@@ -43,7 +43,8 @@ export const readValue = (value: unknown, key = ''): ValueNode => {
   const children = Object.entries(value)
     .filter(([name]) => name !== LABEL && name !== OMITTED)
     .map(([name, child]) => readValue(child, name));
-  const isLeaf = text !== '' && children.length + omittedCount === 0;
+  // An empty set or map is a collection, to which entries can be added.
+  const isLeaf = text !== '' && !text.endsWith('(0)') && children.length + omittedCount === 0;
   return isLeaf ? { ...leaf, text } : { ...leaf, text, children, omittedCount };
 };
 

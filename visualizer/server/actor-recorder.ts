@@ -6,6 +6,7 @@
  * become one step. If a transition throws, `@statelyai/inspect` sends no snapshot, and only the
  * parent's error event reports the failure.
  */
+import { randomUUID } from 'node:crypto';
 import { boundValue, truncateText } from '../../xstate-tools/inspector-client/bounded-value.ts';
 import { DATA_FIELDS } from '../../xstate-tools/inspector-client/messages.ts';
 import type { TransitionAddress } from '../../xstate-tools/inspector-client/microstep.ts';
@@ -40,6 +41,8 @@ export class ActorRecorder {
   readonly #onChange: (change: ActorChange) => void;
   /** The numbers of the steps that have no snapshot yet, by actor. */
   readonly #pending = new Map<string, number[]>();
+  /** With a program's name, it identifies the process of a client that sends no `processId`. */
+  readonly #runId = randomUUID().slice(0, 8);
   #definitionChars = 0;
 
   constructor(onChange: (change: ActorChange) => void) {
@@ -50,26 +53,27 @@ export class ActorRecorder {
   record(program: string, message: Fields, atMs: number): void {
     const id = readName(message['sessionId']);
     if (id === undefined) return;
+    const process = readName(message['processId']) ?? `${this.#runId}-${program}`;
+    const identity = { id, program, process, firstSequence: this.log.nextSequence };
     if (message['type'] === '@xstate.actor') {
-      this.#announce(readActor(message, { id, program, firstSequence: this.log.nextSequence }));
+      this.#announce(readActor(message, identity));
       return;
     }
     // A program drops its oldest messages while it is not connected, including announcements.
     if (!this.log.actors.has(id)) {
       if (this.log.actors.size >= ACTORS_MAX) return;
-      this.#announce(
-        readActor({ isStarted: true }, { id, program, firstSequence: this.log.nextSequence }),
-      );
+      this.#announce(readActor({ isStarted: true }, identity));
     }
     const delivery = { actorId: id, event: readEvent(message) };
     const step = { sequence: this.log.nextSequence, atMs, program, delivery };
-    const pending = this.#pending.get(id) ?? [];
     if (message['type'] === '@xstate.event') {
       const failure = this.#findFailure(id, message);
-      this.#pending.set(id, [...pending, step.sequence].slice(-PENDING_MAX));
-      this.#commit({ kind: 'step', step: { ...step, ...(failure && { failure }) } });
+      const early = delivery.event.type === 'xstate.init' ? this.#withdrawPending(id) : [];
+      for (const one of [{ ...step, ...(failure && { failure }) }, ...early])
+        this.#appendPending(id, { ...one, atMs, sequence: this.log.nextSequence });
       return;
     }
+    const pending = this.#pending.get(id) ?? [];
     const sequence = pending.find(
       (one) => this.log.stepOf(one)?.delivery?.event.type === delivery.event.type,
     );
@@ -83,14 +87,33 @@ export class ActorRecorder {
     const isStopped = delivery.event.type === 'xstate.stop' && snapshot.status === 'active';
     const status = isStopped ? 'stopped' : snapshot.status;
     const transitions = readTransitions(message['transitions']);
+    const failedTransitions = readTransitions(message['failedTransitions']);
     this.#commit({
       kind: 'step',
-      step: { ...sent, snapshot: { ...snapshot, status }, ...(transitions && { transitions }) },
+      step: {
+        ...sent,
+        snapshot: { ...snapshot, status },
+        ...(transitions && { transitions }),
+        ...(failedTransitions && { failedTransitions }),
+      },
     });
   }
 
   recordDisconnection(program: string, atMs: number): void {
     this.#commit({ kind: 'step', step: { sequence: this.log.nextSequence, atMs, program } });
+  }
+
+  #appendPending(id: string, step: Step): void {
+    this.#pending.set(id, [...(this.#pending.get(id) ?? []), step.sequence].slice(-PENDING_MAX));
+    this.#commit({ kind: 'step', step });
+  }
+
+  /** Events that are sent before `start()` are processed after it, so their steps move there. */
+  #withdrawPending(id: string): Step[] {
+    const steps = (this.#pending.get(id) ?? []).flatMap((one) => this.log.stepOf(one) ?? []);
+    this.#pending.delete(id);
+    for (const { sequence } of steps) this.#commit({ kind: 'withdrawn', sequence });
+    return steps;
   }
 
   #commit(change: ActorChange): void {
@@ -164,7 +187,7 @@ const readTransitions = (received: unknown): TransitionAddress[] | undefined => 
 
 const readActor = (
   message: Fields,
-  identity: Pick<Actor, 'id' | 'program' | 'firstSequence'>,
+  identity: Pick<Actor, 'id' | 'program' | 'process' | 'firstSequence'>,
 ): Actor => {
   const [name, parentId] = [message['name'], message['parentId']].map(readName);
   const definition = toText(message['definition']);

@@ -14,6 +14,12 @@ import { createEmptyView } from '../model/district-view.ts';
 import { createSnapshot } from '../model/snapshot.ts';
 import { createStreamSource, PageStream, type StreamSource } from './page-stream.ts';
 
+/**
+ * A feed without a journal line for this long is reported as open. The journal's time then advances
+ * even if every node hangs, and the view finds that they are silent.
+ */
+const QUIET_MS = 1_000;
+
 interface LocalDistrict extends StreamSource {
   /** The feed socket of each running node. */
   readonly paths: Map<string, string>;
@@ -47,10 +53,16 @@ export class LocalMachines {
   openFeed({ district: name, node }: FeedGreeting, path: string): FeedListener {
     let timing: Partial<Timing> | undefined;
     let district: LocalDistrict | undefined;
+    const observe = (standing: 'there' | 'gone') => {
+      if (district)
+        this.#append(district, { t: Date.now(), node, kind: 'seen', by: 'inspect', standing });
+    };
+    const quietTimer = setInterval(() => observe('there'), QUIET_MS).unref();
     return {
       onRecord: (record) => {
         timing ??= findTiming(record);
         if (record.kind !== 'journal') return;
+        quietTimer.refresh();
         if (!district) {
           district = this.#districts.get(name) ?? createDistrict(name, timing);
           this.#districts.set(name, district);
@@ -60,9 +72,9 @@ export class LocalMachines {
         this.#append(district, record.line);
       },
       onClose: () => {
+        clearInterval(quietTimer);
         if (!district) return;
-        const t = Date.now();
-        this.#append(district, { t, node, kind: 'seen', by: 'inspect', standing: 'gone' });
+        observe('gone');
         district.paths.delete(node);
         if (district.paths.size === 0) this.#districts.delete(name);
         this.#showRunningDistrict();

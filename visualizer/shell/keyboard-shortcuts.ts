@@ -9,7 +9,18 @@ import { panes } from './panes.tsx';
 /** Time skipped by Shift + arrow key. */
 const JUMP_MS = 1000;
 
-export const SHORTCUTS: readonly (readonly [string, string])[] = [
+export type Shortcut = readonly [keys: string, meaning: string];
+
+/** An inspector's page has only charts: no map, no replay and no other view. */
+export const INSPECTOR_SHORTCUTS: readonly Shortcut[] = [
+  ['Space', 'pause or resume'],
+  ['← →', 'previous or next event'],
+  ['L', 'jump to live'],
+  ['+ − 0', 'zoom in, zoom out, fit (chart)'],
+  ['A', 'zoom to the active state (chart)'],
+];
+
+export const SHORTCUTS: readonly Shortcut[] = [
   ['Space', 'pause or resume'],
   ['← →', 'previous or next event (with Shift: skip one second, or a chapter of a replay)'],
   ['L', 'jump to live'],

@@ -2,18 +2,22 @@
  * The only pane of the page that an inspector serves. It has the Statecharts view of the nodes and,
  * with `--accept-actors`, the Actors view.
  */
+import { computed } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
 import { EmptyState } from '../elements/empty-state.tsx';
 import { hasOwnJournal } from '../model/district-view.ts';
 import { STATELY_PATH } from '../model/inspector-paths.ts';
 import type { PaneProps, ViewModel } from '../view-model/view-model.ts';
-import { ActorsPane, ConnectionHint } from '../views/actors/actors.tsx';
+import { ActorsPane } from '../views/actors/actors.tsx';
 import { ActorsModel } from '../views/actors/actors-model.ts';
 import { StatechartsPane } from '../views/statecharts/statecharts.tsx';
 
+const hasNodes = (model: ViewModel): boolean =>
+  [...(model.throttledFrame.value?.district.nodes.values() ?? [])].some(hasOwnJournal);
+
 /** Returns the model of the Actors view. It stays empty unless an inspector serves the page. */
 export const useActorsModel = (model: ViewModel): ActorsModel => {
-  const actors = useMemo(() => new ActorsModel(), []);
+  const actors = useMemo(() => new ActorsModel({ hasNodes: computed(() => hasNodes(model)) }), []);
   const isInspector = model.isMachinesOnly.value && model.source.kind === 'live';
   useEffect(() => {
     if (isInspector) actors.open(location.host);
@@ -30,7 +34,7 @@ export const MachinesPane = ({ model, actors }: Props) => (
   <div class="panes">
     <section class="pane" aria-label="Statecharts">
       {model.source.kind === 'live' && <StatelyOffer />}
-      {(actors.acceptsActors.value || actors.isShown.value) && (
+      {actors.acceptsActors.value && (
         <div class="tabs">
           <div class="tab-list" role="tablist" aria-label="View">
             {[false, true].map((showsActors) => (
@@ -39,7 +43,7 @@ export const MachinesPane = ({ model, actors }: Props) => (
                 type="button"
                 role="tab"
                 aria-selected={actors.isShown.value === showsActors}
-                onClick={() => actors.choose({ showsActors })}
+                onClick={() => actors.choose(showsActors ? 'actors' : 'nodes')}
               >
                 {showsActors ? 'Actors' : 'Nodes'}
               </button>
@@ -48,11 +52,7 @@ export const MachinesPane = ({ model, actors }: Props) => (
         </div>
       )}
       <div class="pane-body">
-        {actors.isShown.value ? (
-          <ActorsPane model={actors} />
-        ) : (
-          <Nodes model={model} actors={actors} />
-        )}
+        {actors.isShown.value ? <ActorsPane model={actors} /> : <Nodes model={model} />}
       </div>
     </section>
   </div>
@@ -74,14 +74,12 @@ const StatelyOffer = () => (
   </p>
 );
 
-const Nodes = ({ model, actors }: Props) => {
-  const district = model.throttledFrame.value?.district;
-  if (!district) return null;
-  if ([...district.nodes.values()].some(hasOwnJournal)) return <StatechartsPane model={model} />;
+const Nodes = ({ model }: PaneProps) => {
+  if (!model.throttledFrame.value) return null;
+  if (hasNodes(model)) return <StatechartsPane model={model} />;
   return (
     <EmptyState title="No node is running on this host">
-      Start one with <code>npx greenwave node</code> in another terminal, and it appears here.{' '}
-      {actors.acceptsActors.value && <ConnectionHint />}
+      Start one with <code>npx greenwave node</code> in another terminal, and it appears here.
     </EmptyState>
   );
 };

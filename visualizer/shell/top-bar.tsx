@@ -14,7 +14,8 @@ import { isServedLive, resolveLiveAddress, type SourceAddress } from '../sources
 import type { ViewModel } from '../view-model/view-model.ts';
 import type { FileOpener } from './file-opener.ts';
 import { ACCEPTED_FILES } from './file-text.ts';
-import { SHORTCUTS } from './keyboard-shortcuts.ts';
+import { INSPECTOR_SHORTCUTS, SHORTCUTS } from './keyboard-shortcuts.ts';
+import { ShortcutHelp } from './shortcut-help.tsx';
 import { cycleTheme, theme } from './theme.ts';
 
 interface Props {
@@ -42,17 +43,7 @@ export const TopBar = ({ model, onNavigate, opener }: Props) => (
     >
       <Icon name={theme.value} />
     </button>
-    <details class="help">
-      <summary title="Keyboard shortcuts">?</summary>
-      <dl>
-        {SHORTCUTS.map(([key, meaning]) => (
-          <div key={key} class="help-row">
-            <dt>{key}</dt>
-            <dd>{meaning}</dd>
-          </div>
-        ))}
-      </dl>
-    </details>
+    <ShortcutHelp shortcuts={model.isMachinesOnly.value ? INSPECTOR_SHORTCUTS : SHORTCUTS} />
   </header>
 );
 

@@ -18,6 +18,7 @@ import type {
   InspectionEvent,
 } from 'xstate';
 import { readDefinition } from './definition.ts';
+import { listFailedTransitions, readRaisedEvent } from './failed-transitions.ts';
 import {
   convertEvent,
   convertSnapshot,
@@ -50,12 +51,18 @@ interface Tracked {
   readonly parent: Tracked | undefined;
   readonly machine: AnyStateMachine | undefined;
   isStarted: boolean;
+  /** True once the failure is reported. The actor processes no later event. */
+  hasFailed: boolean;
   isUnreadable: boolean;
   /** The number of the connection on which the actor was announced. */
   announcedOn: number;
   /** The events that no snapshot has followed yet. */
   waiting: AnyEventObject[];
   transitions: TransitionAddress[];
+  /** The snapshot after the last microstep of the current event. */
+  reached: AnyMachineSnapshot | undefined;
+  /** The events that the current one has raised, and that have had no microstep yet. */
+  raised: AnyEventObject[];
   history: AnyMachineSnapshot['historyValue'];
 }
 
@@ -79,6 +86,14 @@ const remember = (actors: Set<Tracked>, tracked: Tracked): void => {
   if (oldest && actors.size > REMEMBERED_ACTORS_MAX) actors.delete(oldest);
 };
 
+const skipOnError = (subject: string, report: () => void): void => {
+  try {
+    report();
+  } catch (error) {
+    console.warn(`greenwave/inspect has skipped ${subject}:`, error);
+  }
+};
+
 export class ActorReporter {
   readonly #outlet: Outlet;
   readonly #tracked = new WeakMap<object, Tracked>();
@@ -88,6 +103,8 @@ export class ActorReporter {
   /** The actors that may have failed since the last microtask. */
   readonly #unchecked = new Set<Tracked>();
   readonly #redactedNames = new Set<string>();
+  /** Not from `Math.random`, whose sequence a program's tests may have fixed. */
+  readonly #processId = crypto.randomUUID().slice(0, 8);
   #isCheckQueued = false;
   #connection = 0;
   #actorCount = 0;
@@ -98,11 +115,7 @@ export class ActorReporter {
 
   /** Never throws, because XState would take that for a failure of the actor. */
   report(inspection: InspectionEvent): void {
-    try {
-      this.#handle(inspection);
-    } catch (error) {
-      console.warn('greenwave/inspect has skipped an event:', error);
-    }
+    skipOnError('an event', () => this.#handle(inspection));
   }
 
   /** Keeps the values of the fields with these names out of all later messages. */
@@ -120,11 +133,7 @@ export class ActorReporter {
   catchUp(): boolean {
     const [tracked] = this.#outdated;
     if (!tracked || !this.#outlet.hasRoom()) return false;
-    try {
-      this.#update(tracked);
-    } catch (error) {
-      console.warn('greenwave/inspect has skipped an actor:', error);
-    }
+    skipOnError('an actor', () => this.#update(tracked));
     return true;
   }
 
@@ -139,8 +148,15 @@ export class ActorReporter {
           tracked.transitions.push(
             ...listTakenTransitions(inspection._transitions, tracked.history),
           );
-        tracked.history = (inspection.snapshot as AnyMachineSnapshot).historyValue;
+        tracked.reached = inspection.snapshot as AnyMachineSnapshot;
+        tracked.history = tracked.reached.historyValue;
+        if (tracked.raised[0] === inspection.event) tracked.raised.shift();
         break;
+      case '@xstate.action': {
+        const event = readRaisedEvent(inspection.action);
+        if (event && tracked.raised.length < WAITING_EVENTS_MAX) tracked.raised.push(event);
+        break;
+      }
       case '@xstate.snapshot':
         this.#reportSnapshot(tracked, inspection.event);
         break;
@@ -165,10 +181,13 @@ export class ActorReporter {
       parent,
       machine: isMachine(actor.logic) ? actor.logic : undefined,
       isStarted: false,
+      hasFailed: false,
       isUnreadable: false,
       announcedOn: -1,
       waiting: [],
       transitions: [],
+      reached: undefined,
+      raised: [],
       history: {},
     };
     this.#tracked.set(reference, tracked);
@@ -180,6 +199,7 @@ export class ActorReporter {
     if (typeof tracked.actor.getSnapshot !== 'function') return;
     const sourceId = source && this.#track(source).id;
     this.#send(tracked, () => ({ type: '@xstate.event', event: convertEvent(event), sourceId }));
+    if (tracked.hasFailed) return;
     if (event.type === 'xstate.init') {
       tracked.isStarted = true;
       // It is processed before any event that was sent earlier.
@@ -191,17 +211,25 @@ export class ActorReporter {
     this.#isCheckQueued = true;
   }
 
-  #reportSnapshot(tracked: Tracked, event: AnyEventObject): void {
+  /** `isInterrupted` means that a guard or an action has thrown before XState had a snapshot. */
+  #reportSnapshot(tracked: Tracked, event: AnyEventObject, { isInterrupted = false } = {}): void {
     // The snapshot in the inspection event is still active if a deferred action has thrown.
     const snapshot = tracked.actor.getSnapshot();
-    const { transitions, machine } = tracked;
+    const { transitions, machine, reached, raised } = tracked;
     this.#send(tracked, () => ({
       type: '@xstate.snapshot',
       event: convertEvent(event),
       snapshot: convertSnapshot(snapshot, { isMachine: machine !== undefined }),
       transitions: machine && transitions,
+      failedTransitions:
+        machine && isInterrupted
+          ? listFailedTransitions(snapshot, { event, reached, raised })
+          : undefined,
     }));
     tracked.transitions = [];
+    tracked.reached = undefined;
+    tracked.raised = [];
+    tracked.hasFailed = snapshot.status === 'error';
     tracked.history = snapshot.historyValue ?? {};
     if (snapshot.status !== 'active' || event.type === 'xstate.stop') {
       this.#running.delete(tracked);
@@ -211,11 +239,11 @@ export class ActorReporter {
   }
 
   #reportFailures(): void {
-    for (const { actor, waiting, isStarted } of this.#unchecked) {
-      const [event] = waiting;
-      if (!event || !isStarted || actor.getSnapshot().status !== 'error') continue;
-      const snapshot = actor.getSnapshot();
-      this.report({ type: '@xstate.snapshot', actorRef: actor, event, snapshot, rootId: '' });
+    for (const tracked of this.#unchecked) {
+      const [event] = tracked.waiting;
+      if (!event || !tracked.isStarted || tracked.actor.getSnapshot().status !== 'error') continue;
+      const isInterrupted = event.type !== 'xstate.init';
+      skipOnError('an event', () => this.#reportSnapshot(tracked, event, { isInterrupted }));
     }
     this.#unchecked.clear();
     this.#isCheckQueued = false;
@@ -246,7 +274,12 @@ export class ActorReporter {
     if (parent) this.#update(parent);
     tracked.announcedOn = this.#connection;
     const name = chooseName(tracked);
-    const identity = { type: '@xstate.actor', name, parentId: parent?.id } as const;
+    const identity = {
+      type: '@xstate.actor',
+      name,
+      processId: this.#processId,
+      parentId: parent?.id,
+    } as const;
     if (isUnreadable) {
       this.#write(tracked, { ...identity, isUnreadable });
       return;

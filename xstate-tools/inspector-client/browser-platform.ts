@@ -17,4 +17,5 @@ export const browserPlatform: Platform = {
     return socket;
   },
   schedule: (callback, delayMs) => void setTimeout(callback, delayMs),
+  sendsHeartbeats: false,
 };

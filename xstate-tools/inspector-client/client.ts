@@ -8,7 +8,7 @@
  */
 import type { InspectionEvent } from 'xstate';
 import { ActorReporter } from './actor-reporter.ts';
-import { CLIENT_PATH } from './messages.ts';
+import { CLIENT_PATH, HEARTBEAT, HEARTBEAT_INTERVAL_MS } from './messages.ts';
 
 const DEFAULT_URL = 'ws://127.0.0.1:8080';
 const RETRY_DELAY_MS = { first: 250, max: 4_000 };
@@ -46,6 +46,8 @@ export interface Platform {
   connect(url: URL, listeners: { onOpen(): void; onClose(): void }): Socket;
   /** Starts a timer that does not keep the program alive. */
   schedule(callback: () => void, delayMs: number): void;
+  /** False in a browser, which delays the timers of a hidden page by up to a minute. */
+  readonly sendsHeartbeats: boolean;
 }
 
 class Client {
@@ -77,6 +79,7 @@ class Client {
         for (const text of this.#early?.texts ?? []) socket.send(text);
         this.#early = undefined;
         this.#catchUp();
+        if (this.#platform.sendsHeartbeats) this.#sendHeartbeats(socket);
       },
       onClose: () => {
         this.#socket = undefined;
@@ -85,6 +88,13 @@ class Client {
         this.#retryDelayMs = Math.min(2 * this.#retryDelayMs, RETRY_DELAY_MS.max);
       },
     });
+  }
+
+  #sendHeartbeats(socket: Socket): void {
+    if (socket !== this.#socket) return;
+    // Behind unsent data, a heartbeat would only prolong the life of a program that is ending.
+    if (socket.bufferedAmount === 0) socket.send(HEARTBEAT);
+    this.#platform.schedule(() => this.#sendHeartbeats(socket), HEARTBEAT_INTERVAL_MS);
   }
 
   #hasRoom(): boolean {

@@ -13,6 +13,9 @@ export const CLIENT_PATH = '/client';
  * subprotocol would not identify the inspector, because many servers accept whichever is offered.
  */
 export const GREETING = '{"type":"greenwave.inspector"}';
+/** Shows that a program without events still runs. The inspector does not relay it. */
+export const HEARTBEAT = '{"type":"greenwave.heartbeat"}';
+export const HEARTBEAT_INTERVAL_MS = 1_000;
 /** The version of Stately's format. Receivers only check that the field is present. */
 export const FORMAT_VERSION = '0.7.2';
 /** The event of a snapshot that replaces messages which were dropped. */
@@ -24,6 +27,8 @@ export type Message =
   | {
       readonly type: '@xstate.actor';
       readonly name: string;
+      /** A random id of the sending process. A restarted inspector recognises an actor by it. */
+      readonly processId: string;
       readonly parentId?: string | undefined;
       readonly definition?: string;
       readonly revision?: number;
@@ -44,6 +49,8 @@ export type Message =
       readonly snapshot: object;
       /** The transitions of all microsteps since the last snapshot. Only a machine has them. */
       readonly transitions?: readonly TransitionAddress[] | undefined;
+      /** The transitions in one of which a guard or an action has thrown. */
+      readonly failedTransitions?: readonly TransitionAddress[] | undefined;
     };
 
 export const convertEvent = (event: AnyEventObject): object => ({

@@ -52,9 +52,11 @@ export const listTakenTransitions = (
     if (conflicting.every(({ source }) => isDescendant(transition.source, source)))
       taken = [...taken.filter((one) => !conflicting.includes(one)), transition];
   }
-  return taken.map((transition) => {
-    const { source, eventType } = transition;
-    const alternatives = eventType === '' ? source.always : source.transitions.get(eventType);
-    return { source: source.path, eventType, index: alternatives?.indexOf(transition) ?? -1 };
-  });
+  return taken.map(addressOf);
+};
+
+export const addressOf = (transition: AnyTransitionDefinition): TransitionAddress => {
+  const { source, eventType } = transition;
+  const alternatives = eventType === '' ? source.always : source.transitions.get(eventType);
+  return { source: source.path, eventType, index: alternatives?.indexOf(transition) ?? -1 };
 };

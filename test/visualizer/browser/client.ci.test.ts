@@ -1,9 +1,10 @@
 /** Tests the Actors view in a real browser, with actors that `greenwave/inspect` sends. */
+import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer } from 'vite';
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import * as xstate from 'xstate';
 import { createInspector } from '../../../library/inspect.ts';
 import { createRandom } from '../../../tools/fuzz/byte-mutator.ts';
@@ -14,7 +15,7 @@ import { removeFolder } from '../../remove-folder.ts';
 import { ROOT } from '../../source-text.ts';
 import { createTangle, TANGLE_EVENTS } from '../sample-machines.ts';
 import { findSeriousViolations } from './axe.ts';
-import { BrowserFixture, open, waitForActiveState } from './chromium.ts';
+import { BrowserFixture, open, WAIT_MS, waitForActiveState } from './chromium.ts';
 
 const fixture = new BrowserFixture();
 
@@ -92,6 +93,80 @@ test('on a random walk, the page highlights the transitions that were taken, and
     'otherwise → work.form.checking',
   ]);
   expect(errors).toEqual([]);
+});
+
+/** Starts a program whose root invokes the child `job` after 300 ms. */
+const startProgram = (url: string, owner: string) => {
+  const program = `
+    import { createInspector } from 'greenwave/inspect';
+    import { createActor, createMachine } from 'xstate';
+    const src = createMachine({ context: { owner: '${owner}' } });
+    const invoke = { id: 'job', src };
+    const states = { idle: { after: { 300: 'working' } }, working: { invoke } };
+    const inspect = createInspector({ url: '${url}' });
+    createActor(createMachine({ id: 'shop', initial: 'idle', states }), { inspect }).start();
+    process.stdin.resume();`;
+  const child = spawn(process.execPath, ['--input-type=module', '--eval', program], { cwd: ROOT });
+  onTestFinished(() => void child.kill('SIGKILL'));
+  return child;
+};
+
+test('the selected child survives a reload and both restarts, and says when it is out of date', async () => {
+  const port = nextPort();
+  const first = await startInspector(port);
+  const { page } = await open(fixture.browser, first.statecharts ?? '');
+  const jobs = page
+    .getByRole('navigation', { name: 'Actors' })
+    .getByRole('button', { name: /^job/ });
+  const expectOwner = (owner: string) =>
+    page.getByRole('region', { name: 'Context' }).getByText(owner).waitFor();
+  startProgram(first.stream, 'other');
+  await jobs.waitFor();
+  const chosen = startProgram(first.stream, 'chosen');
+  await jobs.nth(1).click();
+  await page.reload();
+  await expectOwner('chosen');
+
+  chosen.kill('SIGKILL');
+  await page.getByText('out of date. The program has disconnected').waitFor();
+  const restarted = startProgram(first.stream, 'restarted');
+  await expectOwner('restarted');
+
+  restarted.kill('SIGSTOP');
+  const silence = page.getByText('out of date. The program has sent nothing since');
+  await silence.waitFor();
+  restarted.kill('SIGCONT');
+  await silence.waitFor({ state: 'detached' });
+
+  // The other program reconnects first.
+  restarted.kill('SIGSTOP');
+  first.close();
+  await startInspector(port);
+  await expect.poll(() => jobs.count(), { timeout: WAIT_MS }).toBe(1);
+  await page.getByText('The selected actor shop/job is not running').waitFor();
+  restarted.kill('SIGCONT');
+  await expectOwner('restarted');
+});
+
+test('a failure is shown with its event and its transition', async () => {
+  const server = await startInspector(0);
+  const { page } = await open(fixture.browser, server.statecharts ?? '');
+  const machine = xstate.createMachine(
+    {
+      initial: 'open',
+      states: { open: { on: { pay: { target: 'paid', actions: 'charge' } } }, paid: {} },
+    },
+    { actions: { charge: () => expect.fail('declined') } },
+  );
+  const actor = xstate.createActor(machine, { inspect: createInspector({ url: server.stream }) });
+  actor.subscribe({ error: () => {} });
+  actor.start();
+  vi.spyOn(console, 'warn').mockImplementationOnce(() => {});
+  for (const type of ['pay', 'later']) actor.send({ type });
+  await page.getByRole('button', { name: 'later not processed' }).waitFor();
+  const lastEvent = await page.getByRole('region', { name: 'Last event' }).innerText();
+  expect(lastEvent).toMatch(/pay .*Failed in this transition\s+open: pay → paid \/ charge/is);
+  await page.locator('.edge-label.taken', { hasText: 'pay' }).waitFor();
 });
 
 test('the selection follows a Vite page through an edit, a reload and a restart of the inspector', async () => {

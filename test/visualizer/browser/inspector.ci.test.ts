@@ -89,9 +89,28 @@ test('one command starts a district and its inspector, and stops both', async ()
   expect(await up.ended()).toBe(0);
 });
 
+test('with --accept-actors, the page and the terminal say how to connect a program', async () => {
+  const { start } = await prepare(({ socket }) => socket.destroy());
+  const inspect = start('inspect', '--port', '0', '--accept-actors');
+  const host = await inspect.until('the URL', () => /ws:\/\/(\S+)/.exec(inspect.stdout)?.[1]);
+  const { page } = await open(fixture.browser, `http://${host}`);
+  await page.getByText(`createInspector({ url: 'ws://${host}' })`).waitFor();
+  await page.getByTitle('Keyboard shortcuts').click();
+  expect(await page.locator('.help dl').innerText()).not.toMatch(/map|intersection/);
+  await page.keyboard.press('Escape');
+  await page.locator('.help dl').waitFor({ state: 'hidden' });
+  await page.getByRole('tab', { name: 'Nodes' }).click();
+  await page.reload();
+  await page.getByRole('tab', { name: 'Nodes', selected: true }).waitFor();
+  // The hint for a node is due 2 s after the start.
+  await page.waitForTimeout(2_000);
+  expect(inspect.stdout).toContain('createInspector');
+  expect(inspect.stdout).not.toContain('npx greenwave node');
+});
+
 test('without internet, the page goes on to the Statecharts view, where a node appears when it starts', async () => {
   const { start, file, frame } = await prepare(({ socket }) => socket.destroy());
-  const inspect = start('inspect', '--port', '0', '--accept-actors', '--frame', frame);
+  const inspect = start('inspect', '--port', '0', '--frame', frame);
   const host = await inspect.until('the URL', () => /ws:\/\/(\S+)/.exec(inspect.stdout)?.[1]);
   const { page } = await open(fixture.browser, `http://${host}`);
   const hint = page.getByRole('region', { name: 'Statecharts' }).getByText('npx greenwave node');
@@ -108,4 +127,20 @@ test('without internet, the page goes on to the Statecharts view, where a node a
   await page.getByText('leader: "n1"').waitFor();
   up.signal('SIGINT');
   await hint.waitFor();
+});
+
+test('a frozen node is out of date, even if no other node reports', async () => {
+  const { start, file } = await prepare(({ socket }) => socket.destroy());
+  const inspect = start('inspect', '--port', '0');
+  const node = start('node', file, 'n1');
+  const host = await inspect.until('the URL', () => /ws:\/\/(\S+)/.exec(inspect.stdout)?.[1]);
+  const { page } = await open(fixture.browser, `http://${host}`);
+  await waitForActiveState(page, 'leader');
+  // A node is expected to report only after its first heartbeat.
+  await page.waitForTimeout(1_000);
+  node.signal('SIGSTOP');
+  const notice = page.getByText('out of date. n1 has reported nothing since');
+  await notice.waitFor();
+  node.signal('SIGCONT');
+  await notice.waitFor({ state: 'detached' });
 });

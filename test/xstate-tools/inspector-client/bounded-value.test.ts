@@ -128,6 +128,13 @@ test.each<[unknown, unknown, string[]]>([
   },
 );
 
+test.each([
+  [new Set(), new Set([1]), 'added'],
+  [new Map([[1, 1]]), new Map(), 'removed'],
+])('from %o to %o, the only entry is marked as %s', (before, after, change) => {
+  expect(markChanges(toTree(after), toTree(before)).children).toMatchObject([{ change }]);
+});
+
 test('a definition has all its states, but neither its context nor unbounded data', () => {
   const nest = (depth: number): object =>
     depth === 0

@@ -3,6 +3,7 @@ import { signal } from '@preact/signals';
 import { useErrorBoundary, useMemo, useState } from 'preact/hooks';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { type Actor, statusOf } from '../../model/actor-log.ts';
+import { formatTimestamp } from '../../view-model/format.ts';
 import { listActiveStates } from '../statecharts/activity.ts';
 import { Canvas } from '../statecharts/canvas.tsx';
 import type { Chart } from '../statecharts/chart.ts';
@@ -23,9 +24,11 @@ const NO_NODES = new Map<string, string[]>();
 interface Props {
   readonly actor: Actor;
   readonly title: string;
+  /** The time of the program's last message, if the program has fallen silent. */
+  readonly silentSinceMs: number | undefined;
 }
 
-export const ActorCanvas = ({ actor, title }: Props) => {
+export const ActorCanvas = ({ actor, title, silentSinceMs }: Props) => {
   // A definition or a state value that is nested thousands of times overflows the stack.
   const [error] = useErrorBoundary();
   const chart = error ? String(error) : findChart(actor);
@@ -36,7 +39,10 @@ export const ActorCanvas = ({ actor, title }: Props) => {
       </EmptyState>
     );
   if (typeof chart === 'string') return <Refusal title={title} reason={chart} />;
-  if (chart) return <MachineCanvas actor={actor} title={title} defined={chart} />;
+  if (chart)
+    return (
+      <MachineCanvas actor={actor} title={title} silentSinceMs={silentSinceMs} defined={chart} />
+    );
   return (
     <EmptyState title={`${title}: ${labelStatus(actor)}`}>
       This actor has a status, but no chart. It is a promise, a callback or other logic without
@@ -49,7 +55,12 @@ const Refusal = ({ title, reason }: { title: string; reason: string }) => (
   <EmptyState title={`The chart of ${title} is not drawn`}>{reason}</EmptyState>
 );
 
-const MachineCanvas = ({ actor, title, defined }: Props & { readonly defined: Chart }) => {
+const MachineCanvas = ({
+  actor,
+  title,
+  silentSinceMs,
+  defined,
+}: Props & { readonly defined: Chart }) => {
   const [folded, setFolded] = useState<readonly string[]>([]);
   const [selectedPath, selectPath] = useState<string>();
   const isUnstarted = statusOf(actor) === 'created';
@@ -78,6 +89,23 @@ const MachineCanvas = ({ actor, title, defined }: Props & { readonly defined: Ch
             <p class="chart-notice" role="status">
               <strong>No definition has arrived, so only the reported states are shown.</strong>{' '}
               Start the inspector before the program, or use <code>greenwave/inspect</code>.
+            </p>
+          )}
+          {statusOf(actor) === 'unknown' && (
+            <p class="chart-notice" role="status">
+              <strong>The state of this actor at this event is no longer kept.</strong> It has had
+              too many events since.
+            </p>
+          )}
+          {statusOf(actor) === 'disconnected' && (
+            <p class="chart-notice" role="status">
+              <strong>This state is out of date.</strong> The program has disconnected.
+            </p>
+          )}
+          {silentSinceMs !== undefined && (
+            <p class="chart-notice" role="status">
+              <strong>This state is out of date.</strong> The program has sent nothing since{' '}
+              {formatTimestamp(silentSinceMs)}. It is suspended, busy or at a breakpoint.
             </p>
           )}
           {isUnstarted && (

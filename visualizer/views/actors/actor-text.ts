@@ -10,9 +10,14 @@ const STATUS_LABELS: Readonly<Record<ActorStatus, string>> = {
   disconnected: 'disconnected',
   created: 'not started',
   unreadable: 'unreadable',
+  unknown: 'state not kept',
 };
 
 export const labelStatus = (actor: Actor): string => STATUS_LABELS[statusOf(actor)];
+
+/** True if an event was sent to an actor that had ended. `actor` is the receiver at a later step. */
+export const isUnprocessed = ({ sequence, snapshot }: Step, actor: Actor | undefined): boolean =>
+  snapshot === undefined && sequence > (actor?.state.endSequence ?? sequence);
 
 /** A machine handles these without a transition. */
 const LIFECYCLE_EVENTS = ['xstate.init', 'xstate.stop', SKIPPED_EVENT];

@@ -50,7 +50,7 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
       .slice(0, -ENDED_SIBLINGS_SHOWN);
   const earlier = new Set([
     ...listEarlier((status) => status === 'error'),
-    ...listEarlier((status) => status !== 'error' && status !== 'active'),
+    ...listEarlier((status) => !['error', 'active', 'unknown'].includes(status)),
   ]);
   return (
     <ul>
@@ -80,6 +80,7 @@ const Siblings = ({ model, parentId, childrenById }: SiblingsProps) => {
               <span class="actor-name">{nameActor(actor.id, model.actors.value)}</span>{' '}
               {parentId === '' && <span class="faint">{actor.program} </span>}
               <StateSummary actor={actor} />
+              {model.silentSinceMsOf(actor) !== undefined && <span class="warn"> out of date</span>}
             </button>
             {childrenById.has(actor.id) && (
               <Siblings model={model} parentId={actor.id} childrenById={childrenById} />

@@ -1,5 +1,5 @@
 /** The state of the Actors view: the log that the inspector streams, and the displayed step. */
-import { batch, computed, signal } from '@preact/signals';
+import { batch, computed, type ReadonlySignal, signal } from '@preact/signals';
 import {
   ACTORS_PATH,
   type Actor,
@@ -10,30 +10,55 @@ import {
   type Step,
   statusOf,
 } from '../../model/actor-log.ts';
-import { createSelection, findSuccessor, type Selection } from './selection.ts';
+import { readQuery, writeQuery } from '../../sources/page-address.ts';
+import {
+  createSelection,
+  findSelected,
+  followSelection,
+  isComplete,
+  type Selection,
+} from './selection.ts';
 
 const RECONNECT_DELAY_MS = 1_000;
 
-/** A restarted inspector uses the same ids for other actors, so a history names its connection. */
-type History = ActorHistory & { readonly connection: number };
-type Choice = Selection & { readonly connection: number; readonly isByUser: boolean };
+type Choice = Selection & { readonly isByUser: boolean };
+export type Tab = 'actors' | 'nodes';
+
+/** The address has the form `?actor=worker/job&instance=3f9a01c2/x:0/x:4`. */
+const readAddressedChoice = (): Choice | undefined => {
+  const names = readQuery('actor')?.split('/');
+  const [process = '', ...localIds] = readQuery('instance')?.split('/') ?? [];
+  return names && { names, process, localIds, isByUser: true };
+};
+
+const readAddressedTab = (): Tab | undefined => {
+  const tab = readQuery('tab');
+  return tab === 'actors' || tab === 'nodes' ? tab : undefined;
+};
 
 const hasStarted = (actor: Actor | undefined): boolean => actor?.state.startSequence !== undefined;
 
 export class ActorsModel {
   readonly acceptsActors = signal(false);
   readonly refusedCount = signal(0);
+  readonly #silentSinceMs = signal<ActorBatch['silentSinceMs']>({});
   /** True to list and step through only the events of the selected actor. */
-  readonly isFiltered = signal(false);
-  readonly #latest = signal<History>({ actors: [], steps: [], connection: 0 });
+  readonly isFiltered = signal(readQuery('events') === 'own');
+  readonly #latest = signal<ActorHistory>({ actors: [], steps: [] });
   /** A pause keeps its own history, from which new events evict nothing. */
-  readonly #pause = signal<{ history: History; sequence: number } | undefined>(undefined);
-  readonly #selection = signal<Choice | undefined>(undefined);
+  readonly #pause = signal<{ history: ActorHistory; sequence: number } | undefined>(undefined);
+  readonly #selection = signal(readAddressedChoice());
   /** Undefined until the user chooses between the actors and the nodes. */
-  readonly #isChosen = signal<boolean | undefined>(undefined);
+  readonly #tab = signal(readAddressedTab());
+  readonly #hasNodes: ReadonlySignal<boolean>;
   #socket: WebSocket | undefined;
 
-  readonly isShown = computed(() => this.#isChosen.value ?? this.#selection.value !== undefined);
+  /** Unless the user has chosen a tab, the nodes are shown only if they are all that runs. */
+  readonly isShown = computed(() => {
+    if (!this.acceptsActors.value) return false;
+    if (this.#tab.value !== undefined) return this.#tab.value === 'actors';
+    return this.#selection.value !== undefined || !this.#hasNodes.value;
+  });
   readonly isPaused = computed(() => this.#pause.value !== undefined);
   readonly #history = computed(() => this.#pause.value?.history ?? this.#latest.value);
   /** Includes the actors that are created after the displayed step. */
@@ -45,7 +70,14 @@ export class ActorsModel {
 
   readonly #selectedId = computed(() => {
     const selection = this.#selection.value;
-    return selection?.connection === this.#history.value.connection ? selection.id : undefined;
+    return selection && findSelected(this.allActors.value, selection)?.id;
+  });
+
+  /** The names of the actor that the user has selected, while another one is shown in its place. */
+  readonly awaitedPath = computed(() => {
+    const selection = this.#selection.value;
+    if (!selection?.isByUser || isComplete(this.allActors.value, selection)) return undefined;
+    return selection.names.join('/');
   });
 
   /** The actor that the user has selected, or else a root actor, preferably a running one. */
@@ -72,15 +104,30 @@ export class ActorsModel {
     return this.steps.value.findLastIndex(({ sequence }) => sequence <= last);
   });
 
+  /** The time up to which the listed steps are incomplete, or undefined if none was dropped. */
+  readonly incompleteUntilMs = computed(() => {
+    const actors = this.allActors.value;
+    const listed = this.isFiltered.value
+      ? [actors.get(this.#selectedId.value ?? '')]
+      : [...actors.values()];
+    const dropped = listed.flatMap((one) => one?.lastDropped ?? []);
+    return dropped.length > 0 ? Math.max(...dropped.map(({ atMs }) => atMs)) : undefined;
+  });
+
+  constructor({ hasNodes }: { readonly hasNodes: ReadonlySignal<boolean> }) {
+    this.#hasNodes = hasNodes;
+  }
+
   /** Connects to the inspector, and reconnects until `close` is called. */
   open(host: string): void {
     const socket = new WebSocket(`ws://${host}${ACTORS_PATH}`);
     this.#socket = socket;
     const log = new ActorLog();
-    const connection = this.#latest.value.connection + 1;
     let frame = 0;
     socket.addEventListener('message', ({ data }) => {
-      const { acceptsActors, refusedCount, changes }: ActorBatch = JSON.parse(String(data));
+      const { acceptsActors, refusedCount, silentSinceMs, changes }: ActorBatch = JSON.parse(
+        String(data),
+      );
       for (const change of changes) log.apply(change);
       // A slow or hidden page skips the batches between two frames, so it never falls behind.
       cancelAnimationFrame(frame);
@@ -88,7 +135,8 @@ export class ActorsModel {
         batch(() => {
           this.acceptsActors.value = acceptsActors;
           this.refusedCount.value = refusedCount;
-          this.#latest.value = { ...log.toHistory(), connection };
+          this.#silentSinceMs.value = silentSinceMs;
+          this.#latest.value = log.toHistory();
           this.#followRestart();
         }),
       );
@@ -103,20 +151,26 @@ export class ActorsModel {
     this.#socket = undefined;
   }
 
-  choose({ showsActors }: { readonly showsActors: boolean }): void {
-    this.#isChosen.value = showsActors;
+  /** Returns the time of the last message, if the live state of a running actor is out of date. */
+  silentSinceMsOf(actor: Actor): number | undefined {
+    if (this.isPaused.value || statusOf(actor) !== 'active') return undefined;
+    return this.#silentSinceMs.value[actor.program];
+  }
+
+  choose(tab: Tab): void {
+    this.#tab.value = tab;
+    writeQuery({ tab });
   }
 
   select(id: string | undefined, { isByUser = true } = {}): void {
-    if (id === undefined) return;
-    const history = this.#history.value;
-    const selection = createSelection(computeActors(history), id);
-    this.#selection.value = { ...selection, connection: history.connection, isByUser };
+    const selection = createSelection(computeActors(this.#history.value), id ?? '');
+    if (selection) this.#setSelection({ ...selection, isByUser });
   }
 
   filter({ isFiltered }: { readonly isFiltered: boolean }): void {
     this.#keepSelection();
     this.isFiltered.value = isFiltered;
+    writeQuery({ events: isFiltered ? 'own' : undefined });
   }
 
   /** Pauses at a position in `steps`, or at the nearest one. */
@@ -148,9 +202,15 @@ export class ActorsModel {
       this.select(this.selected.value?.id, { isByUser: false });
       return;
     }
-    const current =
-      id === undefined ? { ...selection, id, knownIds: new Set<string>() } : selection;
-    this.select(findSuccessor(actors, current), selection);
+    const next = followSelection(actors, selection);
+    if (next !== selection) this.#setSelection({ ...next, isByUser: selection.isByUser });
+  }
+
+  #setSelection(choice: Choice): void {
+    this.#selection.value = choice;
+    const { names, process, localIds, isByUser } = choice;
+    if (isByUser)
+      writeQuery({ actor: names.join('/'), instance: [process, ...localIds].join('/') });
   }
 
   #pauseAfter(sequence: number): void {

@@ -13,23 +13,19 @@ import type { ActorsModel } from './actors-model.ts';
 import { EventList } from './event-list.tsx';
 import './actors.css';
 
-export const ConnectionHint = () => (
-  <>
-    To see the actors of your own program, give <code>createActor</code> the option{' '}
-    <code>{`inspect: createInspector({ url: 'ws://${location.host}' })`}</code>, from{' '}
-    <code>greenwave/inspect</code>.
-  </>
-);
-
 export const ActorsPane = ({ model }: { model: ActorsModel }) => {
   const [actor, actors] = [model.selected.value, model.actors.value];
   const refusedCount = model.refusedCount.value;
+  const awaitedPath = model.awaitedPath.value;
   if (!actor)
     return (
       <EmptyState title="No program has sent an actor">
-        <ConnectionHint />
+        To see the actors of your own program, give <code>createActor</code> the option{' '}
+        <code>{`inspect: createInspector({ url: 'ws://${location.host}' })`}</code>, from{' '}
+        <code>greenwave/inspect</code>.
       </EmptyState>
     );
+  const silentSinceMs = model.silentSinceMsOf(actor);
   return (
     <div class="actors">
       <div class="actor-side">
@@ -38,11 +34,24 @@ export const ActorsPane = ({ model }: { model: ActorsModel }) => {
             Too many actors are running, so {refusedCount} were refused. Inspect fewer root actors.
           </p>
         )}
+        {awaitedPath !== undefined && (
+          <p class="chart-notice" role="status">
+            The selected actor {awaitedPath} is not running. It is shown again when it appears.
+          </p>
+        )}
         <ActorTree model={model} />
         <EventList model={model} />
       </div>
-      <div class="actor-chart" data-status={statusOf(actor)}>
-        <ActorCanvas key={actor.id} actor={actor} title={nameActor(actor.id, actors)} />
+      <div
+        class="actor-chart"
+        data-status={silentSinceMs === undefined ? statusOf(actor) : 'silent'}
+      >
+        <ActorCanvas
+          key={actor.id}
+          actor={actor}
+          title={nameActor(actor.id, actors)}
+          silentSinceMs={silentSinceMs}
+        />
       </div>
       <section class="chart-facts" aria-label="Selected actor" ref={makeFocusable}>
         <ActorDetails key={actor.id} actor={actor} actors={actors} />

@@ -1,19 +1,33 @@
 /** Lists the events around the displayed one, newest first. A click pauses at an event. */
+import type { Step } from '../../model/actor-log.ts';
 import { formatTimestamp } from '../../view-model/format.ts';
 import { nameActor } from './actor-chart.ts';
-import { isIgnored } from './actor-text.ts';
+import { isIgnored, isUnprocessed } from './actor-text.ts';
 import type { ActorsModel } from './actors-model.ts';
 
 const LATER_SHOWN = 3;
 const EVENTS_SHOWN = 20;
 
+const findRemark = (step: Step, model: ActorsModel): string | undefined => {
+  const { delivery, transitions, snapshot } = step;
+  if (!delivery) return undefined;
+  if (snapshot?.status === 'error') return 'failed';
+  if (isUnprocessed(step, model.actors.value.get(delivery.actorId))) return 'not processed';
+  const status = snapshot?.status;
+  return isIgnored(delivery.event.type, { transitions, status }) ? 'no transition' : undefined;
+};
+
 export const EventList = ({ model }: { model: ActorsModel }) => {
   const [steps, index] = [model.steps.value, model.index.value];
   const end = Math.min(steps.length, index + 1 + LATER_SHOWN);
   const start = Math.max(0, end - EVENTS_SHOWN);
-  const rows = steps
-    .slice(start, end)
-    .map(({ atMs, program, delivery, transitions, snapshot }, offset) => (
+  const untilMs = model.incompleteUntilMs.value;
+  const isIncomplete =
+    untilMs !== undefined && (start === 0 || (steps[start]?.atMs ?? 0) <= untilMs);
+  const rows = steps.slice(start, end).map((step, offset) => {
+    const { atMs, program, delivery } = step;
+    const remark = findRemark(step, model);
+    return (
       <li key={end - start - offset}>
         <button
           type="button"
@@ -29,13 +43,11 @@ export const EventList = ({ model }: { model: ActorsModel }) => {
             {delivery ? nameActor(delivery.actorId, model.allActors.value) : program}
           </span>{' '}
           <span>{delivery?.event.type ?? 'disconnected'}</span>
-          {delivery &&
-            isIgnored(delivery.event.type, { transitions, status: snapshot?.status }) && (
-              <span class="ignored"> no transition</span>
-            )}
+          {remark && <span class="ignored"> {remark}</span>}
         </button>
       </li>
-    ));
+    );
+  });
   return (
     <section class="actor-events" aria-label="Recent events">
       <header>
@@ -49,6 +61,7 @@ export const EventList = ({ model }: { model: ActorsModel }) => {
           only this actor
         </label>
       </header>
+      {isIncomplete && <p class="faint">Events up to {formatTimestamp(untilMs)} are incomplete.</p>}
       <ol>{rows.reverse()}</ol>
     </section>
   );

@@ -29,7 +29,9 @@ export const listTakenTransitions = (
   { value, lastEvent }: ActorState,
 ): ChartTransition[] => {
   if (lastEvent?.transitions)
-    return lastEvent.transitions.flatMap((one) => resolveAddress(chart, one));
+    return [...lastEvent.transitions, ...(lastEvent.failedTransitions ?? [])].flatMap((one) =>
+      resolveAddress(chart, one),
+    );
   if (!lastEvent?.before || lastEvent.type === 'xstate.stop') return [];
   return findFittingTransitions(chart, {
     from: lastEvent.before.value,

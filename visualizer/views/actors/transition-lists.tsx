@@ -35,15 +35,33 @@ const Effect = ({ parts }: { parts: Parts }) => {
 };
 
 export const TakenTransitions = ({ chart, state }: { chart: Chart; state: ActorState }) => {
-  const addresses = state.lastEvent?.transitions;
-  const all =
-    addresses?.map((one) => resolveAddress(chart, one)) ??
-    listTakenTransitions(chart, state).map((one) => [one]);
+  const { transitions, failedTransitions = [] } = state.lastEvent ?? {};
+  if (!transitions) {
+    const fitting = listTakenTransitions(chart, state).map((one) => [one]);
+    return <TransitionList heading="Transitions that fit (inferred)" List="ul" all={fitting} />;
+  }
+  const taken = transitions.map((one) => resolveAddress(chart, one));
+  const failed = failedTransitions.map((one) => resolveAddress(chart, one));
+  const place = failed.length > 1 ? 'one of these transitions' : 'this transition';
+  return (
+    <>
+      <TransitionList heading="Transitions taken" List="ol" all={taken} />
+      <TransitionList heading={`Failed in ${place}`} List="ul" all={failed} />
+    </>
+  );
+};
+
+interface ListProps {
+  readonly heading: string;
+  readonly List: 'ol' | 'ul';
+  readonly all: readonly Parts[];
+}
+
+const TransitionList = ({ heading, List, all }: ListProps) => {
   if (all.length === 0) return null;
-  const List = addresses ? 'ol' : 'ul';
   return (
     <div class="actor-transitions">
-      <h3>{addresses ? 'Transitions taken' : 'Transitions that fit (inferred)'}</h3>
+      <h3>{heading}</h3>
       <List>
         {all.slice(0, TAKEN_SHOWN).map(
           (parts, index) =>

@@ -8,7 +8,7 @@ import { useMemo } from 'preact/hooks';
 import { compareMachines } from '../../../actors/observability/principal-machines.ts';
 import { assert } from '../../../protocol/assert.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
-import { leaderOf } from '../../model/district-view.ts';
+import { leaderOf, roleOf } from '../../model/district-view.ts';
 import { labelState } from '../../model/role-labels.ts';
 import type { ReplayPosition } from '../../view-model/replay-player.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
@@ -26,6 +26,7 @@ import { findLastStep } from './last-step.ts';
 import { LayoutLoader } from './layout-loader.tsx';
 import { MachineDetails } from './machine-details.tsx';
 import { MachinePicker } from './machine-picker.tsx';
+import { NodeNotice } from './node-notice.tsx';
 import { findOccupancy } from './node-tokens.ts';
 import { OccupancyText } from './occupancy-text.tsx';
 import { withPeerStates } from './peer-states.ts';
@@ -88,6 +89,8 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
   // In a replay, a bold arrow would be read as part of the current step.
   const taken = step && (hasSpotlight || !model.replay.step) ? step.taken : [];
   const coverage = showsCoverage.value ? computeChartCoverage(chart, machineCoverage) : undefined;
+  const state = labelState(chart.name, formatStateValue(value));
+  const isOutOfDate = view !== undefined && roleOf(view) === 'silent';
   const title = `${chart.name} of ${node}`;
   const foldKey = `${chart.name} ${showsDetails.value}`;
   const foldable = listFoldable(chart);
@@ -135,8 +138,9 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
           hasSpotlight={hasSpotlight}
         />
       </aside>
-      <div class="chart-main">
+      <div class="chart-main" data-out-of-date={isOutOfDate}>
         <div class="chart-notices">
+          {view && <NodeNotice view={view} />}
           {isRemote && <RemoteNodeNotice node={node} />}
           {unknownPaths.length > 0 && (
             <p class="chart-notice" role="status">
@@ -157,7 +161,7 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
           {(layout) => (
             <Canvas
               title={title}
-              state={labelState(chart.name, formatStateValue(value)) || 'not running'}
+              state={state ? `${isOutOfDate ? 'last in ' : ''}${state}` : 'not running'}
               layout={layout}
               active={listActiveStates(value)}
               taken={taken}
