@@ -10,7 +10,7 @@ import type { Problem } from '../assert.ts';
 import { findUnlistedConflicts } from './conflict-warnings.ts';
 import { findUnenforcedRules } from './default-rules.ts';
 import type { Intersection, NumberedIntersection } from './district.ts';
-import { angleDeg, inferSide, recoverGeometry } from './movement-geometry.ts';
+import { angleDeg, directionOf, inferSide, recoverGeometry } from './movement-geometry.ts';
 import { findUnstatedNearSidePairs } from './near-side-turns.ts';
 import { restoreLabels } from './numbers.ts';
 import type { Plan } from './plan.ts';
@@ -133,7 +133,10 @@ const findYellowTraps = (intersection: NumberedIntersection, plans: readonly Pla
 /** Returns the pairs that `opposing` omits, although the movements show a turn across oncoming traffic. */
 const findOmittedPairs = (intersection: NumberedIntersection): GroupPair[] => {
   const { groups, yields, opposing = [] } = intersection;
-  const { routes } = recoverGeometry(intersection);
+  const routes = recoverGeometry(intersection).routes.map((route) => ({
+    ...route,
+    direction: directionOf(route),
+  }));
   const throughs = routes.filter(({ direction }) => direction === 's');
   const side = intersection.drivingSide ?? inferSide(routes) ?? 'right';
   const turns = routes.filter(

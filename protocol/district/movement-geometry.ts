@@ -57,6 +57,10 @@ export const clockwiseDeg = (fromDeg: number, toDeg: number): number => mod(toDe
 export const angleDeg = (aDeg: number, bDeg: number): number =>
   Math.min(clockwiseDeg(aDeg, bDeg), clockwiseDeg(bDeg, aDeg));
 
+/** Returns the stated direction of a route, or else the one that its bearings show. */
+export const directionOf = ({ direction, entryDeg, exitDeg }: PlacedRoute): string | undefined =>
+  direction ?? [...TURN_DEG].find(([, deg]) => deg === clockwiseDeg(entryDeg, exitDeg))?.[0];
+
 const parseArm = (name: string) => {
   const [, junction = '', word = '', suffix = ''] = ARM_NAME.exec(streetOf(name)) ?? [];
   const point = word.toLowerCase().replace(/(north|south|east|west)-?/g, (full) => full.charAt(0));

@@ -60,6 +60,9 @@ const list = (...edits: Parameters<typeof read>) =>
   findHazards(...read(...edits)).map(({ code, subject }) => [code, ...subject].join(' '));
 
 const UNLISTED = { conflicts: CONFLICTS.filter(([, other]) => other !== 'west') };
+const undirected = (from: string, to: string) => ({
+  movements: [{ link: 0, from: `${from}_0`, to: `${to}-exit_0` }],
+});
 const nearSide = { east: vehicles('east', 'E', 'N', 'r') };
 
 describe('a hazard counts until the file accepts that very pair or value', () => {
@@ -74,6 +77,18 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
       { stages: TRAPPING, opposing: [] },
       {},
       ['yellowTrap left east'],
+    ],
+    [
+      'a trap that opposing omits, among movements without directions',
+      { stages: TRAPPING, opposing: [] },
+      { left: undirected('W', 'N'), east: undirected('E', 'W') },
+      ['yellowTrap left east'],
+    ],
+    [
+      'a near-side turn without a direction that ends early',
+      { stages: TRAPPING, opposing: [] },
+      { left: undirected('W', 'S'), east: undirected('E', 'W') },
+      [],
     ],
     [
       'a trap with the near-side turn',
