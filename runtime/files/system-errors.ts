@@ -9,6 +9,7 @@ import {
   existsSync,
   mkdirSync,
   openSync,
+  realpathSync,
   rmSync,
   statSync,
 } from 'node:fs';
@@ -118,5 +119,6 @@ export const assertWritableFile = (file: string): void => {
   if (stats?.isDirectory())
     throw Object.assign(new Error(`${file} is a directory`), { code: 'EISDIR', path: file });
   closeSync(openSync(file, 'a'));
-  if (!stats) rmSync(file);
+  // Through a dangling link, the test has created the target.
+  if (!stats) rmSync(realpathSync(file));
 };

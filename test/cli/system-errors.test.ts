@@ -2,7 +2,16 @@
  * Tests the operator messages for JSON syntax errors and for system errors on files, directories
  * and ports.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  readlinkSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -84,6 +93,16 @@ test('a directory for crash reports or latches is created in advance, or the err
   expect(checkWritableFolder(join(reports, 'file', 'latch'))).toMatch(
     /latch cannot be written: a component of the path is not a directory$/,
   );
+});
+
+test('checking a dangling link keeps the link, and creates no target', { tags: 'posix' }, () => {
+  const link = join(folder, 'link.json');
+  symlinkSync('target.json', link);
+  assertWritableFile(link);
+  expect([readlinkSync(link), existsSync(join(folder, 'target.json'))]).toEqual([
+    'target.json',
+    false,
+  ]);
 });
 
 test('checking that a file is writable neither creates nor modifies it', () => {
