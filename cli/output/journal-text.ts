@@ -112,8 +112,9 @@ export const formatJournalLine = (line: JournalLine): string | undefined => {
     case 'timetable':
       return pc.cyan(`the node's own timetable selects the plan ${line.plan.id}`);
     case 'alarm':
-      // Show only alarm acknowledgements, because other journal lines already report when an alarm
-      // is raised or cleared.
+      if (line.alarm === 'ordersUnknown' && line.standing === 'raised' && line.reason)
+        return pc.red(line.reason);
+      // Other journal lines already report when any other alarm is raised or cleared.
       if (line.standing !== 'acknowledged') return undefined;
       return pc.cyan(`${line.by} acknowledged ${line.about ?? line.node} (${line.alarm})`);
     default:

@@ -135,3 +135,17 @@ test('--quiet prints the refusal of a peer that keeps retrying once in ten minut
     true,
   ]);
 });
+
+test('a node that shows no green because it may have lost an order prints the reason', () => {
+  const reason = 'damagedStore: its store was damaged or lost, so it shows no green';
+  const alarm = {
+    t: 0,
+    node: 'n1',
+    kind: 'alarm',
+    alarm: 'ordersUnknown',
+    about: 'x1',
+    reason,
+  } as const;
+  expect(formatJournalLine({ ...alarm, standing: 'raised' })).toContain(reason);
+  expect(formatJournalLine({ ...alarm, standing: 'ended' })).toBeUndefined();
+});
