@@ -226,6 +226,29 @@ test('simultaneous changes of the plan, and of the timetable, all take effect', 
   );
 });
 
+test.each([
+  ['M0016', '0-2'],
+  ['M0017', '3-1-9-0'],
+] as const)(
+  '%s refuses a timetable that starts a plan without a time zone',
+  async (code, status) => {
+    const { site, context, send } = createSite();
+    await send('M0017', { status: '2-1-7-30' });
+    const { timetable } = site.state;
+    const { timeZone: _, ...withoutZone } = district;
+    const sendWithoutZone = async () =>
+      commandHandlers[code](
+        { ...context, district: withoutZone },
+        { status },
+        { kind: 'controller', number: 0 },
+      );
+    await expect(sendWithoutZone()).rejects.toThrow("a timetable needs the district's time zone");
+    expect(site.state.timetable).toEqual(timetable);
+    await send(code, { status });
+    expect(site.state.timetable).not.toEqual(timetable);
+  },
+);
+
 test('a change with an unknown outcome is not derived again, although the plan has changed', async () => {
   const { site, context, send } = createSite();
   const commit = vi.spyOn(context, 'commit').mockImplementation(async () => {
