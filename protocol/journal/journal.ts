@@ -1,5 +1,5 @@
 /**
- * The journal: an event log with one JSON object per line. Other programs read it, so its fields
+ * The journal: a node's events, as one JSON object per line. Other programs read it, so its fields
  * must not change.
  */
 

@@ -2,7 +2,7 @@
  * Decides when a lamp driver process stops: on a signal, or after a period with no connected nodes.
  *
  * A driver that `greenwave node` has started itself drives no real lamps. It stops when that node
- * stops, or ten minutes after the node has crashed.
+ * stops, or some time after the node has crashed (`--linger`).
  */
 
 import { hostClock } from '../../cabinet/host/host-clock.ts';
