@@ -16,7 +16,11 @@ import {
 } from '../../xstate-tools/test-generator/command/test-files.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
-import { formatCoverageTable, toCoverageLines } from '../output/coverage-text.ts';
+import {
+  formatCoverageTable,
+  formatTestLocation,
+  toCoverageLines,
+} from '../output/coverage-text.ts';
 
 interface Options {
   readonly output: string;
@@ -87,6 +91,7 @@ export const generateCommand: DocumentedCommand = new DocumentedCommand('generat
     if (!isDryRun && !options.json) {
       for (const file of written) print(`wrote ${file}`);
       if (written.length === 0 && files.size > 0) print('no file has changed');
+      if (suites.length > 0) print(formatTestLocation(output));
     }
     if (failures.length > 0) throw new OperatorError(failures.join('\n'));
     if (!suites.every((generated) => isCoverageComplete(generated.coverage))) process.exitCode = 1;

@@ -2,6 +2,7 @@
 
 import pc from 'picocolors';
 import { formatTable, type TableRow } from '../../runtime/io/fitted-table.ts';
+import { quoteLocalArgument } from '../../runtime/io/local-command.ts';
 import type { TestFile } from '../../xstate-tools/test-generator/command/test-files.ts';
 import type { Coverage, ElementKind } from '../../xstate-tools/test-generator/coverage.ts';
 
@@ -58,3 +59,7 @@ export const toCoverageLines = (all: readonly TestFile[]): object[] =>
     ),
     uncovered,
   }));
+
+/** Says where the generated tests are, and how to run them. */
+export const formatTestLocation = (folder: string): string =>
+  `The tests are in ${folder}. Run them with \`npx vitest run ${quoteLocalArgument(folder)}\`.`;

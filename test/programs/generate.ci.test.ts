@@ -154,7 +154,9 @@ test.each([
     vi.stubEnv('LC_ALL', 'de_DE.UTF-8');
     expectTestsToPass();
     expect(greenwave(join(project, 'src/note.ts'), '--check').status).toBe(0);
-    expect(greenwave('./src/note.ts').stdout).toMatch(/┘\nno file has changed\n$/);
+    expect(greenwave('./src/note.ts').stdout).toMatch(
+      /┘\nno file has changed\nThe tests are in out\./,
+    );
   },
 );
 

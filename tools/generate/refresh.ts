@@ -5,7 +5,7 @@
  */
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
-import { formatCoverageTable } from '../../cli/output/coverage-text.ts';
+import { formatCoverageTable, formatTestLocation } from '../../cli/output/coverage-text.ts';
 import { type GeneratedFiles, writeFiles } from '../../runtime/files/generated-files.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { buildSchemaFiles } from '../../runtime/files/schema-files.ts';
@@ -62,6 +62,7 @@ const refreshAll = (names: readonly string[]): number => {
   console.log('updating the build');
   const buildCode = build();
   console.log(formatCoverageTable(suites));
+  console.log(formatTestLocation('test/generated'));
   return suites.every(({ coverage }) => isCoverageComplete(coverage)) ? buildCode : 1;
 };
 

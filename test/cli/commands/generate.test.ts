@@ -32,6 +32,14 @@ test('the coverage of a machine is merged into the existing coverage file', asyn
   expect(readdirSync(folder).sort()).toEqual(['arrivals.test.ts', 'chart.json', 'node.test.ts']);
 });
 
+test('the last line says where the tests are and how to run them, also if none has changed', async () => {
+  await generate('node');
+  await generate('node');
+  const printed = vi.mocked(process.stdout.write).mock.calls.map(([text]) => `${text}`);
+  expect(printed.at(-2)).toContain('no file has changed');
+  expect(printed.at(-1)).toContain(`The tests are in ${folder}. Run them with \`npx vitest run `);
+});
+
 test('a file that is not a coverage file is not overwritten', async () => {
   writeFileSync(chart(), 'a letter');
   await expect(generate('node', '--chart', chart())).rejects.toThrow(/is not a coverage file/);
