@@ -6,16 +6,17 @@
 import { formatNames } from '../../protocol/alarm-rows.ts';
 import { toAuditName } from '../../protocol/cluster/audit.ts';
 import { acknowledgeAlarms } from '../../runtime/operator/alarm-acknowledgement.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { findUserName } from '../options/district-connection.ts';
-import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { warn } from '../options/operator-command.ts';
 
 interface Options {
   readonly by?: string;
 }
 
-const definition = new DocumentedCommand('acknowledge')
+const definition = new ClusterCommand('acknowledge')
   .argument(
     '<about>',
     'subject of the alarm: an intersection, sensor or node, as shown by greenwave status',

@@ -2,21 +2,19 @@
  * `greenwave call`: places a pedestrian call at the cabinet on this host, as a push button would.
  */
 
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { setCabinetInputs } from '../../runtime/operator/cabinet-input.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
+import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { type OutputOptions, runOperatorCommand } from '../options/operator-command.ts';
-import { districtArgument } from '../options/options.ts';
 import { formatGreenDelay } from '../output/preemption-text.ts';
 
 /** Maximum time to wait for the pedestrian green. */
 const WALK_TIMEOUT_MS = 300_000;
 
-export const callCommand: DocumentedCommand = new DocumentedCommand('call')
+export const callCommand: ClusterCommand = new ClusterCommand('call', { search: 'host' })
   .argument('<intersection>', 'intersection id')
   .argument('<group>', 'signal group of the pedestrian crossing')
-  .addArgument(districtArgument())
+  .addDistrictArgument()
   .option('--json', 'print the result as JSON')
   .document({
     notes: [
@@ -39,16 +37,23 @@ green after 11.5 s`,
       2: 'invalid arguments or input file, or no lamp driver is running on this host',
     },
   })
-  .action(async (intersection: string, group: string, file: string, options: OutputOptions) => {
-    const district = readDistrict(file);
-    selectIntersections(file, district, [intersection]);
-    const input = { input: 'call', active: true, limitMs: WALK_TIMEOUT_MS } as const;
-    const command = setCabinetInputs(district, [{ intersection, group }], input);
-    const { result, finish } = await runOperatorCommand(command, options, {
-      file,
-      committed: () => `${intersection} ${group}: call placed`,
-      inForce: () => 'The call is not withdrawn, and may still be served.',
-    });
-    const walkMs = result[0]?.greenMs ?? null;
-    finish(walkMs === null ? 1 : 0, { intersection, group, walkMs }, formatGreenDelay(walkMs));
-  });
+  .action(
+    async (
+      intersection: string,
+      group: string,
+      file: string | undefined,
+      options: OutputOptions,
+    ) => {
+      const district = await callCommand.selectDistrict(file, [intersection]);
+      selectIntersections(nameDistrictSource(file, district), district, [intersection]);
+      const input = { input: 'call', active: true, limitMs: WALK_TIMEOUT_MS } as const;
+      const command = setCabinetInputs(district, [{ intersection, group }], input);
+      const { result, finish } = await runOperatorCommand(command, options, {
+        file,
+        committed: () => `${intersection} ${group}: call placed`,
+        inForce: () => 'The call is not withdrawn, and may still be served.',
+      });
+      const walkMs = result[0]?.greenMs ?? null;
+      finish(walkMs === null ? 1 : 0, { intersection, group, walkMs }, formatGreenDelay(walkMs));
+    },
+  );

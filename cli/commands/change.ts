@@ -5,13 +5,14 @@
 
 import { createFlashOrderCommand } from '../../protocol/cluster/alarm-advice.ts';
 import { findChangeRefusal } from '../../runtime/files/district-check.ts';
-import { readDistrictFile, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { readDistrictFile } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { changeIntersection, proposeChange } from '../../runtime/operator/intersection-change.ts';
 import type { JoinOptions } from '../../runtime/operator/observer.ts';
+import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { readDistrictState, runInDistrict } from '../options/district-connection.ts';
-import { DocumentedCommand, UNKNOWN_OUTCOME } from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';
 import { createProgressPrinter } from '../options/operator-command.ts';
 import { insecureOption, keyFileOption, networkOptions } from '../options/options.ts';
 import { formatChangeProposal, formatChangeResult } from '../output/change-text.ts';
@@ -22,12 +23,11 @@ interface Options extends JoinOptions {
   readonly json?: true;
 }
 
-export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
+export const changeCommand: ClusterCommand = new ClusterCommand('change', {
+  adHocRefusal: 'their intersections are generated',
+})
   .argument('<intersection>', 'intersection to change')
-  .argument(
-    '[district]',
-    'district file with the new description (default: districts/arterial.json)',
-  )
+  .addDistrictArgument({ description: 'district file with the new description' })
   .option('--dry-run', 'only show the differences; needs no permission')
   .option('--confirm <code>', 'confirm a removed rule or a shortened time, with the printed code')
   .addOptions(networkOptions())
@@ -60,7 +60,8 @@ export const changeCommand: DocumentedCommand = new DocumentedCommand('change')
     },
   })
   .action(async (id: string, given: string | undefined, options: Options) => {
-    const file = given ?? shippedDistrict;
+    const file =
+      given ?? nameDistrictSource(given, await changeCommand.selectDistrict(given, [id]));
     const { district, list } = readDistrictFile(file);
     const [next] = selectIntersections(file, district, [id]);
     if (!next) throw new OperatorError(`${file} has no intersection ${id}`);

@@ -11,16 +11,15 @@ import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { BOUND_MS_MAX } from '../../gateways/city/corridor/time-reference.ts';
 import { runGateway } from '../../gateways/city/gateway/run-gateway.ts';
 import { eventLogFolder } from '../../gateways/event-recorder/cabinet-recorders.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { createLivePrinter } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
-import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { ClusterCommand, GATEWAY_REFUSAL } from '../options/cluster-command.ts';
+import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
 import { natsOptions, parseCorridorName } from '../options/nats-options.ts';
 import {
-  districtArgument,
   eventLogOption,
   insecureOption,
   integerInRange,
@@ -40,8 +39,11 @@ interface Options extends KeyOptions, NatsOptions {
   readonly json?: true;
 }
 
-export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
-  .addArgument(districtArgument())
+export const cityCommand: ClusterCommand = new ClusterCommand('city', {
+  search: 'host',
+  adHocRefusal: GATEWAY_REFUSAL,
+})
+  .addDistrictArgument()
   .addOptions(natsOptions())
   .option(
     '--keep <megabytes>',
@@ -100,8 +102,8 @@ export const cityCommand: DocumentedCommand = new DocumentedCommand('city')
     ],
     exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
-  .action(async (file: string, options: Options) => {
-    const district = readDistrict(file);
+  .action(async (file: string | undefined, options: Options) => {
+    const district = await cityCommand.selectDistrict(file);
     const print = createLivePrinter();
     const log = (text: string) =>
       print(

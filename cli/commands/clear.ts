@@ -7,16 +7,15 @@
 
 import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
 import { isWaiting } from '../../protocol/startup-status.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { type ClearResult, clearLatch } from '../../runtime/operator/clear-latch.ts';
 import { withoutLink } from '../../runtime/operator/command-runner.ts';
 import { endWait, findLocalNode } from '../../runtime/operator/end-wait.ts';
 import { findCabinetObstacles } from '../../runtime/operator/obstacles.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
+import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';
-import { districtArgument, keyFileOption, parseSocketPath } from '../options/options.ts';
+import { keyFileOption, parseSocketPath } from '../options/options.ts';
 import { formatClearResult, formatEndWaitResult } from '../output/clear-text.ts';
 
 interface Options {
@@ -27,9 +26,9 @@ interface Options {
   readonly json?: true;
 }
 
-export const clearCommand: DocumentedCommand = new DocumentedCommand('clear')
+export const clearCommand: ClusterCommand = new ClusterCommand('clear', { search: 'host' })
   .argument('<intersection>', 'intersection id')
-  .addArgument(districtArgument())
+  .addDistrictArgument()
   .option(
     '--socket <path>',
     'Unix socket of the lamp driver (default: the intersection’s socket)',
@@ -74,9 +73,9 @@ Cleared: the intersection shows steady red, then resumes normal control.`,
       1: 'the lamp driver or the node rejected the request or did not respond',
     },
   })
-  .action(async (id: string, file: string, options: Options) => {
-    const district = readDistrict(file);
-    selectIntersections(file, district, [id]);
+  .action(async (id: string, file: string | undefined, options: Options) => {
+    const district = await clearCommand.selectDistrict(file, [id]);
+    selectIntersections(nameDistrictSource(file, district), district, [id]);
     if (options.acceptLostOrders) {
       const { result, finish } = await runOperatorCommand(endWait(district, id, options), options, {
         file,

@@ -19,7 +19,7 @@ import { udpTcp } from '../../transport/sockets/udp-tcp.ts';
 import type { Address } from '../../transport/transport.ts';
 import { DocumentedCommand } from '../options/documented-command.ts';
 import {
-  districtArgument,
+  districtFileArgument,
   insecureOption,
   integerInRange,
   interfaceOption,
@@ -63,7 +63,7 @@ export const conformCommand: DocumentedCommand = new DocumentedCommand('conform'
       parseAddress,
     ),
   )
-  .addArgument(districtArgument('district file that the node uses'))
+  .addArgument(districtFileArgument('district file that the node uses'))
   .addOption(interfaceOption())
   .option('--key-file <file>', 'shared key that the node uses, from greenwave key FILE')
   .addOption(insecureOption())

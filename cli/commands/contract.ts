@@ -16,12 +16,9 @@ import {
 import { readContract } from '../../runtime/operator/contract-file.ts';
 import { connectDirectly, type DistrictSession } from '../../runtime/operator/district-session.ts';
 import type { Observer } from '../../runtime/operator/observer.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, findUserName } from '../options/district-connection.ts';
-import {
-  DocumentedCommand,
-  UNKNOWN_OUTCOME,
-  USAGE_OR_DISTRICT_ERROR,
-} from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { createProgressPrinter, runOperatorCommand } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
 import { formatContractResult, formatContractStep } from '../output/contract-text.ts';
@@ -33,12 +30,11 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly json?: true;
 }
 
-export const contractCommand: DocumentedCommand = new DocumentedCommand('contract')
+export const contractCommand: ClusterCommand = new ClusterCommand('contract', {
+  adHocRefusal: 'their timing parameters are fixed',
+})
   .argument('<file>', 'district file, or a file that contains only a "timing" object')
-  .argument(
-    '[district]',
-    'district file (default: FILE if it is a district file, otherwise districts/arterial.json)',
-  )
+  .addDistrictArgument({ firstDefault: 'FILE if it is a district file' })
   .option('--withdraw', 'roll back a pending change')
   .addOption(byOption())
   .addOptions(operatorOptions())
@@ -80,7 +76,9 @@ the new configuration is in effect`,
           'this command on a host in the district, without --nats',
       );
     }
-    const proposed = readContract(file, districtFile);
+    const proposed = await readContract(file, districtFile, () =>
+      contractCommand.selectDistrict(districtFile),
+    );
     const print = createProgressPrinter(options);
     const onStep = (step: ContractStep) => print(formatContractStep(step).join('\n'));
     const joinOptions = { ...options, user: options.by ?? findUserName() };

@@ -3,6 +3,7 @@
  * Writes the log in industry formats, or serves it over HTTP in the format of MAXTIME signal
  * controllers.
  */
+
 import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { Option } from 'commander';
@@ -13,13 +14,12 @@ import { formatDetectorTable } from '../../gateways/event-recorder/detector-tabl
 import { writeEconolite } from '../../gateways/event-recorder/econolite-files.ts';
 import { type CabinetLog, openCabinetLog } from '../../gateways/event-recorder/read-cabinet-log.ts';
 import { serveEventLog } from '../../gateways/event-recorder/serve-event-log.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { onStopSignal } from '../../runtime/io/process-io.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
-import { districtArgument, eventLogOption, integerInRange } from '../options/options.ts';
+import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
+import { eventLogOption, integerInRange } from '../options/options.ts';
 
 interface Options {
   readonly since?: number;
@@ -35,9 +35,12 @@ const parseSince = (text: string): number => {
   throw new OperatorError(`invalid time for --since: ${text}; use the format "2026-05-12 08:00"`);
 };
 
-export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-log')
+export const eventLogCommand: ClusterCommand = new ClusterCommand('event-log', {
+  search: 'host',
+  adHocRefusal: 'they write no event log',
+})
   .argument('<intersection>', 'intersection id')
-  .addArgument(districtArgument())
+  .addDistrictArgument()
   .option(
     '--since <time>',
     'omit events before this time, in the intersection’s local time',
@@ -82,15 +85,16 @@ export const eventLogCommand: DocumentedCommand = new DocumentedCommand('event-l
     ],
     exits: { 0: 'the log was written' },
   })
-  .action(async (id: string, file: string, options: Options) => {
-    const district = readDistrict(file);
-    const [intersection] = selectIntersections(file, district, [id]);
+  .action(async (id: string, file: string | undefined, options: Options) => {
+    const district = await eventLogCommand.selectDistrict(file, [id]);
+    const source = nameDistrictSource(file, district);
+    const [intersection] = selectIntersections(source, district, [id]);
     if (!intersection) return;
     const folder = eventLogFolder(district, options);
     if (options.detectors) {
       if (!intersection.lanes?.length) {
         throw new OperatorError(
-          `${file} defines no lanes for ${id}, so it has no detectors; greenwave import generates lanes`,
+          `${source} defines no lanes for ${id}, so it has no detectors; greenwave import generates lanes`,
         );
       }
       process.stdout.write(formatDetectorTable(district, intersection, folder));

@@ -2,15 +2,14 @@
 
 import { cabinetSocket } from '../../cabinet/host/address.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import { type CabinetFlashResult, flashAtCabinet } from '../../runtime/operator/cabinet-flash.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
+import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';
-import { districtArgument, parseSocketPath } from '../options/options.ts';
+import { parseSocketPath } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
 
 interface Options {
@@ -26,9 +25,9 @@ const formatResult = (
     ? `${intersection} flashes until you run: ${formatLocalCommand({ name: 'clear', operands: [intersection] }, invocation)}`
     : `${intersection} may still be cycling: ${refused}`;
 
-export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')
+export const flashCommand: ClusterCommand = new ClusterCommand('flash', { search: 'host' })
   .argument('<intersection>', 'intersection id')
-  .addArgument(districtArgument())
+  .addDistrictArgument()
   .option(
     '--socket <path>',
     'Unix socket of the lamp driver (default: the intersection’s socket)',
@@ -53,9 +52,9 @@ export const flashCommand: DocumentedCommand = new DocumentedCommand('flash')
     ],
     exits: { 0: 'the signals flash', 1: 'the lamp driver rejected the request or did not respond' },
   })
-  .action(async (id: string, file: string, options: Options) => {
-    const district = readDistrict(file);
-    selectIntersections(file, district, [id]);
+  .action(async (id: string, file: string | undefined, options: Options) => {
+    const district = await flashCommand.selectDistrict(file, [id]);
+    selectIntersections(nameDistrictSource(file, district), district, [id]);
     const command = flashAtCabinet(options.socket ?? cabinetSocket(district, id), id);
     const format = (result: CabinetFlashResult) =>
       formatResult(result, readInvocation(file, options));

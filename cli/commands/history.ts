@@ -1,8 +1,9 @@
 /** `greenwave history`: lists the most recent operator commands and who gave them. */
 
 import { HISTORY_MAX } from '../../protocol/cluster/audit.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
-import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { integerInRange } from '../options/options.ts';
 import { formatHistory } from '../output/history-text.ts';
 
@@ -10,7 +11,7 @@ interface Options {
   readonly last?: number;
 }
 
-const definition = new DocumentedCommand('history')
+const definition = new ClusterCommand('history')
   .option('--last <count>', 'list only the most recent commands', integerInRange(1, HISTORY_MAX))
   .document({
     notes: [

@@ -6,12 +6,12 @@
 
 import { serveMetrics } from '../../gateways/prometheus/metrics-server.ts';
 import { nodesOf } from '../../protocol/district/queries.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
+import { withAllAdHocNodes } from '../../runtime/ad-hoc/district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { validateLocalAddress } from '../../transport/host-addresses.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
-import { districtArgument, integerInRange, interfaceOption } from '../options/options.ts';
+import { ClusterCommand, nameDistrictSource } from '../options/cluster-command.ts';
+import { integerInRange, interfaceOption } from '../options/options.ts';
 
 const METRICS_PORT = 9748;
 
@@ -20,8 +20,8 @@ interface Options {
   readonly port: number;
 }
 
-export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics')
-  .addArgument(districtArgument())
+export const metricsCommand: ClusterCommand = new ClusterCommand('metrics', { search: 'host' })
+  .addDistrictArgument()
   .argument('[node...]', 'nodes that are expected to run on this host (default: all nodes found)')
   .addOption(interfaceOption())
   .option(
@@ -48,13 +48,13 @@ export const metricsCommand: DocumentedCommand = new DocumentedCommand('metrics'
     ],
     exits: { 0: 'stopped by a signal' },
   })
-  .action(async (file: string, nodes: string[], { interface: host, port }: Options) => {
-    const district = readDistrict(file);
+  .action(async (file: string | undefined, nodes: string[], { interface: host, port }: Options) => {
+    const district = withAllAdHocNodes(await metricsCommand.selectDistrict(file));
     const known = district.intersections.flatMap(nodesOf);
     const unknown = nodes.find((node) => !known.includes(node));
     if (unknown !== undefined) {
       throw new OperatorError(
-        `${file} has no node ${unknown}; available nodes: ${known.join(', ')}`,
+        `${nameDistrictSource(file, district)} has no node ${unknown}; available nodes: ${known.join(', ')}`,
       );
     }
     const interfaceError = validateLocalAddress(host);

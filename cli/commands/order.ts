@@ -8,7 +8,6 @@ import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import { listCalls } from '../../protocol/cluster/calls.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle } from '../../protocol/obstacle.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import type { DistrictSession } from '../../runtime/operator/district-session.ts';
 import { activeOrders, type OrderSpec } from '../../runtime/operator/order-commands.ts';
@@ -19,12 +18,9 @@ import {
   measureClockOffsetMs,
 } from '../../runtime/operator/order-expiry.ts';
 import { submitOrder } from '../../runtime/operator/order-submission.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, readDistrictState, runInDistrict } from '../options/district-connection.ts';
-import {
-  DocumentedCommand,
-  UNKNOWN_OUTCOME,
-  USAGE_OR_DISTRICT_ERROR,
-} from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { warn } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
@@ -54,7 +50,7 @@ const parseDurationWithUnit = (text: string): number => {
   throw new InvalidArgumentError(`It needs a unit: write ${bare}s, ${bare}m or ${bare}h.`);
 };
 
-export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
+export const orderCommand: ClusterCommand = new ClusterCommand('order')
   .usage(
     '[options] [district]\n       greenwave order [options] <intersection> <order> [district]\n       greenwave order [options] --all <order> [district]',
   )
@@ -145,13 +141,13 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
   })
   .action(async (args: string[], options: Options) => {
     const { file, intersection, request: spec } = parseOrderArguments(args, options);
-    const district = readDistrict(file);
+    const named = intersection === undefined ? [] : [intersection];
+    const district = await orderCommand.selectDistrict(file, named);
     if (!spec) return listOrders(district, { ...options, file });
     const target = intersection === undefined ? {} : { intersection };
     const { result: orders, finish } = await runInDistrict(district, options, {
       file,
-      about:
-        intersection === undefined ? district.intersections.map(({ id }) => id) : [intersection],
+      about: intersection === undefined ? district.intersections.map(({ id }) => id) : named,
       prepare: prepareOrder(district, { ...target, spec }, options),
       committed: (results) => formatOrderCommit(results, district),
       settled: (results, id) =>
@@ -164,7 +160,7 @@ export const orderCommand: DocumentedCommand = new DocumentedCommand('order')
 
 const listOrders = async (
   district: District,
-  options: Options & { readonly file: string },
+  options: Options & { readonly file: string | undefined },
 ): Promise<void> => {
   const invocation = readInvocation(options.file, options, district);
   const { result: list, finish } = await readDistrictState(district, options, async (session) => {

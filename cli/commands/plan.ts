@@ -6,7 +6,7 @@
 
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { PlanChanges } from '../../machines/signals/coordination/plan-changes.ts';
-import { problemsError, readDistrict, shippedDistrict } from '../../runtime/files/district-file.ts';
+import { problemsError } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
@@ -17,12 +17,9 @@ import {
 } from '../../runtime/operator/plan-adoption.ts';
 import { changePlan, releasePlan } from '../../runtime/operator/plan-change.ts';
 import { readPlanFile } from '../../runtime/operator/plan-file.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, runInDistrict } from '../options/district-connection.ts';
-import {
-  DocumentedCommand,
-  UNKNOWN_OUTCOME,
-  USAGE_OR_DISTRICT_ERROR,
-} from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { positiveDurationUpTo } from '../options/durations.ts';
 import type { Completion } from '../options/operator-command.ts';
 import { operatorOptions } from '../options/options.ts';
@@ -44,7 +41,7 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly json?: true;
 }
 
-export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
+export const planCommand: ClusterCommand = new ClusterCommand('plan')
   .usage(
     '[options] <file> [district]\n       greenwave plan [options] --cycle <seconds> | --offset <list> | --split <list> [district]\n       greenwave plan [options] --automatic [district]',
   )
@@ -52,10 +49,7 @@ export const planCommand: DocumentedCommand = new DocumentedCommand('plan')
     '[file]',
     'plan file, or district file with plans; omit with --cycle, --offset, --split or --automatic',
   )
-  .argument(
-    '[district]',
-    'district file (default: FILE if it is a district file, otherwise districts/arterial.json)',
-  )
+  .addDistrictArgument({ firstDefault: 'FILE if it is a district file' })
   .option('--plan <id>', 'plan to use from a district file (default: the first)')
   .option(
     '--cycle <seconds>',
@@ -134,7 +128,8 @@ Active plan: progression.t1.2`,
     const isChange = cycleS !== undefined || offsets.length + splits.length > 0;
     if (!isChange && !automatic) return adoptFile(file, districtFile, options);
     assertNoConflicts(isChange, districtFile, options);
-    const district = readDistrict(file ?? shippedDistrict);
+    const named = [...offsets, ...splits].map(({ intersection }) => intersection);
+    const district = await planCommand.selectDistrict(file, named);
     if (automatic) {
       const { result, finish } = await runInDistrict(district, options, {
         file,
@@ -194,11 +189,16 @@ const adoptFile = async (
       'specify a plan file, a change (--cycle, --offset or --split), or --automatic',
     );
   }
-  const { plan, hours, list, district } = readPlanFile(file, districtFile, options);
+  const { plan, hours, list, isDistrict } = readPlanFile(file, options);
+  // A district file serves as both.
+  const source = districtFile ?? (isDistrict ? file : undefined);
+  const district = await planCommand.selectDistrict(
+    source,
+    plan.intersections.map(({ id }) => id),
+  );
   const completion = await runInDistrict(district, options, {
     ...TEXTS,
-    // A district file serves as both.
-    file: districtFile ?? (district.plans.includes(plan) ? file : undefined),
+    file: source,
     prepare: (session) =>
       adoptPlan(session, { plan }, (problems) =>
         problemsError(file, list(problems), 'nothing was proposed'),

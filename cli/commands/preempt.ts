@@ -8,19 +8,15 @@ import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
-import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
 import { setCabinetInputs } from '../../runtime/operator/cabinet-input.ts';
 import { parseRoute, resolveLegs } from '../../runtime/operator/command-targets.ts';
 import { clearCalls } from '../../runtime/operator/preemption.ts';
 import { GREEN_TIMEOUT_MS, trackCalls } from '../../runtime/operator/preemption-tracking.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { awaitRegistration, byOption, runInDistrict } from '../options/district-connection.ts';
-import {
-  DocumentedCommand,
-  UNKNOWN_OUTCOME,
-  USAGE_OR_DISTRICT_ERROR,
-} from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { rejectFileAsName } from '../options/omitted-name.ts';
 import { runOperatorCommand } from '../options/operator-command.ts';
 import { operatorOptions, parseShortDuration } from '../options/options.ts';
@@ -43,7 +39,7 @@ interface Options extends KeyOptions, Partial<NatsOptions> {
   readonly json?: true;
 }
 
-export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt')
+export const preemptCommand: ClusterCommand = new ClusterCommand('preempt')
   .usage(
     '[options] <intersection> <group> [district]\n       greenwave preempt [options] --route <stops> [district]',
   )
@@ -71,8 +67,6 @@ export const preemptCommand: DocumentedCommand = new DocumentedCommand('preempt'
   .addOptions(operatorOptions())
   .document({
     notes: [
-      'Without a district file, the command addresses the bundled district, or the ad hoc nodes ' +
-        'if that is not running.',
       'The lamps change safely: every green completes its minimum time, amber and red ' +
         'clearance. A stage that contains GROUP then stays green until the call is cleared or ' +
         'expires. A second call for the same intersection and group renews the first: it sets ' +
@@ -129,7 +123,10 @@ a3 W-sr: green after 26.3 s…`,
         '--local uses the cabinet on this host and cannot be combined with --nats',
       );
     }
-    const district = await selectDistrict(file, options);
+    const district = await preemptCommand.selectDistrict(
+      file,
+      route.map(({ intersection }) => intersection),
+    );
     const run = options.local ? runLocal : options.clear ? runClear : runCalls;
     await run({ district, file, route }, options);
   });

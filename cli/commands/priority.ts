@@ -6,13 +6,10 @@
 import { formatDuration } from '../../runtime/durations.ts';
 import { requestPriority } from '../../runtime/operator/transit-priority.ts';
 import { newStoreId } from '../../runtime/store/level-store.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { awaitRegistration, byOption } from '../options/district-connection.ts';
-import {
-  DocumentedCommand,
-  UNKNOWN_OUTCOME,
-  USAGE_OR_DISTRICT_ERROR,
-} from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { parseShortDuration } from '../options/options.ts';
 
 const DEFAULT_DURATION_S = 45;
@@ -21,7 +18,7 @@ interface Options {
   readonly for: number;
 }
 
-const definition = new DocumentedCommand('priority')
+const definition = new ClusterCommand('priority')
   .argument('<intersection>', 'intersection id')
   .argument('<group>', 'signal group that serves the vehicle')
   .option(

@@ -3,7 +3,6 @@
 import { Option } from 'commander';
 import type { State } from '../../protocol/cluster/log-commands.ts';
 import type { Invocation } from '../../protocol/suggested-command.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { printError } from '../../runtime/io/live-output.ts';
 import { formatLocalCommand } from '../../runtime/io/local-command.ts';
 import {
@@ -23,17 +22,13 @@ import {
   resolveRetirement,
   waitUntilInformed,
 } from '../../runtime/operator/retirement.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { byOption, findUserName, readDistrictState } from '../options/district-connection.ts';
-import { DocumentedCommand, UNKNOWN_OUTCOME } from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME } from '../options/documented-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { KEY_WAIT_S } from '../options/key-options.ts';
 import { runOperatorCommand, warn } from '../options/operator-command.ts';
-import {
-  districtArgument,
-  insecureOption,
-  keyFileOption,
-  networkOptions,
-} from '../options/options.ts';
+import { insecureOption, keyFileOption, networkOptions } from '../options/options.ts';
 import {
   formatRetirement,
   formatRetirementOutcome,
@@ -61,9 +56,9 @@ const warnOfRetiredKeys = (
   }
 };
 
-export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
+export const retireCommand: ClusterCommand = new ClusterCommand('retire')
   .argument('<ids>', 'node or intersection to remove, or several separated by commas')
-  .addArgument(districtArgument())
+  .addDistrictArgument()
   .addOption(
     new Option('--kind <kind>', 'needed if an id names both').choices(['node', 'intersection']),
   )
@@ -97,9 +92,9 @@ export const retireCommand: DocumentedCommand = new DocumentedCommand('retire')
       5: UNKNOWN_OUTCOME,
     },
   })
-  .action(async (ids: string, file: string, options: Options) => {
+  .action(async (ids: string, file: string | undefined, options: Options) => {
     const { dryRun = false, kind } = options;
-    const district = readDistrict(file);
+    const district = await retireCommand.selectDistrict(file, ids.split(','));
     const keyring = loadKeyring(district.name, options.interface, options);
     if (keyring?.holder && !dryRun) assertAdministrator(keyring, 'retire');
     const invocation = readInvocation(file, options);

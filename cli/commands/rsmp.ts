@@ -16,15 +16,15 @@ import {
   type SiteEvent,
   type SiteOptions,
 } from '../../gateways/rsmp/gateway/site-settings.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { selectIntersections } from '../../runtime/files/intersection-selection.ts';
 import { createLivePrinter, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
-import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { ClusterCommand, GATEWAY_REFUSAL, nameDistrictSource } from '../options/cluster-command.ts';
+import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { wholeDurationInRange } from '../options/durations.ts';
 import { commaSeparatedList } from '../options/list-option.ts';
-import { districtArgument, keyFileOption, networkOptions } from '../options/options.ts';
+import { keyFileOption, networkOptions } from '../options/options.ts';
 import { collectAlarmInput, collectSupervisor } from '../options/rsmp-options.ts';
 
 interface Options extends KeyOptions, SiteOptions {
@@ -34,8 +34,11 @@ interface Options extends KeyOptions, SiteOptions {
   readonly json?: true;
 }
 
-export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
-  .addArgument(districtArgument())
+export const rsmpCommand: ClusterCommand = new ClusterCommand('rsmp', {
+  search: 'host',
+  adHocRefusal: GATEWAY_REFUSAL,
+})
+  .addDistrictArgument()
   .addOption(
     new Option(
       '--supervisor <host:port>',
@@ -149,9 +152,13 @@ export const rsmpCommand: DocumentedCommand = new DocumentedCommand('rsmp')
     ],
     exits: { 0: 'stopped by a signal', 2: USAGE_OR_DISTRICT_ERROR },
   })
-  .action(async (file: string, options: Options) => {
-    const district = readDistrict(file);
-    const selected = selectIntersections(file, district, options.intersection);
+  .action(async (file: string | undefined, options: Options) => {
+    const district = await rsmpCommand.selectDistrict(file, options.intersection);
+    const selected = selectIntersections(
+      nameDistrictSource(file, district),
+      district,
+      options.intersection,
+    );
     const { keyFile, insecure, interface: address, json } = options;
     const settings = resolveSiteSettings(district, { ...options, intersections: selected }, () =>
       printError(

@@ -1,13 +1,13 @@
 /** `greenwave spat`: sends signal phase and timing messages to roadside units. */
+
 import { Option } from 'commander';
 import { DEFAULT_CLOCK_CHECK } from '../../gateways/spat/clock-monitor.ts';
 import { FORMATS } from '../../gateways/spat/formats.ts';
 import type { Condition } from '../../gateways/spat/spat-builder.ts';
 import { type SenderEvent, sendSpat } from '../../gateways/spat/spat-sender.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import { createPrinter, onStopSignal } from '../../runtime/io/process-io.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
-import { districtArgument, integerInRange } from '../options/options.ts';
+import { ClusterCommand, GATEWAY_REFUSAL } from '../options/cluster-command.ts';
+import { integerInRange } from '../options/options.ts';
 import {
   collectDestination,
   collectMapFile,
@@ -32,8 +32,11 @@ interface Options extends SiteOptions {
   readonly json?: true;
 }
 
-export const spatCommand: DocumentedCommand = new DocumentedCommand('spat')
-  .addArgument(districtArgument())
+export const spatCommand: ClusterCommand = new ClusterCommand('spat', {
+  search: 'host',
+  adHocRefusal: GATEWAY_REFUSAL,
+})
+  .addDistrictArgument()
   .argument('[intersection...]', 'intersections to send (default: all whose lamp driver is found)')
   .option(
     '--to <[intersection=]ip[:port]>',
@@ -97,8 +100,8 @@ export const spatCommand: DocumentedCommand = new DocumentedCommand('spat')
     ],
     exits: { 0: 'stopped by a signal' },
   })
-  .action(async (file: string, named: string[], options: Options) => {
-    const district = readDistrict(file);
+  .action(async (file: string | undefined, named: string[], options: Options) => {
+    const district = await spatCommand.selectDistrict(file);
     const { format, stationId, channel, psid, mapPsid, json } = options;
     const sites = resolveSites(district, named, options);
     const stopping = new AbortController();

@@ -9,7 +9,7 @@ import pc from 'picocolors';
 import type { NatsOptions } from '../../gateways/city/client/connection.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import { completeObstacle, formatObstacle } from '../../protocol/obstacle.ts';
-import { selectDistrict } from '../../runtime/ad-hoc/default-district.ts';
+import { withAllAdHocNodes } from '../../runtime/ad-hoc/district.ts';
 import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { layOutText } from '../../runtime/io/text-layout.ts';
 import type { KeyOptions } from '../../runtime/keys/keyring.ts';
@@ -19,16 +19,10 @@ import { computeStatus, isIsolated } from '../../runtime/operator/district-statu
 import { ReceivedStatuses } from '../../runtime/operator/received-statuses.ts';
 import { type Survey, surveyNodes } from '../../runtime/operator/status-survey.ts';
 import { findRosterWarnings, findStatusWarnings } from '../../runtime/operator/status-warnings.ts';
-import { DocumentedCommand } from '../options/documented-command.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { readInvocation } from '../options/invocation.ts';
 import { natsOptions } from '../options/nats-options.ts';
-import {
-  insecureOption,
-  keyFileOption,
-  networkOptions,
-  parseSeconds,
-  runningDistrictArgument,
-} from '../options/options.ts';
+import { insecureOption, keyFileOption, networkOptions, parseSeconds } from '../options/options.ts';
 import { printResult } from '../output/result.ts';
 import { formatStatusLines, formatStatusSummary } from '../output/status-text.ts';
 
@@ -45,8 +39,8 @@ interface Options extends KeyOptions, NetworkOptions, Partial<NatsOptions> {
   readonly json?: true;
 }
 
-export const statusCommand: DocumentedCommand = new DocumentedCommand('status')
-  .addArgument(runningDistrictArgument())
+export const statusCommand: ClusterCommand = new ClusterCommand('status', { search: 'once' })
+  .addDistrictArgument()
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())
@@ -90,7 +84,7 @@ voters …; tolerates 2 failures
     exits: { 0: 'at least one node was found', 1: 'no node was found' },
   })
   .action(async (file: string | undefined, options: Options, command: Command) => {
-    const district = await selectDistrict(file, options);
+    const district = await statusCommand.selectDistrict(file);
     // If no district file was given, also show other districts that use the same multicast address.
     const isDefault = file === undefined || file === shippedDistrict;
     const mayEndEarly = command.getOptionValueSource('for') === 'default';
@@ -121,7 +115,12 @@ voters …; tolerates 2 failures
     const isBrief = process.stdout.isTTY === true && !options.full;
     printResult({ ...status, warnings: [...warnings, ...rejections, ...advice] }, options, () => {
       const text = [
-        ...formatStatusLines(status, { district, isRejected, isBrief, invocation }),
+        ...formatStatusLines(status, {
+          district: withAllAdHocNodes(district),
+          isRejected,
+          isBrief,
+          invocation,
+        }),
         ...[...warnings, ...rejections].map((warning) => pc.yellow(warning)),
         ...advice,
         ...(isBrief && status.nodes.length > 0 ? [pc.dim(FULL_HINT)] : []),

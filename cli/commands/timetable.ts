@@ -11,13 +11,10 @@ import {
   formatTimetableRows,
   parseTimetable,
 } from '../../runtime/operator/timetable-rows.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
 import { withDistrictAction } from '../options/district-action.ts';
 import { byOption } from '../options/district-connection.ts';
-import {
-  DocumentedCommand,
-  UNKNOWN_OUTCOME,
-  USAGE_OR_DISTRICT_ERROR,
-} from '../options/documented-command.ts';
+import { UNKNOWN_OUTCOME, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import { describeTimetable } from '../output/timetable-text.ts';
 
 interface Options {
@@ -25,7 +22,9 @@ interface Options {
   readonly fromFile?: true;
 }
 
-const definition = new DocumentedCommand('timetable')
+const definition = new ClusterCommand('timetable', {
+  adHocRefusal: 'they have no plans to schedule',
+})
   .option(
     '--set <row>',
     'start a plan on the given days and time, such as "mon-fri 07:00 rush" (repeatable)',

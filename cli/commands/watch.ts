@@ -6,7 +6,6 @@
 
 import pc from 'picocolors';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { waitForDistrict } from '../../runtime/ad-hoc/default-district.ts';
 import { createLivePrinter, journalNotice, printError } from '../../runtime/io/live-output.ts';
 import { waitForStopSignal } from '../../runtime/io/process-io.ts';
 import { type KeyOptions, loadAndWatchKeyring } from '../../runtime/keys/keyring.ts';
@@ -15,13 +14,13 @@ import { watchDistrict } from '../../runtime/operator/watch-district.ts';
 import { followLocalJournals } from '../../visualizer/server/local-journals.ts';
 import { servePage } from '../../visualizer/server/page-server.ts';
 import { PageStream } from '../../visualizer/server/page-stream.ts';
-import { DocumentedCommand, USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
+import { ClusterCommand } from '../options/cluster-command.ts';
+import { USAGE_OR_DISTRICT_ERROR } from '../options/documented-command.ts';
 import {
   insecureOption,
   integerInRange,
   keyFileOption,
   networkOptions,
-  runningDistrictArgument,
 } from '../options/options.ts';
 
 interface Options extends KeyOptions, NetworkOptions {
@@ -29,8 +28,8 @@ interface Options extends KeyOptions, NetworkOptions {
   readonly json?: true;
 }
 
-export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
-  .addArgument(runningDistrictArgument())
+export const watchCommand: ClusterCommand = new ClusterCommand('watch')
+  .addDistrictArgument()
   .addOptions(networkOptions())
   .addOption(keyFileOption())
   .addOption(insecureOption())
@@ -61,10 +60,7 @@ export const watchCommand: DocumentedCommand = new DocumentedCommand('watch')
     const print = createLivePrinter(options.json && journalNotice(() => 'watch'));
     const log = options.json ? printError : print;
     const stopped = waitForStopSignal();
-    const district = await Promise.race([
-      waitForDistrict(file, options, () => log('Waiting for a node to start')),
-      stopped,
-    ]);
+    const district = await Promise.race([watchCommand.selectDistrict(file), stopped]);
     if (!district) process.exit();
     const stream = new PageStream(district, 'greenwave watch sends no commands');
     const server = await servePage(stream, { port: options.pagePort });

@@ -1,17 +1,16 @@
 /** Declares what every operator command needs in order to reach a running district. */
 
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { readDistrict } from '../../runtime/files/district-file.ts';
 import type { DistrictSession } from '../../runtime/operator/district-session.ts';
+import type { ClusterCommand } from './cluster-command.ts';
 import {
   type CommandOptions,
   type DistrictCommand,
   readDistrictState,
   runInDistrict,
 } from './district-connection.ts';
-import type { DocumentedCommand } from './documented-command.ts';
 import type { Completion } from './operator-command.ts';
-import { districtArgument, operatorOptions } from './options.ts';
+import { operatorOptions } from './options.ts';
 
 interface Connection {
   readonly district: District;
@@ -25,24 +24,25 @@ interface Connection {
 
 /**
  * Adds the `[district]` argument, the options of the connection and an action to a command. The
- * action receives the command's own options and operands.
+ * action receives the command's own options and operands, of which the first may be an intersection.
  */
 export const withDistrictAction = <Options>(
-  command: DocumentedCommand,
+  command: ClusterCommand,
   action: (connection: Connection, options: Options, ...operands: string[]) => Promise<void>,
-): DocumentedCommand =>
+): ClusterCommand =>
   command
-    .addArgument(districtArgument())
+    .addDistrictArgument()
     .addOptions(operatorOptions())
     .action(async () => {
       const options = command.opts<Options & CommandOptions>();
-      const file: string = command.processedArgs.at(-1);
-      const district = readDistrict(file);
+      const file: string | undefined = command.processedArgs.at(-1);
+      const operands: string[] = command.processedArgs.slice(0, -1);
+      const district = await command.selectDistrict(file, operands.slice(0, 1));
       const connection: Connection = {
         district,
         run: ({ needs, ...rest }) =>
           runInDistrict(district, { ...options, ...(needs && { needs }) }, { ...rest, file }),
         read: (read) => readDistrictState(district, { ...options, file }, read),
       };
-      await action(connection, options, ...command.processedArgs.slice(0, -1));
+      await action(connection, options, ...operands);
     });

@@ -1,5 +1,5 @@
 /** Options that the subcommands of `greenwave key` share, and parsers for their values. */
-import { Argument, InvalidArgumentError, Option } from 'commander';
+import { InvalidArgumentError, Option } from 'commander';
 import { parseDuration } from '../../protocol/time-span.ts';
 import { positiveDurationUpTo } from './durations.ts';
 import { networkOptions } from './options.ts';
@@ -7,12 +7,6 @@ import { networkOptions } from './options.ts';
 export const KEY_WAIT_S = 5;
 const WAIT_S_MAX = 3_600;
 const DURATION_MS_MAX = 100 * 366 * 86_400_000;
-
-export const keyDistrictArgument = (): Argument =>
-  new Argument(
-    '[district]',
-    'district file (default: districts/arterial.json, or the ad hoc nodes if the key is theirs)',
-  );
 
 export const outOption = (): Option =>
   new Option('--out <dir>', 'directory for the new key files').default('.', 'the current one');

@@ -102,16 +102,9 @@ export const referenceOption = (): Option =>
     'run the machines on the XState interpreter; slower, but gives the same result',
   );
 
-/** Creates the `[district]` argument, for commands that have a default district file. */
-export const districtArgument = (description = 'district file'): Argument =>
+/** Creates the `[district]` argument, for commands that read a file but reach no cluster. */
+export const districtFileArgument = (description = 'district file'): Argument =>
   new Argument('[district]', description).default(shippedDistrict, 'districts/arterial.json');
-
-/** Creates the `[district]` argument, for commands that also find ad hoc nodes. */
-export const runningDistrictArgument = (): Argument =>
-  new Argument(
-    '[district]',
-    'district file (default: districts/arterial.json, or the ad hoc nodes if it is not running)',
-  );
 
 export const parseIpv4Address = (text: string): string => {
   if (isIP(text) !== 4) throw new InvalidArgumentError('It must be an IPv4 address of this host.');

@@ -4,7 +4,6 @@
  */
 
 import { extname } from 'node:path';
-import { shippedDistrict } from '../../runtime/files/district-file.ts';
 import { OperatorError } from '../../runtime/files/operator-error.ts';
 import type { OrderSpec } from '../../runtime/operator/order-commands.ts';
 
@@ -13,7 +12,7 @@ export interface OrderArguments {
   readonly intersection?: string;
   /** The requested override, or undefined to list the active overrides. */
   readonly request?: OrderSpec;
-  readonly file: string;
+  readonly file: string | undefined;
 }
 
 /** The arguments that each kind of override takes, as shown in error messages. */
@@ -47,7 +46,7 @@ export const parseOrderArguments = (
 ): OrderArguments => {
   const [first, ...others] = args;
   const isList = !all && others.length === 0 && (first === undefined || isFile(first));
-  if (isList) return { file: first ?? shippedDistrict };
+  if (isList) return { file: first };
   const [orderName, ...rest] = all ? args : others;
   const order = orderName !== undefined && isFile(orderName) ? undefined : orderName;
   const parameters =
@@ -67,7 +66,7 @@ export const parseOrderArguments = (
     );
   }
   const operands = rest.slice(0, required.length);
-  const [file = shippedDistrict, ...extra] = rest.slice(required.length);
+  const [file, ...extra] = rest.slice(required.length);
   if (operands.length < required.length || operands.some(isFile) || extra.length > 0) {
     const remedy = order === 'stage' ? ', or --next' : '';
     throw new OperatorError(

@@ -8,6 +8,7 @@ import type { District } from '../../protocol/district/resolved-district.ts';
 import { discoveryDefault, lan } from '../../protocol/district/timing.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
+const NAME = 'greenwave-ad-hoc';
 const NODES_MAX = 32;
 const DISCOVERY_PORT = 5107;
 const FIRST_TCP_PORT = 7100;
@@ -77,7 +78,7 @@ const readDiscoveryPort = (): number => {
 
 /** Describes the district with the intersections of `nodes`. The log supplies all others. */
 export const createAdHocDistrict = (nodes: readonly string[] = []): District => ({
-  name: 'greenwave-ad-hoc',
+  name: NAME,
   intersections: AD_HOC_IDS.filter((id) => nodes.includes(id)).map(createCrossroads),
   links: createLinks(),
   plans: [],
@@ -86,3 +87,9 @@ export const createAdHocDistrict = (nodes: readonly string[] = []): District => 
   timing: { ...lan(), discoveryMs: 600, settleMs: 50, retryMs: 300, announceMs: 2000 },
   discovery: { ...discoveryDefault, port: readDiscoveryPort(), tcpPort: FIRST_TCP_PORT },
 });
+
+export const isAdHoc = ({ name }: Pick<District, 'name'>): boolean => name === NAME;
+
+/** Adds the ad hoc nodes that are down or have yet to start. Returns any other district unchanged. */
+export const withAllAdHocNodes = (district: District): District =>
+  isAdHoc(district) ? createAdHocDistrict(AD_HOC_IDS) : district;

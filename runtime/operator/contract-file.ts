@@ -3,7 +3,7 @@
 import { checkDistrict, validateTimingSchema } from '../../protocol/district/check-district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { Timing } from '../../protocol/district/timing.ts';
-import { parseFile, problemsError, readDistrict, shippedDistrict } from '../files/district-file.ts';
+import { parseFile, problemsError } from '../files/district-file.ts';
 import type { ParsedFile } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
@@ -34,8 +34,14 @@ const DISCOVERY_IS_FIXED =
 /**
  * Reads a district file or a timing-only file. Throws a single `OperatorError` that lists all
  * problems.
+ *
+ * @param selectDistrict - Returns the running district, unless `file` itself describes it.
  */
-export const readContract = (file: string, districtFile: string | undefined): ProposedContract => {
+export const readContract = async (
+  file: string,
+  districtFile: string | undefined,
+  selectDistrict: () => Promise<District>,
+): Promise<ProposedContract> => {
   const parsed = parseFile(file, 'district');
   const createError = (problems: Problems) =>
     problemsError(file, parsed.list(problems), 'nothing was proposed');
@@ -47,13 +53,13 @@ export const readContract = (file: string, districtFile: string | undefined): Pr
     }
     const read = validateTimingSchema(value);
     if ('problems' in read) throw createError(read.problems);
-    const district = readDistrict(districtFile ?? shippedDistrict);
+    const district = await selectDistrict();
     return { district, applyTo: (active) => ({ ...active, ...read.timing }), createError };
   }
   const checked = checkDistrict(value);
   if ('problems' in checked) throw createError(checked.problems);
   const { district } = checked;
-  const running = districtFile === undefined ? district : readDistrict(districtFile);
+  const running = districtFile === undefined ? district : await selectDistrict();
   if (running.name !== district.name) {
     throw new OperatorError(
       `${file} describes the district ${district.name}, but ${districtFile} describes ${running.name}`,

@@ -11,6 +11,8 @@ const POLLS_PER_REQUEST = 10;
 export interface Probe extends Pick<DistrictStatus, 'nodes' | 'groups'> {
   /** Why messages failed authentication. */
   readonly rejections: readonly string[];
+  /** The other districts whose nodes use the same discovery address. */
+  readonly otherDistricts: readonly string[];
 }
 
 /** Listens for `forMs`, or until `isEnough` returns true. */
@@ -24,7 +26,10 @@ export const probeDistrict = async (
     const { nodes, groups } = computeStatus(listener.received, district);
     // A heartbeat alone does not name its district.
     const own = nodes.filter((node) => node.district !== null);
-    return { nodes: own, groups, rejections: listener.rejections() };
+    const otherDistricts = [...listener.received.nodes.values()].flatMap(({ announce }) =>
+      announce && announce.district !== district.name ? announce.district : [],
+    );
+    return { nodes: own, groups, rejections: listener.rejections(), otherDistricts };
   };
   for (let poll = 0; poll * POLL_INTERVAL_MS < options.forMs && !isEnough(read()); poll += 1) {
     if (poll % POLLS_PER_REQUEST === 0) listener.sendRequest(port, request);

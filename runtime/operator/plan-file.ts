@@ -4,7 +4,7 @@ import { validatePlanSchema } from '../../protocol/district/check-district.ts';
 import type { DistrictFile } from '../../protocol/district/district.ts';
 import type { Plan } from '../../protocol/district/plan.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
-import { parseFile, problemsError, readDistrict, shippedDistrict } from '../files/district-file.ts';
+import { parseFile, problemsError, readDistrict } from '../files/district-file.ts';
 import type { ParsedFile } from '../files/json-text.ts';
 import { OperatorError } from '../files/operator-error.ts';
 
@@ -17,31 +17,24 @@ export interface PlanFile {
    * in `plan`.
    */
   readonly hours?: District['plans'][number]['hours'];
-  readonly district: District;
+  /** True if the file is a district file. */
+  readonly isDistrict: boolean;
   /** Formats the plan's validation errors with their positions in the file. */
   readonly list: ParsedFile['list'];
 }
 
 /**
- * Reads the plan in `file`. `districtFile` is the path of the district file, and `options.plan`
- * selects one of the plans in a district file. Throws an `OperatorError` if there is no valid plan.
+ * Reads the plan in `file`. `options.plan` selects one of the plans in a district file.
+ * Throws an `OperatorError` if there is no valid plan.
  */
-export const readPlanFile = (
-  file: string,
-  districtFile: string | undefined,
-  options: { readonly plan?: string },
-): PlanFile => {
+export const readPlanFile = (file: string, options: { readonly plan?: string }): PlanFile => {
   const parsed = parseFile(file, 'plan');
   if (!isDistrict(parsed.value)) {
     const read = validatePlanSchema(parsed.value);
     if ('problems' in read) {
       throw problemsError(file, parsed.list(read.problems), 'nothing was proposed');
     }
-    return {
-      plan: read.plan,
-      list: parsed.list,
-      district: readDistrict(districtFile ?? shippedDistrict),
-    };
+    return { plan: read.plan, list: parsed.list, isDistrict: false };
   }
   const fileDistrict = readDistrict(file);
   const { plan: id = fileDistrict.plans[0]?.id } = options;
@@ -59,12 +52,7 @@ export const readPlanFile = (
   const list = (problems: Problems) =>
     parsed.list(problems.map((item) => ({ ...item, path: ['plans', index, ...item.path] })));
   const { hours, ...planWithoutHours } = plan;
-  return {
-    plan: planWithoutHours,
-    hours,
-    list,
-    district: districtFile === undefined ? fileDistrict : readDistrict(districtFile),
-  };
+  return { plan: planWithoutHours, hours, list, isDistrict: true };
 };
 
 const isDistrict = (value: unknown): value is DistrictFile =>

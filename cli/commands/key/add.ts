@@ -1,20 +1,19 @@
 /** `greenwave key add`: creates the key of a board, a person, a gateway or an administrator. */
+
 import { Option } from 'commander';
 import { ROLES } from '../../../protocol/cluster/key-records.ts';
 import { PERMISSIONS } from '../../../protocol/cluster/operator-limits.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { District } from '../../../protocol/district/resolved-district.ts';
-import { selectDistrictOfKey } from '../../../runtime/ad-hoc/default-district.ts';
-import { AD_HOC_IDS } from '../../../runtime/ad-hoc/district.ts';
+import { withAllAdHocNodes } from '../../../runtime/ad-hoc/district.ts';
 import { OperatorError } from '../../../runtime/files/operator-error.ts';
 import {
   type AdministrationOptions,
   addHolders,
 } from '../../../runtime/keys/administration/administration.ts';
 import type { GrantRequest } from '../../../runtime/keys/administration/key-issuing.ts';
-import { DocumentedCommand } from '../../options/documented-command.ts';
+import { ClusterCommand } from '../../options/cluster-command.ts';
 import {
-  keyDistrictArgument,
   offlineOption,
   outOption,
   parseFutureTime,
@@ -77,9 +76,9 @@ const buildRequests = (district: District, options: Options): GrantRequest[] | '
   }));
 };
 
-export const addCommand: DocumentedCommand = new DocumentedCommand('add')
+export const addCommand: ClusterCommand = new ClusterCommand('add', { search: 'host' })
   .description('Create the key of a board, a person, a gateway or an administrator')
-  .addArgument(keyDistrictArgument())
+  .addDistrictArgument()
   .option('--all-boards', 'add every node of the district file that has no valid key')
   .option('--board <ids>', 'add the boards with these node ids', commaSeparatedList())
   .option('--person <names>', 'add people', commaSeparatedList())
@@ -132,7 +131,7 @@ export const addCommand: DocumentedCommand = new DocumentedCommand('add')
     exits: { 0: 'the keys were created, or exist already' },
   })
   .action(async (file: string | undefined, options: Options) => {
-    const district = selectDistrictOfKey(file, options, AD_HOC_IDS);
+    const district = withAllAdHocNodes(await addCommand.selectDistrict(file));
     const addition = await addHolders(district, buildRequests(district, options), options);
     const json = {
       keys: addition.keys.map(toIssuedJson),

@@ -6,7 +6,7 @@ import { initialiseKeys } from '../../../runtime/keys/administration/administrat
 import { DocumentedCommand } from '../../options/documented-command.ts';
 import { readInvocation } from '../../options/invocation.ts';
 import { administratorOption, outOption } from '../../options/key-options.ts';
-import { districtArgument } from '../../options/options.ts';
+import { districtFileArgument } from '../../options/options.ts';
 import { toIssuedJson } from '../../output/holder-json.ts';
 import { formatInitialisation } from '../../output/holder-text.ts';
 import { printResult } from '../../output/result.ts';
@@ -20,7 +20,7 @@ interface Options {
 
 export const initCommand: DocumentedCommand = new DocumentedCommand('init')
   .description('Create the root and the first administrator of a new district')
-  .addArgument(districtArgument())
+  .addArgument(districtFileArgument())
   .addOption(administratorOption())
   .addOption(outOption())
   .option('--ad-hoc', 'create the keys for ad hoc nodes, which have no district file')

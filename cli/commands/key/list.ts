@@ -1,18 +1,18 @@
 /** `greenwave key list`: lists the holders of a district's keys. */
-import { selectDistrictOfKey } from '../../../runtime/ad-hoc/default-district.ts';
+
 import {
   type AdministrationOptions,
   listHolders,
 } from '../../../runtime/keys/administration/administration.ts';
-import { DocumentedCommand } from '../../options/documented-command.ts';
-import { keyDistrictArgument, offlineOption, sessionOptions } from '../../options/key-options.ts';
+import { ClusterCommand } from '../../options/cluster-command.ts';
+import { offlineOption, sessionOptions } from '../../options/key-options.ts';
 import { toHolderJson } from '../../output/holder-json.ts';
 import { formatListing } from '../../output/holder-text.ts';
 import { printResult } from '../../output/result.ts';
 
-export const listCommand: DocumentedCommand = new DocumentedCommand('list')
+export const listCommand: ClusterCommand = new ClusterCommand('list', { search: 'host' })
   .description('List the keys, and name the cabinets that lack a grant or a revocation')
-  .addArgument(keyDistrictArgument())
+  .addDistrictArgument()
   .addOption(offlineOption())
   .addOptions(sessionOptions('the key of any holder'))
   .document({
@@ -31,7 +31,7 @@ export const listCommand: DocumentedCommand = new DocumentedCommand('list')
     },
   })
   .action(async (file: string | undefined, options: AdministrationOptions & { json?: true }) => {
-    const district = selectDistrictOfKey(file, options);
+    const district = await listCommand.selectDistrict(file);
     const listing = await listHolders(district, options);
     const { holders, confirmation, ...rest } = listing;
     const isReached = confirmation !== undefined;

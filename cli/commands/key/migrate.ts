@@ -1,17 +1,16 @@
 /** `greenwave key migrate` and `key disable-shared`: move a running district to holders' keys. */
+
 import { InvalidArgumentError } from 'commander';
 import { type OperatorLimits, PERMISSIONS } from '../../../protocol/cluster/operator-limits.ts';
-import { readDistrict } from '../../../runtime/files/district-file.ts';
 import {
   disableSharedKeys,
   type MigrationOptions,
   migrateKeys,
 } from '../../../runtime/keys/administration/key-migration.ts';
 import type { SessionOptions } from '../../../runtime/keys/administration/key-session.ts';
-import { DocumentedCommand } from '../../options/documented-command.ts';
+import { ClusterCommand } from '../../options/cluster-command.ts';
 import { administratorOption, outOption, sessionOptions } from '../../options/key-options.ts';
 import { commaSeparatedList } from '../../options/list-option.ts';
-import { districtArgument } from '../../options/options.ts';
 import { toDisablingJson, toMigrationJson } from '../../output/holder-json.ts';
 import { formatDisabling, formatMigration } from '../../output/migration-text.ts';
 import { printResult } from '../../output/result.ts';
@@ -38,9 +37,14 @@ interface Options extends Omit<MigrationOptions, 'gateways'> {
   readonly json?: true;
 }
 
-export const migrateCommand: DocumentedCommand = new DocumentedCommand('migrate')
+const SELECTION = {
+  search: 'host',
+  adHocRefusal: 'they can simply be started again with keys from `greenwave key init --ad-hoc`',
+} as const;
+
+export const migrateCommand: ClusterCommand = new ClusterCommand('migrate', SELECTION)
   .description('Give every node and gateway of a district with shared keys a key of its own')
-  .addArgument(districtArgument())
+  .addDistrictArgument()
   .addOption(administratorOption())
   .addOption(outOption())
   .option(
@@ -70,17 +74,20 @@ export const migrateCommand: DocumentedCommand = new DocumentedCommand('migrate'
       2: 'refused, or no node responded: nothing was changed',
     },
   })
-  .action(async (file: string, options: Options) => {
+  .action(async (file: string | undefined, options: Options) => {
     const gateways = options.gateway ?? new Map();
-    const migration = await migrateKeys(readDistrict(file), { ...options, gateways });
+    const migration = await migrateKeys(await migrateCommand.selectDistrict(file), {
+      ...options,
+      gateways,
+    });
     const json = toMigrationJson(migration);
     printResult(json, options, () => formatMigration(migration, json.outcome));
     process.exit(json.outcome === 'pending' ? 1 : 0);
   });
 
-export const disableSharedCommand: DocumentedCommand = new DocumentedCommand('disable-shared')
+export const disableSharedCommand: ClusterCommand = new ClusterCommand('disable-shared', SELECTION)
   .description('End a migration: refuse the node key, the operator key and all restricted keys')
-  .addArgument(districtArgument())
+  .addDistrictArgument()
   .option(
     '--without <names>',
     'do not wait for these nodes or gateways; any that has no grant is locked out',
@@ -105,8 +112,8 @@ export const disableSharedCommand: DocumentedCommand = new DocumentedCommand('di
       2: 'refused, or no node responded: nothing was changed',
     },
   })
-  .action(async (file: string, options: SessionOptions & { json?: true }) => {
-    const district = readDistrict(file);
+  .action(async (file: string | undefined, options: SessionOptions & { json?: true }) => {
+    const district = await disableSharedCommand.selectDistrict(file);
     const disabling = await disableSharedKeys(district, options);
     const json = toDisablingJson(disabling);
     printResult(json, options, () => formatDisabling(disabling, district.timeZone));

@@ -1,17 +1,12 @@
 /** `greenwave key revoke`: revokes a key in the whole district. */
+
 import { Option } from 'commander';
-import { selectDistrictOfKey } from '../../../runtime/ad-hoc/default-district.ts';
 import {
   type AdministrationOptions,
   revokeHolder,
 } from '../../../runtime/keys/administration/administration.ts';
-import { DocumentedCommand } from '../../options/documented-command.ts';
-import {
-  keyDistrictArgument,
-  offlineOption,
-  parsePastTime,
-  sessionOptions,
-} from '../../options/key-options.ts';
+import { ClusterCommand } from '../../options/cluster-command.ts';
+import { offlineOption, parsePastTime, sessionOptions } from '../../options/key-options.ts';
 import { toRevocationJson } from '../../output/holder-json.ts';
 import { formatRevocation } from '../../output/holder-text.ts';
 import { printResult } from '../../output/result.ts';
@@ -24,10 +19,10 @@ interface Options extends AdministrationOptions {
   readonly json?: true;
 }
 
-export const revokeCommand: DocumentedCommand = new DocumentedCommand('revoke')
+export const revokeCommand: ClusterCommand = new ClusterCommand('revoke', { search: 'host' })
   .description('Revoke a key at every node, lamp driver and gateway')
   .argument('<name>', 'name of the key, or NAME@ID if several keys have had that name')
-  .addArgument(keyDistrictArgument())
+  .addDistrictArgument()
   .addOption(
     new Option(
       '--void-since <time>',
@@ -76,7 +71,7 @@ export const revokeCommand: DocumentedCommand = new DocumentedCommand('revoke')
     },
   })
   .action(async (name: string, file: string | undefined, options: Options) => {
-    const district = selectDistrictOfKey(file, options);
+    const district = await revokeCommand.selectDistrict(file);
     const exclusions = { sinceMs: options.voidSince, isAll: options.voidAll === true };
     const revocation = await revokeHolder(district, name, { ...options, ...exclusions });
     const json = toRevocationJson(revocation);

@@ -3,7 +3,6 @@
  */
 import { expect, test } from 'vitest';
 import { parseOrderArguments } from '../../../cli/options/order-arguments.ts';
-import { shippedDistrict } from '../../../runtime/files/district-file.ts';
 
 const read = (line: string) => {
   const args = line.split(' ').filter((arg) => arg !== '');
@@ -13,15 +12,12 @@ const read = (line: string) => {
 };
 
 test.each([
-  ['', { file: shippedDistrict }],
+  ['', { file: undefined }],
   ['town.json', { file: 'town.json' }],
-  ['a3 flash', { intersection: 'a3', request: { order: 'flash' }, file: shippedDistrict }],
+  ['a3 flash', { intersection: 'a3', request: { order: 'flash' }, file: undefined }],
   ['a3 flash town.json', { intersection: 'a3', request: { order: 'flash' }, file: 'town.json' }],
   ['--all dark town.json', { request: { order: 'dark' }, file: 'town.json' }],
-  [
-    'a3 stage s2',
-    { intersection: 'a3', request: { order: 'stage', of: 's2' }, file: shippedDistrict },
-  ],
+  ['a3 stage s2', { intersection: 'a3', request: { order: 'stage', of: 's2' }, file: undefined }],
   [
     'a3 stage --next town.json',
     { intersection: 'a3', request: { order: 'stage' }, file: 'town.json' },
@@ -32,7 +28,7 @@ test.each([
   ],
   [
     'a3 input call:N normal',
-    { intersection: 'a3', request: { order: 'input', of: 'call:N' }, file: shippedDistrict },
+    { intersection: 'a3', request: { order: 'input', of: 'call:N' }, file: undefined },
   ],
 ])('greenwave order %s is parsed', (line, expected) => {
   expect(read(line)).toEqual(expected);
