@@ -61,7 +61,7 @@ export const EventList = ({ model }: { model: ActorsModel }) => {
           only this actor
         </label>
       </header>
-      {isIncomplete && <p class="faint">Events up to {formatTimestamp(untilMs)} are incomplete.</p>}
+      {isIncomplete && <p>Events up to {formatTimestamp(untilMs)} are incomplete.</p>}
       <ol>{rows.reverse()}</ol>
     </section>
   );
