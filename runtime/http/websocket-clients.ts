@@ -15,6 +15,10 @@ export class WebSocketClients {
     return this.#clients.size;
   }
 
+  [Symbol.iterator](): Iterator<WebSocket> {
+    return this.#clients.values();
+  }
+
   /**
    * Returns true if another client can be accepted. Otherwise closes the connection with a reason.
    */

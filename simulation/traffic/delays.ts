@@ -4,7 +4,7 @@
  */
 
 /** Length of the sliding window for the recent mean delay. */
-const RECENT_WINDOW_MS = 300_000;
+export const RECENT_WINDOW_MS = 300_000;
 
 /** Traffic statistics at one point in time. */
 export interface TrafficStatistics {

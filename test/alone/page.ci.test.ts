@@ -197,6 +197,24 @@ test('a client that sends invalid, oversized or too many messages is disconnecte
   good.close();
 });
 
+test('a client receives a history that is larger than its buffer', async () => {
+  const journal = new PageStream(createDistrict(1), 'actions are disabled in this test');
+  const [count, message] = [50_000, 'x'.repeat(1_000)];
+  for (let t = 0; t < count; t += 1) journal.append({ t, node: 'n1', kind: 'error', message });
+  const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });
+  await once(server, 'listening');
+  server.on('connection', (page) => journal.join(page));
+  const client = new WebSocket(`ws://127.0.0.1:${(server.address() as { port: number }).port}/`);
+  let receivedCount = 0;
+  client.on('message', (data) => {
+    const received = JSON.parse(String(data)) as ServerMessage;
+    if (received.kind === 'backlog') receivedCount += received.lines.length;
+  });
+  await expect.poll(() => receivedCount, { timeout: 30_000 }).toBe(count);
+  journal.close();
+  server.close();
+});
+
 test('a client that does not read is disconnected, while another client receives every line', async () => {
   const journal = new PageStream(createDistrict(1), 'actions are disabled in this test');
   const server = new WebSocketServer({ host: '127.0.0.1', port: 0 });

@@ -23,6 +23,11 @@ export const LINES_MAX = 400_000;
  * monitored controller.
  */
 const LINES_MIN = 100_000;
+/**
+ * How far a live district or a simulation can be rewound. The server and the page retain the same
+ * lines, so that a reload loses none. Memory is constant after this time.
+ */
+export const RETENTION_MS = 15 * 60_000;
 /** Number of lines per segment. A seek replays at most this many lines. */
 export const SEGMENT_LINES = 2_000;
 

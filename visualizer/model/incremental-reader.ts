@@ -19,6 +19,8 @@ interface ReadResult {
 export class IncrementalReader {
   #dependencies: readonly unknown[] = [];
   #span: Span = { fromMs: 0, toMs: 0 };
+  /** The number of lines read from the last millisecond of the window, to which more can be added. */
+  #lastCount = 0;
 
   /**
    * Returns the journal lines that have entered the time window since the previous call. The whole
@@ -37,9 +39,10 @@ export class IncrementalReader {
       isSame && span.fromMs >= fromMs && span.toMs >= toMs && span.fromMs <= toMs;
     this.#dependencies = keys;
     this.#span = span;
-    return {
-      isReset: !isContinuation,
-      lines: history.between(isContinuation ? toMs : span.fromMs, span.toMs),
-    };
+    const lines = isContinuation
+      ? history.between(toMs - 1, span.toMs).slice(this.#lastCount)
+      : history.between(span.fromMs, span.toMs);
+    this.#lastCount = history.between(span.toMs - 1, span.toMs).length;
+    return { isReset: !isContinuation, lines };
   }
 }

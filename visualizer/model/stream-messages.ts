@@ -23,10 +23,11 @@ export type ServerMessage =
       readonly can: readonly ActionKind[];
       /** If set, actions are disabled and this text gives the reason. */
       readonly readOnly?: string;
-      /** The number of retained lines, which follow before any new one. */
+      /** The number of retained lines, which follow in `backlog` messages. */
       readonly backlogCount: number;
     }
-  | { readonly kind: 'lines'; readonly lines: readonly JournalLine[] }
+  /** New `lines` may arrive between two batches of the `backlog`, which precedes them all. */
+  | { readonly kind: 'backlog' | 'lines'; readonly lines: readonly JournalLine[] }
   | { readonly kind: 'acted'; readonly ticket: number; readonly problem?: string }
   /** The response to a `ContextRequest`. It has neither field if the machine is not running. */
   | {

@@ -24,6 +24,8 @@ export interface Sample {
 export interface TrafficView {
   readonly roads: readonly RoadRecord[];
   readonly ordinaryPerHour: number;
+  /** When the traffic began. Journals that earlier releases saved may lack it. */
+  readonly sinceMs?: number;
   /** The two most recent samples, between which vehicle positions are interpolated. */
   readonly samples: readonly [Sample, Sample] | undefined;
   /** Previous lane of each vehicle that is in the first third of its road, keyed by vehicle id. */
@@ -47,8 +49,15 @@ export const applyTraffic = (
   line: Line,
 ): TrafficView | undefined => {
   if (line.kind === 'roads') {
-    const { roads, ordinaryPerHour } = line;
-    return { roads, ordinaryPerHour, samples: undefined, cameFrom: {}, figures: undefined };
+    const { roads, ordinaryPerHour, t: sinceMs } = line;
+    return {
+      roads,
+      ordinaryPerHour,
+      sinceMs,
+      samples: undefined,
+      cameFrom: {},
+      figures: undefined,
+    };
   }
   if (!before) return undefined;
   const { t, vehicles, kind: _, node: __, ...figures } = line;

@@ -8,6 +8,7 @@
  * the journals only when a client connects, which would omit all earlier history.
  */
 import { timingSafeEqual } from 'node:crypto';
+import { setImmediate } from 'node:timers/promises';
 import type { RawData, WebSocket } from 'ws';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
@@ -18,7 +19,7 @@ import { CLOSE_POLICY_VIOLATION, WebSocketClients } from '../../runtime/http/web
 import { feedSocket } from '../../runtime/live-feed/feed-address.ts';
 import { type Action, type ActionKind, actionSchema } from '../model/actions.ts';
 import { extractStreets } from '../model/district-view.ts';
-import { History } from '../model/history.ts';
+import { History, RETENTION_MS } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type {
   ActionRequest,
@@ -29,11 +30,6 @@ import type {
 } from '../model/stream-messages.ts';
 import { MachineReader, type SocketLookup } from './machine-reader.ts';
 
-/**
- * Number of lines retained for clients that connect later: about 15 MB, or a few minutes of a small
- * district.
- */
-const LINES_MAX = 60_000;
 /** Minimum interval between two batches of journal lines sent to clients. */
 const BATCH_INTERVAL_MS = 40;
 /** Maximum number of journal lines per message. */
@@ -90,7 +86,7 @@ export const createStreamSource = (
   opening: JournalSnapshot,
   socketOf: SocketLookup,
 ): StreamSource => ({
-  history: new History(opening, { linesMax: LINES_MAX }),
+  history: new History(opening, { retentionMs: RETENTION_MS }),
   machines: new MachineReader(socketOf),
 });
 
@@ -140,8 +136,8 @@ export class PageStream {
     // Flush queued lines before adding the client. The history already includes them, so the client
     // would otherwise receive them twice.
     this.#flush();
-    for (const message of this.#listOpeningMessages()) this.#send(page, message);
     this.#pages.add(page);
+    void this.#sendHistory(page);
     let actions = 0;
     let second = 0;
     page.on('message', (data, isBinary) => {
@@ -157,7 +153,7 @@ export class PageStream {
   replaceSource(source: StreamSource): void {
     this.#flush();
     this.#source = source;
-    for (const message of this.#listOpeningMessages()) this.#pages.sendAll(JSON.stringify(message));
+    for (const page of this.#pages) void this.#sendHistory(page);
   }
 
   close(): void {
@@ -170,18 +166,26 @@ export class PageStream {
     this.#timer = undefined;
     const lines = this.#pendingLines;
     this.#pendingLines = [];
-    for (const message of batchLines(lines)) this.#pages.sendAll(JSON.stringify(message));
+    for (const message of batchLines('lines', lines)) this.#pages.sendAll(JSON.stringify(message));
   };
 
-  #listOpeningMessages(): ServerMessage[] {
-    const { lines = [], ...opening } = this.#source.history.toSnapshot();
+  /**
+   * Sends each batch only after the previous one is written. The whole history can be larger than
+   * what may be buffered for a client.
+   */
+  async #sendHistory(page: WebSocket): Promise<void> {
+    const source = this.#source;
+    const { lines = [], ...opening } = source.history.toSnapshot();
     const control = this.#control;
     const permissions =
       typeof control === 'string' ? { can: [], readOnly: control } : { can: control.can };
-    return [
-      { kind: 'began', opening, backlogCount: lines.length, ...permissions },
-      ...batchLines(lines),
-    ];
+    this.#send(page, { kind: 'began', opening, backlogCount: lines.length, ...permissions });
+    for (const message of batchLines('backlog', lines)) {
+      if (this.#source !== source || page.readyState !== page.OPEN) return;
+      await new Promise((resolve) => page.send(JSON.stringify(message), resolve));
+      // A write can complete at once, so let the nodes' lines be read between two batches.
+      await setImmediate();
+    }
   }
 
   #send(page: WebSocket, message: ServerMessage): void {
@@ -238,9 +242,9 @@ export class PageStream {
   }
 }
 
-const batchLines = (lines: readonly JournalLine[]): ServerMessage[] =>
+const batchLines = (kind: 'backlog' | 'lines', lines: readonly JournalLine[]): ServerMessage[] =>
   Array.from({ length: Math.ceil(lines.length / BATCH_LINES) }, (_, k) => ({
-    kind: 'lines',
+    kind,
     lines: lines.slice(k * BATCH_LINES, (k + 1) * BATCH_LINES),
   }));
 

@@ -22,6 +22,14 @@ interface Reply {
   readonly definitions?: Readonly<Record<string, string>>;
 }
 
+/** A history that has not arrived in full. */
+interface Backlog {
+  readonly opening: JournalSnapshot;
+  readonly count: number;
+  readonly lines: JournalLine[];
+  readonly newLines: JournalLine[];
+}
+
 export class LiveSource implements Source {
   readonly kind = 'live';
   readonly #host: string;
@@ -30,7 +38,7 @@ export class LiveSource implements Source {
   #socket: WebSocket | undefined;
   #supportedActions: ReadonlySet<ActionKind> = new Set();
   #readOnly: string | undefined;
-  #backlog: { opening: JournalSnapshot; lines: JournalLine[]; count: number } | undefined;
+  #backlog: Backlog | undefined;
   #lastTicket = 0;
   #nextReadingMs = 0;
   #isClosed = false;
@@ -115,16 +123,12 @@ export class LiveSource implements Source {
     });
   }
 
-  #onLines(lines: readonly JournalLine[], listener: SourceListener): void {
+  #onBacklog(lines: readonly JournalLine[], listener: SourceListener): void {
     const backlog = this.#backlog;
-    if (!backlog) {
-      listener.onLines(lines);
-      return;
-    }
-    backlog.lines.push(...lines);
-    if (backlog.lines.length < backlog.count) return;
+    backlog?.lines.push(...lines);
+    if (!backlog || backlog.lines.length < backlog.count) return;
     this.#backlog = undefined;
-    listener.onSnapshot({ ...backlog.opening, lines: backlog.lines });
+    listener.onSnapshot({ ...backlog.opening, lines: backlog.lines.concat(backlog.newLines) });
     listener.onConnectionState({ state: 'open' });
   }
 
@@ -133,11 +137,20 @@ export class LiveSource implements Source {
       case 'began':
         this.#supportedActions = new Set(message.can);
         this.#readOnly = message.readOnly;
-        this.#backlog = { opening: message.opening, lines: [], count: message.backlogCount };
-        this.#onLines([], listener);
+        this.#backlog = {
+          opening: message.opening,
+          count: message.backlogCount,
+          lines: [],
+          newLines: [],
+        };
+        this.#onBacklog([], listener);
+        return;
+      case 'backlog':
+        this.#onBacklog(message.lines, listener);
         return;
       case 'lines':
-        this.#onLines(message.lines, listener);
+        if (this.#backlog) this.#backlog.newLines.push(...message.lines);
+        else listener.onLines(message.lines);
         return;
       case 'acted':
       case 'context':

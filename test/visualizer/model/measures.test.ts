@@ -49,16 +49,23 @@ describe('arrivals', () => {
     expect(computeApproachMeasures(greens, some, span).onGreen).toBeCloseTo(2 / 5);
     expect(computeApproachMeasures(greens, [], span).onGreen).toBeUndefined();
   });
+
+  test('during the first green count as on green, unless the lamp is unknown', () => {
+    const some = [1, 6, 7, 8, 20].map((atS) => passage(atS));
+    const gaps = [{ fromMs: 0, toMs: 2_000 }];
+    expect(computeApproachMeasures(greens, some, span, gaps).onGreen).toBeCloseTo(3 / 4);
+  });
 });
 
 test('delay is averaged over departed vehicles, grouped by minute of arrival', () => {
   const some = [passage(10, 30), passage(20, 19), passage(70, 75), passage(80)];
-  const { delays, meanDelayS } = computeApproachMeasures(greens, some, span);
+  const { delays, meanDelayS, waitingCount } = computeApproachMeasures(greens, some, span);
   expect(delays).toEqual([
     { atMs: 0, meanS: 10 },
     { atMs: 60_000, meanS: 5 },
   ]);
   expect(meanDelayS).toBeCloseTo(25 / 3);
+  expect(waitingCount).toBe(1);
 });
 
 describe('the termination reason of a green', () => {
@@ -123,8 +130,20 @@ describe('a vehicle', () => {
     );
   });
 
+  test('is left out if it was already near the stop line when the time range began', () => {
+    const history = historyOf([
+      [4, 50],
+      [4, 200],
+      [4, 200],
+      [5, 3],
+    ]);
+    const span = { fromMs: 2_500, toMs: 9_000 };
+    expect(new PassageReader().read(history, approaches, span)).toEqual([[]]);
+  });
+
   test('is counted once when the history is read incrementally', () => {
     const history = historyOf([
+      [4, 50],
       [4, 100],
       [4, 190],
       [4, 200],

@@ -59,10 +59,11 @@ test('a page that connects late shows the retained lines only when it has all of
   const receive = (message: ServerMessage) =>
     socket.dispatchEvent(new MessageEvent('message', { data: JSON.stringify(message) }));
   receive({ kind: 'began', opening, can: [], backlogCount: 4 });
-  receive({ kind: 'lines', lines: lines.slice(0, 2) });
-  expect(listener.onSnapshot).not.toHaveBeenCalled();
-  receive({ kind: 'lines', lines: lines.slice(2, 4) });
+  receive({ kind: 'backlog', lines: lines.slice(0, 2) });
   receive({ kind: 'lines', lines: lines.slice(4, 6) });
-  expect(listener.onSnapshot.mock.calls).toEqual([[{ ...opening, lines: lines.slice(0, 4) }]]);
-  expect(listener.onLines.mock.calls).toEqual([[lines.slice(4, 6)]]);
+  expect(listener.onSnapshot).not.toHaveBeenCalled();
+  receive({ kind: 'backlog', lines: lines.slice(2, 4) });
+  receive({ kind: 'lines', lines: lines.slice(6, 8) });
+  expect(listener.onSnapshot.mock.calls).toEqual([[{ ...opening, lines: lines.slice(0, 6) }]]);
+  expect(listener.onLines.mock.calls).toEqual([[lines.slice(6, 8)]]);
 });

@@ -28,9 +28,11 @@ export interface Arrival {
 
 export interface ApproachMeasures {
   readonly cycles: readonly Cycle[];
+  /** The arrivals that belong to a cycle. */
   readonly arrivals: readonly Arrival[];
   /**
-   * Fraction of vehicles that arrived on green, from 0 to 1. Undefined if there were no arrivals.
+   * Fraction of vehicles that arrived on green, from 0 to 1. Like the delay, it includes those that
+   * arrived before the first cycle. Undefined if there were no arrivals.
    */
   readonly onGreen: number | undefined;
   readonly greens: readonly Green[];
@@ -40,6 +42,8 @@ export interface ApproachMeasures {
    */
   readonly delays: readonly { readonly atMs: number; readonly meanS: number }[];
   readonly meanDelayS: number | undefined;
+  /** The vehicles that have arrived, but have no delay yet because they have not departed. */
+  readonly waitingCount: number;
 }
 
 export interface Green extends TimeRange {
@@ -63,6 +67,11 @@ export const computeApproachMeasures = (
     const isOnGreen = cycle.greenMs !== undefined && atMs >= cycle.greenMs;
     return [{ atMs, inCycleMs: atMs - cycle.fromMs, isOnGreen }];
   });
+  const includes = (ranges: readonly TimeRange[], atMs: number) =>
+    ranges.some(({ fromMs, toMs }) => fromMs <= atMs && atMs < toMs);
+  const observed = passages.filter(
+    ({ arrivalMs }) => includes([span], arrivalMs) && !includes(gaps, arrivalMs),
+  );
   const vehicleDelays = passages.flatMap(({ arrivalMs, leftMs }) =>
     leftMs === undefined ? [] : [{ atMs: arrivalMs, s: Math.max(0, leftMs - arrivalMs) / 1000 }],
   );
@@ -75,16 +84,17 @@ export const computeApproachMeasures = (
     cycles,
     arrivals,
     greens: greens.filter(({ toMs }) => !gaps.some(({ fromMs }) => fromMs === toMs)),
-    onGreen: computeMean(arrivals.map(({ isOnGreen }) => (isOnGreen ? 1 : 0))),
+    onGreen: computeMean(observed.map(({ arrivalMs }) => Number(includes(greens, arrivalMs)))),
     delays: [...minutes].map(([atMs, delaysS]) => ({ atMs, meanS: computeMean(delaysS) ?? 0 })),
     meanDelayS: computeMean(vehicleDelays.map(({ s }) => s)),
+    waitingCount: observed.filter(({ leftMs }) => leftMs === undefined).length,
   };
 };
 
-/** Lists the periods after the start of a lamp strip in which the lamp is unknown. */
+/** Lists the periods of `span` in which the lamp of a strip is unknown. */
 export const findGaps = (strip: readonly TimeRange[], span: TimeRange): TimeRange[] =>
-  strip
-    .map(({ toMs }, k) => ({ fromMs: toMs, toMs: strip[k + 1]?.fromMs ?? span.toMs }))
+  [span.fromMs, ...strip.map(({ toMs }) => toMs)]
+    .map((fromMs, k) => ({ fromMs, toMs: strip[k]?.fromMs ?? span.toMs }))
     .filter(({ fromMs, toMs }) => fromMs < toMs);
 
 const splitIntoCycles = (

@@ -5,9 +5,7 @@
  */
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { isShared, nodesOf } from '../../../protocol/district/queries.ts';
-import type { TimeRange } from '../../../simulation/traffic/lamp-strip.ts';
-import type { History } from '../history.ts';
-import { IncrementalReader } from '../incremental-reader.ts';
+import type { JournalLine } from '../../../protocol/journal/journal.ts';
 
 export type EndReason = 'gapOut' | 'maxOut' | 'forceOff';
 
@@ -28,33 +26,26 @@ const REPORT_DELAY_MS_MAX = 30_000;
 /** Maximum time between the end of a green and the report of its own reason. */
 export const OWN_REPORT_MS_MAX = 1_000;
 
-export class GreenEndReader {
-  readonly #reader = new IncrementalReader();
-  #ends: GreenEnd[] = [];
-
-  /**
-   * Returns the green terminations reported by the nodes of an intersection, in chronological
-   * order.
-   */
-  read(history: History, intersection: Intersection, span: TimeRange): readonly GreenEnd[] {
-    const { isReset, lines } = this.#reader.read(history, [intersection], span);
-    const nodes = nodesOf(intersection);
-    const ends = isReset ? [] : this.#ends.filter(({ atMs }) => atMs >= span.fromMs);
-    for (const line of lines) {
-      if (line.kind === 'activity' && line.intersection === intersection.id) {
-        for (const { group, reason } of line.terminations ?? [])
-          ends.push({ atMs: line.t, reason, group });
-      }
-      if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
-      // At a shared intersection, the end time of each green is fixed in advance, so the
-      // termination counts as a force-off.
-      const reason = isShared(intersection) ? 'forceOff' : (line.event.endedBy ?? 'forceOff');
-      if (nodes.includes(line.node)) ends.push({ atMs: line.t, reason });
+/** Lists the green terminations that the nodes of an intersection have reported in `lines`. */
+export const listGreenEnds = (
+  lines: readonly JournalLine[],
+  intersection: Intersection,
+): GreenEnd[] => {
+  const nodes = nodesOf(intersection);
+  const ends: GreenEnd[] = [];
+  for (const line of lines) {
+    if (line.kind === 'activity' && line.intersection === intersection.id) {
+      for (const { group, reason } of line.terminations ?? [])
+        ends.push({ atMs: line.t, reason, group });
     }
-    this.#ends = ends;
-    return ends;
+    if (line.kind !== 'fact' || line.event.type !== 'phases.changed') continue;
+    // At a shared intersection, the end time of each green is fixed in advance, so the
+    // termination counts as a force-off.
+    const reason = isShared(intersection) ? 'forceOff' : (line.event.endedBy ?? 'forceOff');
+    if (nodes.includes(line.node)) ends.push({ atMs: line.t, reason });
   }
-}
+  return ends;
+};
 
 /**
  * Returns the termination reason of the green of `groups` that ended at `endMs`: their own, or else

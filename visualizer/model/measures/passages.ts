@@ -23,6 +23,12 @@ export interface Passage {
   readonly leftMs: number | undefined;
 }
 
+interface Detection {
+  /** The time of the last report before the vehicle was detected. */
+  readonly afterMs: number;
+  readonly passage: Passage;
+}
+
 interface TrackedVehicle {
   readonly approach: number;
   passage: { readonly arrivalMs: number; leftMs: number | undefined } | undefined;
@@ -33,12 +39,14 @@ export class PassageReader {
   readonly #reader = new IncrementalReader();
   #approaches: readonly Approach[] = [];
   #approachByLane: number[] = [];
-  #passages: Passage[][] = [];
+  #detections: Detection[][] = [];
+  #reportedMs = Number.NEGATIVE_INFINITY;
   #tracked = new Map<number, TrackedVehicle>();
 
   /**
    * Returns, for each approach, the arrival and stop line crossing times of the vehicles that
-   * arrived within `span`.
+   * were detected within `span`. Those that its first report already shows near the stop line are
+   * left out, because they may have queued there for any time.
    */
   read(history: History, approaches: readonly Approach[], span: TimeRange): Passage[][] {
     const { isReset, lines } = this.#reader.read(history, [approaches], span);
@@ -48,16 +56,17 @@ export class PassageReader {
       approaches.forEach(({ lanes }, k) => {
         for (const lane of lanes) this.#approachByLane[lane] = k;
       });
-      this.#passages = approaches.map(() => []);
+      this.#detections = approaches.map(() => []);
+      this.#reportedMs = Number.NEGATIVE_INFINITY;
       this.#tracked.clear();
     }
     for (const line of lines) {
       if (line.kind === 'traffic' && line.vehicles) this.#add(line.t, line.vehicles);
     }
-    this.#passages = this.#passages.map((all) =>
-      all.filter(({ arrivalMs }) => arrivalMs >= span.fromMs),
+    this.#detections = this.#detections.map((all) =>
+      all.filter(({ afterMs }) => afterMs > span.fromMs),
     );
-    return this.#passages;
+    return this.#detections.map((all) => all.map(({ passage }) => passage));
   }
 
   #add(ms: number, vehicles: readonly number[]): void {
@@ -76,11 +85,12 @@ export class PassageReader {
       const remainingM = Math.max(0, lengthM - (vehicles[k + 2] as number) / 10);
       if (vehicle.passage || remainingM > SETBACK_M) continue;
       vehicle.passage = { arrivalMs: ms + (remainingM / speedMps) * 1000, leftMs: undefined };
-      this.#passages[approach]?.push(vehicle.passage);
+      this.#detections[approach]?.push({ afterMs: this.#reportedMs, passage: vehicle.passage });
     }
     for (const [id, vehicle] of this.#tracked) {
       if (vehicle.lastMs !== ms) this.#recordDeparture(id, vehicle, ms);
     }
+    this.#reportedMs = ms;
   }
 
   /**

@@ -82,7 +82,7 @@ export const ApproachCard = ({ model, approach, measures, span }: Props) => {
 };
 
 const formatStatistics = (
-  { onGreen, meanDelayS, greens }: ApproachMeasures,
+  { onGreen, meanDelayS, waitingCount, greens }: ApproachMeasures,
   span: TimeRange,
 ): string => {
   // A green that is cut off by the time range would shorten the average.
@@ -94,6 +94,7 @@ const formatStatistics = (
     onGreen === undefined ? '' : `${Math.round(100 * onGreen)} % arrivals on green`,
     meanDelayS === undefined ? '' : `mean delay ${meanDelayS.toFixed(0)} s`,
     mean === undefined ? 'no complete green' : formatGreens(lengths.length, mean),
+    meanDelayS === undefined || waitingCount === 0 ? '' : `${waitingCount} still waiting`,
   ]
     .filter((text) => text !== '')
     .join(' · ');

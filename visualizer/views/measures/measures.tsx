@@ -3,38 +3,30 @@
  * intersection, it shows a Purdue coordination diagram, the green durations and the vehicle delay.
  */
 
-import { useMemo, useRef, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
-import {
-  buildShownStrip,
-  findGreenPeriods,
-  type TimeRange,
-} from '../../../simulation/traffic/lamp-strip.ts';
 import { CountSelector } from '../../elements/count-selector.tsx';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { formatIntersection } from '../../model/district-view.ts';
-import { computeApproachMeasures, findGaps } from '../../model/measures/approach-measures.ts';
 import { findApproaches } from '../../model/measures/approaches.ts';
-import { findEndReason, GreenEndReader } from '../../model/measures/green-ends.ts';
-import { PassageReader } from '../../model/measures/passages.ts';
+import { readQuery, writeQuery } from '../../sources/page-address.ts';
+import { formatTimestamp } from '../../view-model/format.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
-import { LampRecording } from '../time-space/lamp-recording.ts';
 import { ApproachCard } from './approach-card.tsx';
+import { findCoveredSpan, MeasuresReader } from './measures-reader.ts';
 import './measures.css';
 
 const MINUTES = [5, 15, 60] as const;
-/** Refresh interval of the charts, which matches the interval of traffic reports. */
-const REFRESH_INTERVAL_MS = 1000;
-/**
- * A controller event log may record a termination reason (such as gap-out) up to this long before
- * the green interval ends.
- */
-const REASON_TOLERANCE_MS = 1000;
+
+const readMinutes = (): number =>
+  MINUTES.find((count) => `${count}` === readQuery('minutes')) ?? MINUTES[1];
 
 export const MeasuresPane = ({ model }: PaneProps) => {
   const playback = model.throttledFrame.value;
-  const [minutes, setMinutes] = useState<number>(MINUTES[1]);
+  const [minutes, setMinutes] = useState(readMinutes);
+  const history = playback?.history;
+  useEffect(() => history?.extendRetention(minutes * 60_000), [history, minutes]);
   if (!playback) {
     return (
       <EmptyState title="Waiting for data">
@@ -75,7 +67,7 @@ export const MeasuresPane = ({ model }: PaneProps) => {
           counts={MINUTES}
           selected={minutes}
           onSelect={(count) => {
-            playback.history.extendRetention(count * 60_000);
+            writeQuery({ minutes: `${count}` });
             setMinutes(count);
           }}
         />
@@ -92,9 +84,7 @@ interface ApproachesProps extends PaneProps {
 }
 
 const Approaches = ({ model, playback, intersection, minutes }: ApproachesProps) => {
-  const recording = useRef(new LampRecording());
-  const passages = useRef(new PassageReader());
-  const greenEnds = useRef(new GreenEndReader());
+  const reader = useRef(new MeasuresReader());
   const { district, history } = playback;
   const { streets, traffic } = district;
   const { logged } = model.source;
@@ -103,44 +93,22 @@ const Approaches = ({ model, playback, intersection, minutes }: ApproachesProps)
     () => findApproaches(streets, roads, intersection),
     [streets, roads, intersection],
   );
-  const toMs = Math.floor(playback.t / REFRESH_INTERVAL_MS) * REFRESH_INTERVAL_MS;
-  const span: TimeRange = {
-    fromMs: Math.max(history.firstMs, toMs - minutes * 60_000),
-    toMs: Math.min(toMs, history.lastMs),
-  };
-  const cards = useMemo(() => {
-    const changes = recording.current.read(history, span).get(intersection.id) ?? [];
-    const passagesByApproach = passages.current.read(history, approaches, span);
-    const reportedEnds = greenEnds.current.read(history, intersection, span);
-    return approaches.map((approach, k) => {
-      const log = logged?.get(intersection.id)?.get(approach.groups[0] ?? '');
-      const endReasonAt = (ms: number) =>
-        log
-          ? findEndReason(log.ends, ms - REASON_TOLERANCE_MS)
-          : findEndReason(reportedEnds, ms, approach.groups);
-      const strip = buildShownStrip(changes, approach.groups, span);
-      const greens = findGreenPeriods(strip).map((green) => ({
-        ...green,
-        endedBy: green.toMs < span.toMs ? endReasonAt(green.toMs) : undefined,
-      }));
-      const loggedArrivals = (log?.arrivals ?? [])
-        .filter((ms) => ms >= span.fromMs && ms <= span.toMs)
-        .map((arrivalMs) => ({ arrivalMs, leftMs: undefined }));
-      return {
-        approach,
-        measures: computeApproachMeasures(
-          greens,
-          [...(passagesByApproach[k] ?? []), ...loggedArrivals],
-          span,
-          findGaps(strip, span),
-        ),
-      };
-    });
-  }, [history, approaches, span.fromMs, span.toMs]);
+  const span = findCoveredSpan(history, playback.t, minutes);
+  const cards = useMemo(
+    () => reader.current.read(history, { intersection, approaches, span, logged }),
+    [history, approaches, span.fromMs, span.toMs],
+  );
+  const coveredS = Math.max(0, Math.round((span.toMs - span.fromMs) / 1000));
   const hasArrivals = cards.some(({ measures }) => measures.arrivals.length > 0);
   const hasNoGreens = cards.every(({ measures }) => measures.greens.length === 0);
   return (
     <>
+      {coveredS < minutes * 60 && (
+        <p class="faint covered-period">
+          These figures cover {Math.floor(coveredS / 60)} min {coveredS % 60} s, because the journal
+          on this page begins at {formatTimestamp(span.fromMs)}.
+        </p>
+      )}
       {hasNoGreens && (
         <p class="warn">
           No green was reported for this intersection in this time range. The charts fill in as the
