@@ -86,6 +86,6 @@ export const planRouteLegs = (
  * seconds. This is twice the longest minimum stage duration (minimum green plus intergreen), plus
  * the longest stated minimum red.
  */
-const computeMaxChangeS = (intersection: Intersection): number =>
+export const computeMaxChangeS = (intersection: Intersection): number =>
   2 * Math.max(...intersection.stages.map((stage) => stageSecondsMin(intersection, stage))) +
   Math.max(...intersection.groups.map(({ minRedS = 0 }) => minRedS));

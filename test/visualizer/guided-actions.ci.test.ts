@@ -2,6 +2,9 @@
  * Tests the guided actions and the descriptions of their outcomes, in simulated districts.
  */
 import { expect, test } from 'vitest';
+import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
+import { checkDistrict } from '../../protocol/district/check-district.ts';
+import type { District } from '../../protocol/district/resolved-district.ts';
 import { layOutCorridors } from '../../simulation/time-space/corridor.ts';
 import { leaderOf } from '../../visualizer/model/district-view.ts';
 import {
@@ -11,11 +14,16 @@ import {
 } from '../../visualizer/model/guide/guided-actions.ts';
 import { OutcomeTracker } from '../../visualizer/model/guide/outcome-tracker.ts';
 import { History } from '../../visualizer/model/history.ts';
+import { listEpisodes, readReplay } from '../../visualizer/model/replay/replay.ts';
+import { formatDelay } from '../../visualizer/model/wording.ts';
 import { createDemoDistrict, type DistrictName } from '../../visualizer/sources/districts.ts';
 import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
 
-const start = async (name: DistrictName, startS = 10) => {
-  const run = new SimulationRun({ seed: 5, district: createDemoDistrict(name) });
+const start = async (name: DistrictName | District, startS = 10) => {
+  const run = new SimulationRun({
+    seed: 5,
+    district: typeof name === 'string' ? createDemoDistrict(name) : name,
+  });
   const history = new History(run.snapshot);
   const advance = async (seconds: number) => {
     await run.run(run.nowMs + seconds * 1000);
@@ -31,7 +39,7 @@ const start = async (name: DistrictName, startS = 10) => {
   };
   const leader = () => leaderOf(district())?.node ?? 'none';
   await advance(startS);
-  return { district, perform, leader };
+  return { district, perform, leader, run, history, advance };
 };
 
 test('killing the leader names its successor and the delay, until too few voters are left', async () => {
@@ -62,14 +70,17 @@ test.each(['arterial', 'town9'] as const)(
 );
 
 test('cutting the network leaves the leader in the minority, which rejoins afterwards', async () => {
-  const { district, perform, leader } = await start('arterial');
+  const { district, perform, leader, history } = await start('arterial');
   const former = leader();
   const text = await perform(planPartition(district()), 30);
   expect(text).toMatch(new RegExp(`^${former} and n\\d were cut off; ${leader()} took over`));
   expect(text).toContain('The signals kept changing on both sides.');
+  history.append([{ t: history.lastMs, node: former, kind: 'error', message: 'waiting' }]);
+  expect(district().nodes.get(former)?.trouble).toBe('waiting');
   expect(await perform({ kind: 'heal' }, 6)).toMatch(
     new RegExp(`reconnected; ${former} and n\\d recognised ${leader()} as leader after \\d`),
   );
+  expect(district().nodes.get(former)?.trouble).toBeUndefined();
 });
 
 // A shared intersection flashes for most of its first minute.
@@ -81,6 +92,62 @@ test.each([
   const [corridor] = layOutCorridors(district().streets);
   const text = await perform(planFireEngine(district(), corridor), 35);
   expect(text.match(/held its green|turned green after \d/g)).toHaveLength(count);
+});
+
+test('a fire engine gets its green even if a pedestrian clearance has just begun', async () => {
+  const checked = checkDistrict((await importSynchro('examples/corridor/UTDF.csv', {})).district);
+  if ('problems' in checked) throw new Error('the example is invalid');
+  const { district, perform, advance } = await start(checked.district);
+  const [corridor] = layOutCorridors(district().streets);
+  const action = planFireEngine(district(), corridor);
+  const [first] = action?.kind === 'preempt' ? action.route : [];
+  const isCrossingServed = () => {
+    const { lamps = {} } = district().intersections.get(first?.intersection ?? '') ?? {};
+    return lamps[first?.group ?? ''] === 'red' && Object.values(lamps).includes('green');
+  };
+  for (let count = 0; count < 200 && !isCrossingServed(); count += 1) await advance(1);
+  expect(isCrossingServed()).toBe(true);
+  expect(await perform(action, 70)).toMatch(/green: \S+ turned green after [23]\d/);
+});
+
+test('a renewed call stays served, the replay of a crash names it, and a restart does not repeat it', async () => {
+  const { district, perform, leader, history } = await start('arterial');
+  const action = planFireEngine(district(), layOutCorridors(district().streets)[0]);
+  await perform(action, 30);
+  expect(await perform(action, 1)).not.toContain('is next');
+  const node = leader();
+  await perform({ kind: 'kill', node }, 12);
+  const crash = listEpisodes(history).find(({ kind }) => kind === 'fault');
+  const result = crash && readReplay(history, crash).steps.at(-1)?.text;
+  expect(result).toContain('The signals at a1, a2 and a3 served a preemption.');
+  const { length } = district().notes;
+  await perform({ kind: 'restart', node }, 4);
+  const added = district()
+    .notes.slice(length)
+    .map(({ text }) => text);
+  expect(added).toEqual([`start ${node}`, `${node} is a member`]);
+});
+
+test('the failover time is that of the replay, even if the exit is recorded late', async () => {
+  const { leader, run, history } = await start('arterial');
+  const action = { kind: 'kill', node: leader() } as const;
+  const tracker = new OutcomeTracker(action, history);
+  run.act(action);
+  await run.run(run.nowMs + 3000);
+  const lines = run.takeLines().filter(({ node }) => node !== 'city');
+  const position = lines.findIndex(
+    (line) => line.kind === 'fact' && line.event.type === 'election.elected',
+  );
+  const t = (lines[position]?.t ?? 0) - 1;
+  history.append(
+    lines.toSpliced(position, 0, { t, node: action.node, kind: 'process', standing: 'ended' }),
+  );
+  const [episode] = listEpisodes(history).slice(-1);
+  const elected =
+    episode && readReplay(history, episode).steps.find(({ kind }) => kind === 'elected');
+  const delayMs = (elected?.atMs ?? 0) - (episode?.fromMs ?? 0);
+  expect(delayMs).toBeGreaterThan(1);
+  expect(tracker.describe(run.nowMs)).toContain(`as leader after ${formatDelay(delayMs)}.`);
 });
 
 test('the streets between the intersections have traffic from the start', async () => {

@@ -14,7 +14,7 @@ import type { Order } from '../../protocol/cluster/operator-orders.ts';
 import { isVacant } from '../../protocol/cluster/roster.ts';
 import { markFreeIntersections } from '../../protocol/district/plan.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { findElectedTerm, isSameCluster, logOf } from './clusters.ts';
+import { findElectedTerm, isNewEntry, isSameCluster, logOf } from './clusters.ts';
 import {
   addStreets,
   createNodeView,
@@ -129,7 +129,7 @@ const applyByKind = (district: DistrictView, line: JournalLine): void => {
       return;
     case 'error':
       if (line.node === 'city') applyFaultNote(district, line);
-      else updateNode(district, line, () => ({ trouble: line.message }));
+      else updateNode(district, line, () => ({ trouble: line.message, troubleMs: line.t }));
       return;
   }
 };
@@ -230,7 +230,7 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
         const joined = { peer, incarnation, sinceMs: t, suspected: undefined };
         const rest = new Map(departures);
         rest.delete(peer);
-        return { view: new Map(view).set(peer, joined), departures: rest };
+        return { view: new Map(view).set(peer, joined), departures: rest, trouble: undefined };
       });
       // A node's incarnation number appears only in the journals of its peers, not in its own.
       updateNode(district, { node: event.peer }, () => ({ incarnation: event.peerIncarnation }));
@@ -280,6 +280,7 @@ const applyLocalEvent = (district: DistrictView, line: LineOf<'fact'>, event: Fa
         leader: event.leader,
         term: event.term,
         lostLeader: undefined,
+        trouble: undefined,
       }));
       if (event.term <= (findElectedTerm(district, event.leader) ?? 0)) return;
       district.electedTerms = {
@@ -373,11 +374,8 @@ const applyCommitted = (
     addStreets(district, { intersections: [command.intersection], links: command.links });
   }
   const cluster = district.nodes.get(line.node)?.group;
-  const last = district.log.findLast((entry) => isSameCluster(entry.cluster, cluster));
-  // Every node reports every committed log entry. The time of the first report is used as the
-  // commit time.
-  const isNew = last === undefined || index > last.index || term > last.term;
-  if (!isNew) return;
+  // The time of the first report is used as the commit time.
+  if (!isNewEntry(district, line.node, { index, term })) return;
   if (command.kind === 'plan.adopt') {
     const running = markFreeIntersections(planOf(command), district.streets.intersections);
     district.plan = { plan: running, sinceMs: line.t };

@@ -39,6 +39,20 @@ export const logOf = (
   cluster = listClusters(district)[0]?.name,
 ): DistrictView['log'] => district.log.filter((entry) => isSameCluster(entry.cluster, cluster));
 
+/**
+ * True if this is the first report of a committed entry. Every node reports every entry, and reports
+ * it again when it replays its log after a restart.
+ */
+export const isNewEntry = (
+  { nodes, log }: DistrictView,
+  reporter: string,
+  { index, term }: { readonly index: number; readonly term: number },
+): boolean => {
+  const cluster = nodes.get(reporter)?.group;
+  const last = log.findLast((entry) => isSameCluster(entry.cluster, cluster));
+  return last === undefined || index > last.index || term > last.term;
+};
+
 /** Returns the district with only the nodes, voters and entries of one cluster. */
 export const viewCluster = (district: DistrictView, cluster: string | undefined): DistrictView => {
   const nodes = [...district.nodes.values()].filter(({ group }) => isSameCluster(group, cluster));

@@ -129,7 +129,12 @@ export interface NodeView {
   readonly steps: Readonly<Record<string, LastTransition>>;
   readonly sent: Rate;
   readonly received: Rate;
+  /**
+   * The node's last warning, and its time. No line ends a warning, so it is dropped when the node
+   * finds a peer or a leader. The event list keeps it, and a lasting condition is an alarm.
+   */
   readonly trouble: string | undefined;
+  readonly troubleMs?: number | undefined;
   readonly activity?: ActivityView | undefined;
   /** The end of the node's log, as last reported. It is kept while the node is down. */
   readonly log?: LogTail | undefined;

@@ -9,8 +9,14 @@
 import { formatLogCommand } from '../../protocol/cluster/command-traits.ts';
 import type { Fact } from '../../protocol/cluster/event.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
-import { findElectedTerm } from './clusters.ts';
-import { type DistrictView, NOTES_MAX, type Note, type NoteKind } from './district-view.ts';
+import { findElectedTerm, isNewEntry } from './clusters.ts';
+import {
+  type DistrictView,
+  NOTES_MAX,
+  type NodeView,
+  type Note,
+  type NoteKind,
+} from './district-view.ts';
 import { isElection } from './episodes.ts';
 import { parseFaultNote } from './fault-notes.ts';
 import { formatIds } from './wording.ts';
@@ -52,8 +58,18 @@ export const updateNotes = (before: DistrictView, line: JournalLine): readonly N
 const isEarlierEvent = (before: DistrictView, line: JournalLine): boolean => {
   if (line.kind !== 'fact') return false;
   const { node, event } = line;
-  // Only the founders of a cluster know its first voters.
-  if (event.type === 'genesis.formed') return event.voters === undefined;
+  const someNode = (test: (one: NodeView) => boolean) => [...before.nodes.values()].some(test);
+  // Only the founders of a cluster know its first voters. They report them after a restart too.
+  if (event.type === 'genesis.formed')
+    return event.voters === undefined || someNode(({ group }) => group === event.group);
+  if (event.type === 'membership.joined') {
+    const { peer, peerIncarnation } = event;
+    const hasReturned = before.nodes.get(node)?.departures.has(peer);
+    return !hasReturned && someNode(({ view }) => view.get(peer)?.incarnation === peerIncarnation);
+  }
+  // A follower also reports the configurations that it replays from its log.
+  if (event.type === 'replica.configured')
+    return before.voters.length > 0 && (before.nodes.get(node) ?? { leader: node }).leader !== node;
   return (
     event.type === 'election.elected' &&
     hasKnownTerm(before, event.leader) &&
@@ -116,6 +132,7 @@ const describeLocalEvent = (before: DistrictView, node: string, event: Fact): De
         `voters${event.former ? ' (not yet committed)' : ''}: ${event.voters.map((voter) => voter.node).join(', ')}`,
       ];
     case 'replica.committed': {
+      if (!isNewEntry(before, node, event)) return undefined;
       const { command } = event;
       if (command.kind === 'plan.adopt') return ['plan', `plan ${command.plan.id} committed`];
       if (command.kind === 'order.give' || command.kind === 'order.end') {

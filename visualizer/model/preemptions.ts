@@ -21,6 +21,7 @@ export interface PreemptionView {
 }
 
 interface Call {
+  readonly id: string;
   readonly intersection: string;
   readonly group: string;
   readonly index: number;
@@ -30,7 +31,7 @@ interface Call {
 }
 
 /** Returns the latest call of each id, in the order of their starts. Some may have ended. */
-const listCalls = ({ log }: DistrictView): Call[] => {
+export const listCalls = ({ log }: Pick<DistrictView, 'log'>): Call[] => {
   const calls = new Map<string, Call>();
   for (const { command, index, atMs, cluster } of log) {
     if (command.kind === 'preempt.call') {
@@ -41,6 +42,7 @@ const listCalls = ({ log }: DistrictView): Call[] => {
       // A call that keeps its start is being served since its first entry.
       const served = former?.fromMs === period.fromMs ? former.index : index;
       calls.set(`${cluster} ${id}`, {
+        id,
         intersection,
         group,
         index: served,

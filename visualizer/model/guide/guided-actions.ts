@@ -2,7 +2,7 @@
  * Chooses the targets of the guided actions, for any district: which node to kill, where to cut the
  * network, and which route a fire engine takes. `outcome.ts` describes what each action did.
  */
-import type { Stop } from '../../../protocol/cluster/route.ts';
+import { computeMaxChangeS, type Stop } from '../../../protocol/cluster/route.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
 import type { Corridor } from '../../../simulation/time-space/corridor.ts';
@@ -12,7 +12,7 @@ import { type DistrictView, leaderOf } from '../district-view.ts';
 /** Limits that keep the description of the outcome short. */
 const CUT_OFF_NODES_MAX = 2;
 const ROUTE_STOPS_MAX = 3;
-const PREEMPTION_S = 15;
+const PREEMPTION_S_MIN = 20;
 
 export type GuidedAction = Extract<
   Action,
@@ -47,6 +47,17 @@ export const planPartition = (district: DistrictView): GuidedAction | undefined 
 };
 
 /**
+ * Returns the duration of a call that gets a green at each stop. A shorter one could end while the
+ * signals still time a minimum green or a pedestrian clearance.
+ */
+export const computeCallS = ({ streets }: DistrictView, route: readonly Stop[]): number => {
+  const stops = streets.intersections.filter(({ id }) =>
+    route.some(({ intersection }) => intersection === id),
+  );
+  return Math.ceil(Math.max(PREEMPTION_S_MIN, ...stops.map(computeMaxChangeS)));
+};
+
+/**
  * Sends a fire engine along the first intersections of `corridor` whose nodes are running. Without
  * a corridor, it passes a single intersection.
  */
@@ -74,5 +85,7 @@ export const planFireEngine = (
     );
     route.push(...stops.slice(0, 1));
   }
-  return route.length > 0 ? { kind: 'preempt', route, forS: PREEMPTION_S } : undefined;
+  return route.length > 0
+    ? { kind: 'preempt', route, forS: computeCallS(district, route) }
+    : undefined;
 };

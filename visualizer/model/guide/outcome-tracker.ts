@@ -13,6 +13,7 @@ export class OutcomeTracker {
   readonly #history: History;
   readonly #before: DistrictView;
   #lines: readonly JournalLine[] = [];
+  #episodes: DistrictView['episodes'] = [];
   #readUntilMs: number;
 
   /** Create the tracker just before the action is performed. */
@@ -33,8 +34,14 @@ export class OutcomeTracker {
       const added = this.#history.between(this.#readUntilMs, untilMs).filter(isEvidence);
       this.#lines = this.#lines.concat(added);
       this.#readUntilMs = untilMs;
+      this.#episodes = this.#history.at(this.#history.lastMs).episodes;
     }
     const lines = this.#lines.filter(({ t }) => t <= nowMs);
-    return describeOutcome(this.#action, { before: this.#before, lines, nowMs });
+    return describeOutcome(this.#action, {
+      before: this.#before,
+      lines,
+      nowMs,
+      episodes: this.#episodes,
+    });
   }
 }

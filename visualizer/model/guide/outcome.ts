@@ -9,7 +9,9 @@ import { callId, type Stop } from '../../../protocol/cluster/route.ts';
 import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { logOf } from '../clusters.ts';
 import { type DistrictView, leaderOf } from '../district-view.ts';
+import type { Episode } from '../episode-view.ts';
 import { parseFaultNote } from '../fault-notes.ts';
+import { listCalls } from '../preemptions.ts';
 import { formatDelay, joinWithAnd } from '../wording.ts';
 import type { GuidedAction } from './guided-actions.ts';
 
@@ -25,6 +27,7 @@ export interface Evidence {
   readonly lines: readonly JournalLine[];
   /** The time up to which `lines` is complete. */
   readonly nowMs: number;
+  readonly episodes: readonly Episode[];
 }
 
 const FACT_TYPES: readonly Fact['type'][] = [
@@ -77,8 +80,13 @@ const listElections = ({ lines }: Evidence) =>
       : [],
   );
 
-const describeFailover = (lost: readonly string[], fromMs: number, evidence: Evidence): string => {
-  const { before, nowMs } = evidence;
+const describeFailover = (lost: readonly string[], faultMs: number, evidence: Evidence): string => {
+  const { before, nowMs, episodes } = evidence;
+  // An exit can be recorded late. Its episode has the start from which the replay counts too.
+  const { fromMs = faultMs } =
+    episodes.findLast(
+      (one) => one.faults && one.fromMs <= faultMs && faultMs <= (one.settledMs ?? 0),
+    ) ?? {};
   const formerTerm = leaderOf(before)?.term ?? 0;
   const next = listElections(evidence).find(({ term }) => term > formerTerm);
   if (next) return `${next.leader} took over as leader after ${formatDelay(next.t - fromMs)}.`;
@@ -175,13 +183,18 @@ const describePreemption = (route: readonly Stop[], evidence: Evidence): string 
 const findCall = (stop: Stop, { before, lines }: Evidence) => {
   for (const line of lines) {
     if (line.kind !== 'fact' || line.event.type !== 'replica.committed') continue;
-    const { command, index } = line.event;
+    const { command, index, term } = line.event;
     if (command.kind !== 'preempt.call' || command.id !== callId(stop)) continue;
     // A node that is catching up also reports earlier calls.
     const isNew = index > (logOf(before).at(-1)?.index ?? 0);
     if (!isNew || before.nodes.get(line.node)?.intersection !== stop.intersection) continue;
-    const fromMs = line.t + (command.afterS ?? 0) * 1000;
-    return { calledMs: line.t, fromMs, toMs: fromMs + command.forS * 1000 };
+    const cluster = before.nodes.get(line.node)?.group;
+    // The call may renew one that is being served.
+    const log = [
+      ...before.log,
+      { index, term, command, atMs: line.t, ...(cluster && { cluster }) },
+    ];
+    return listCalls({ log }).find(({ id, calledMs }) => id === command.id && calledMs === line.t);
   }
   return undefined;
 };
@@ -193,7 +206,7 @@ const describeGreen = (
 ): string => {
   if (!call) return 'has not received the call';
   if (nowMs < call.fromMs) return 'is next';
-  const endMs = call.toMs - CALL_END_MARGIN_MS;
+  const endMs = call.untilMs - CALL_END_MARGIN_MS;
   let lamp = before.intersections.get(intersection)?.lamps?.[group];
   let greenSinceMs = isGreen(lamp) ? before.t : undefined;
   for (const line of lines) {

@@ -6,6 +6,7 @@ import type { JournalLine } from '../../../protocol/journal/journal.ts';
 import { logOf } from '../clusters.ts';
 import { type DistrictView, type Role, roleOf } from '../district-view.ts';
 import { isOutage } from '../faults.ts';
+import { listPreemptions } from '../preemptions.ts';
 import { formatDelay, formatIds } from '../wording.ts';
 import type { ReplayEvent } from './event.ts';
 
@@ -24,6 +25,7 @@ const FINDINGS = {
   remoded: 'changed their control mode',
   remodedGreen: 'began a green in another control mode than the one before',
   preempted: 'were called to a preemption',
+  served: 'served a preemption',
   kept: 'kept their plan',
   ran: 'kept running',
 } as const;
@@ -113,6 +115,7 @@ export const listSignalRecords = (span: Span): SignalRecord[] => {
       ? { ...line.event, node: line.node }
       : [],
   );
+  const served = listPreemptions(opening, fromMs).filter(({ status }) => status === 'active');
   return opening.streets.intersections.map((one) => {
     const nodes = nodesOf(one);
     const shown = lampLines.filter(({ intersection }) => intersection === one.id);
@@ -141,6 +144,7 @@ export const listSignalRecords = (span: Span): SignalRecord[] => {
     const own = greens.filter(({ node }) => nodes.includes(node));
     const reports = nodes.map((node) => listModes(node, span));
     const newPlan = closing.nodes.get(nodes[0] ?? '')?.plan;
+    const isCalled = listCalls(span).some((call) => call.intersection === one.id);
     const tests: Partial<Record<Finding, boolean | undefined>> = {
       flashed: shows(isFlash, { byOrder: false }),
       flashedByOrder: shows(isFlash, { byOrder: true }),
@@ -154,13 +158,16 @@ export const listSignalRecords = (span: Span): SignalRecord[] => {
       remodedGreen:
         reports.flat().length === 0 &&
         hasChanged([before?.mode ?? [], own.map(({ mode }) => mode)].flat()),
-      preempted:
-        own.some(({ mode }) => mode === 'preempted') ||
-        listCalls(span).some((call) => call.intersection === one.id),
+      preempted: isCalled,
     };
     const found = (Object.keys(tests) as Finding[]).filter((finding) => tests[finding]);
     const undisturbed = before?.plan === undefined ? 'ran' : 'kept';
-    const usual = isOut ? 'orphaned' : (findInactivity(reports.flat()) ?? undisturbed);
+    const usual: Finding = isOut ? 'orphaned' : (findInactivity(reports.flat()) ?? undisturbed);
+    const isPreempted =
+      served.some(({ intersection }) => intersection === one.id) ||
+      [...reports.flat(), ...own].some(({ mode }) => mode === 'preempted');
+    if (isPreempted && !isCalled)
+      found.push(...(isOut && found.length === 0 ? [usual] : []), 'served');
     const lost = nodes.map((id) => closing.nodes.get(id)).find((one) => one?.standing === 'down');
     return {
       intersection: one.id,
