@@ -5,35 +5,49 @@
  * The web UI uses no router, and no state library other than Preact signals. The map is a 2D
  * canvas, which is fast enough for two thousand lamps.
  */
-import { signal } from '@preact/signals';
+import { effect, signal } from '@preact/signals';
 import { render } from 'preact';
 import { DropZone } from './shell/drop-zone.tsx';
 import { FileOpener } from './shell/file-opener.ts';
 import { FileReportDialog } from './shell/file-report.tsx';
+import { panes } from './shell/panes.tsx';
 import { Shell } from './shell/shell.tsx';
 import { applyTheme } from './shell/theme.ts';
+import { readFragment, readQuery, writeQuery } from './sources/page-address.ts';
 import type { Source } from './sources/source.ts';
 import {
   createSource,
   resolveSourceAddress,
   type SourceAddress,
+  writeSource,
 } from './sources/source-address.ts';
-import { ViewModel } from './view-model/view-model.ts';
+import { type Selection, ViewModel, type ViewOptions } from './view-model/view-model.ts';
 
 const model = signal<ViewModel | undefined>(undefined);
 
 /** Closes the current data source and opens a new one. */
-const openSource = (source: Source, pausedAtMs?: number): void => {
+const openSource = (source: Source, options?: ViewOptions): void => {
   model.value?.close();
-  model.value = new ViewModel(source, { pausedAtMs });
+  model.value = new ViewModel(source, options);
 };
 
-const navigate = (address: SourceAddress): void => {
+const navigate = (address: SourceAddress, selection: Selection = {}): void => {
   const untilMs = address.kind === 'city' ? address.plan.untilMs : 0;
-  openSource(createSource(address), untilMs > 0 ? untilMs : undefined);
+  openSource(createSource(address), { pausedAtMs: untilMs > 0 ? untilMs : undefined, selection });
 };
 
 const opener = new FileOpener(openSource);
+
+/** Opens the source and the selection that the address names. */
+const openAddress = (): void => {
+  const selection = { intersection: readQuery('intersection'), node: readQuery('node') };
+  const file = readQuery('file');
+  if (file === undefined) navigate(resolveSourceAddress(location), selection);
+  else if (!opener.reopen(file, selection)) {
+    writeSource({});
+    navigate(resolveSourceAddress(location));
+  }
+};
 
 const Page = () => (
   <>
@@ -46,6 +60,15 @@ const Page = () => (
 );
 
 applyTheme();
-navigate(resolveSourceAddress(location));
+openAddress();
+effect(() => {
+  const { intersection, node } = model.value?.selection.value ?? {};
+  writeQuery({ intersection, node });
+});
+// A browser does not reload for an address that differs only in its fragment, such as its token.
+addEventListener('hashchange', () => {
+  if (readFragment('token') !== undefined) openAddress();
+  panes.followAddress();
+});
 const root = document.getElementById('page');
 if (root) render(<Page />, root);

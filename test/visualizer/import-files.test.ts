@@ -55,6 +55,24 @@ test('the network of a SUMO scenario is imported, with a warning for each other 
   });
 });
 
+test.each([
+  [
+    'counts.csv',
+    readFileSync('examples/corridor/counts.csv'),
+    /counts\.csv is a file of traffic counts.*UTDF/,
+  ],
+  ['notes.txt', 'Call Anna at 10:30:00, please.\n', /notes\.txt is a text file/],
+])('%s is named by its kind if it is no event log', async (name, content, message) => {
+  expect(await importFiles([toFile(name, content)])).toMatchObject({
+    otherwise: { mistakes: [{ message: expect.stringMatching(message) }] },
+  });
+});
+
+test('a table with times is left to the reader of event logs, which explains its header', async () => {
+  const file = toFile('log.csv', 'When,What,Which\n2026-10-13 07:00:00.1,1,2\n');
+  expect(await importFiles([file])).toEqual({ kind: 'eventLogs' });
+});
+
 test('an empty file among event logs is accepted', async () => {
   const files = [toFile('1.csv', ''), toFile('2.csv', 'TimeStamp,EventId,Parameter\n')];
   expect(await importFiles(files)).toEqual({ kind: 'eventLogs' });

@@ -1,8 +1,11 @@
 /** The state of opening the user's files, shared by the button, the drop zone and the report. */
 import { signal } from '@preact/signals';
 import type { OpenedDistrict, RejectedFiles } from '../sources/import/import-messages.ts';
-import { openFiles } from '../sources/import/open-files.ts';
+import { findKeptDistrict, keepDistrict } from '../sources/import/kept-district.ts';
+import { createSimulation, openFiles } from '../sources/import/open-files.ts';
 import type { Source } from '../sources/source.ts';
+import { writeSource } from '../sources/source-address.ts';
+import type { Selection, ViewOptions } from '../view-model/view-model.ts';
 import { panes } from './panes.tsx';
 
 export type FileReport =
@@ -14,10 +17,10 @@ export class FileOpener {
   /** The report in the dialog. Undefined while the dialog is closed. */
   readonly report = signal<FileReport | undefined>(undefined);
   readonly #districts = new WeakMap<Source, OpenedDistrict>();
-  readonly #onOpen: (source: Source) => void;
+  readonly #onOpen: (source: Source, options?: ViewOptions) => void;
   #pending: AbortController | undefined;
 
-  constructor(onOpen: (source: Source) => void) {
+  constructor(onOpen: (source: Source, options?: ViewOptions) => void) {
     this.#onOpen = onOpen;
   }
 
@@ -41,8 +44,24 @@ export class FileOpener {
     const { source, district } = result;
     if (district) this.#districts.set(source, district);
     if (source.logged) panes.show(0, 'measures');
+    keepDistrict(district);
+    writeSource({ file: district?.fileName ?? files[0]?.name ?? '' });
     this.#onOpen(source);
     this.report.value = district && countWarnings(district) > 0 ? district : undefined;
+  }
+
+  /** Opens a file again after a reload. If the tab has not kept it, says so and returns false. */
+  reopen(fileName: string, selection: Selection): boolean {
+    const district = findKeptDistrict(fileName);
+    if (!district) {
+      const message = `${fileName} was not kept when the page was loaded; open it again`;
+      this.report.value = { kind: 'rejected', names: fileName, mistakes: [{ place: '', message }] };
+      return false;
+    }
+    const source = createSimulation(district);
+    this.#districts.set(source, district);
+    this.#onOpen(source, { selection });
+    return true;
   }
 
   /** Closes the dialog, and cancels an import that is still running. */

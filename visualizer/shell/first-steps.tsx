@@ -12,6 +12,7 @@ import { OutcomeTracker } from '../model/guide/outcome-tracker.ts';
 import type { History } from '../model/history.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { ReplayShortcut } from '../views/cluster/replay-bar.tsx';
+import { onSingleClick } from './single-click.ts';
 import './first-steps.css';
 
 const RESTART_BUTTONS_MAX = 3;
@@ -67,7 +68,7 @@ export const FirstSteps = ({ model }: { model: ViewModel }) => {
       key={key}
       type="button"
       aria-disabled={!action}
-      onClick={() => action && void perform(model, history, action)}
+      onClick={onSingleClick(() => action && perform(model, history, action))}
     >
       {label}
     </button>

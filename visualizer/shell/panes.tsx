@@ -12,13 +12,14 @@ import { ViewTabs } from './view-tabs.tsx';
 
 const PANES_MAX = 2;
 
-const openIds = signal<readonly string[]>(
-  (readFragment('view') ?? views[0]?.id ?? '')
+const readOpenIds = (): string[] | undefined =>
+  readFragment('view')
     // A space is a plus sign in the address.
-    .split(/[+ ]/)
+    ?.split(/[+ ]/)
     .filter((id) => views.some((view) => view.id === id))
-    .slice(0, PANES_MAX),
-);
+    .slice(0, PANES_MAX);
+
+const openIds = signal<readonly string[]>(readOpenIds() ?? [views[0]?.id ?? '']);
 
 const setOpenIds = (ids: readonly string[]): void => {
   openIds.value = ids;
@@ -26,6 +27,9 @@ const setOpenIds = (ids: readonly string[]): void => {
 };
 
 export const panes = {
+  isOpen: (id: string) => openIds.value.includes(id),
+  /** Opens the views that a changed fragment names. Otherwise the open ones stay. */
+  followAddress: () => setOpenIds(readOpenIds() ?? openIds.value),
   show: (paneIndex: number, id: string) =>
     setOpenIds(openIds.value.map((current, k) => (k === paneIndex ? id : current))),
   /** Opens a second pane with a view that is not already open. */

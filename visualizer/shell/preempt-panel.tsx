@@ -2,13 +2,12 @@
  * Controls for emergency vehicle preemption, either at the selected intersection or along a route
  * of several intersections.
  */
-import { signal } from '@preact/signals';
 import { useState } from 'preact/hooks';
 import type { Stop } from '../../protocol/cluster/route.ts';
 import type { DistrictView } from '../model/district-view.ts';
+import { computeCallS } from '../model/guide/guided-actions.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 
-const PREEMPTION_DURATION_S = 20;
 /** Maximum route length allowed by the schema of the `preempt` action. */
 const STOPS_MAX = 30;
 
@@ -18,12 +17,6 @@ interface Props {
   readonly intersection: string;
 }
 
-/**
- * The preemption route that the user is building. It is kept when the user selects another
- * intersection.
- */
-const route = signal<readonly Stop[]>([]);
-
 const formatStop = ({ intersection, group }: Stop) => `${intersection} ${group}`;
 
 export const PreemptPanel = ({ model, district, intersection }: Props) => {
@@ -32,10 +25,11 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
   if (!found || !model.can('preempt')) return null;
   const groups = found.groups.filter(({ kind }) => kind !== 'pedestrian').map(({ id }) => id);
   const group = groups.includes(selectedGroup) ? selectedGroup : (groups[0] ?? '');
+  const { route } = model;
   const stop = { intersection, group };
   const requestPreemption = (stops: readonly Stop[]) =>
     model.act(
-      { kind: 'preempt', route: [...stops], forS: PREEMPTION_DURATION_S },
+      { kind: 'preempt', route: [...stops], forS: computeCallS(district, stops) },
       `Preemption requested for ${stops.map(formatStop).join(', then ')}.`,
     );
   return (
@@ -54,7 +48,7 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
           ))}
         </select>
         <button type="button" onClick={() => void requestPreemption([stop])}>
-          Green for {PREEMPTION_DURATION_S} s
+          Call green for {computeCallS(district, [stop])} s
         </button>
         <button
           type="button"
@@ -67,12 +61,17 @@ export const PreemptPanel = ({ model, district, intersection }: Props) => {
           Add to route
         </button>
       </div>
-      {route.value.length > 0 && <Route onPreempt={requestPreemption} />}
+      {route.value.length > 0 && <Route route={route} onPreempt={requestPreemption} />}
     </section>
   );
 };
 
-const Route = ({ onPreempt }: { onPreempt: (stops: readonly Stop[]) => Promise<void> }) => {
+interface RouteProps {
+  readonly route: ViewModel['route'];
+  readonly onPreempt: (stops: readonly Stop[]) => Promise<void>;
+}
+
+const Route = ({ route, onPreempt }: RouteProps) => {
   const clear = () => {
     route.value = [];
   };

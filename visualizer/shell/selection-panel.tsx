@@ -10,11 +10,12 @@ import {
   topLevelStateOf,
 } from '../model/district-view.ts';
 import { labelRole, labelState } from '../model/role-labels.ts';
-import { formatMilliseconds } from '../view-model/format.ts';
+import { formatMilliseconds, formatTimestamp } from '../view-model/format.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { LinkPanel } from './link-panel.tsx';
 import { PreemptPanel } from './preempt-panel.tsx';
 import { SignalsPanel } from './signals-panel.tsx';
+import { onSingleClick } from './single-click.ts';
 
 const STALL_S = 5;
 const DRIFT_PPM = 2000;
@@ -104,7 +105,12 @@ const NodePanel = ({ model, node, district }: NodePanelProps) => {
       </dl>
       <NodeActions model={model} node={node} />
       <Machines node={node} />
-      {node.trouble !== undefined && <p class="bad">{node.trouble}</p>}
+      {node.trouble !== undefined && (
+        <p class="bad">
+          {node.troubleMs !== undefined && `At ${formatTimestamp(node.troubleMs)}: `}
+          {node.trouble}
+        </p>
+      )}
     </section>
   );
 };
@@ -168,7 +174,7 @@ const NodeActions = ({ model, node: view }: { model: ViewModel; node: NodeView }
           class={action.kind === 'kill' ? 'bad' : ''}
           title={title}
           disabled={isDisabled}
-          onClick={() => void model.act(action, successText)}
+          onClick={onSingleClick(() => model.act(action, successText))}
         >
           {text}
         </button>

@@ -3,13 +3,13 @@
 import type { SourceAddress } from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import { ActorTimeBar } from '../views/actors/actor-time-bar.tsx';
+import { StartUpBanner } from '../views/map/start-up-banner.tsx';
 import type { FileOpener } from './file-opener.ts';
 import { useKeyboardShortcuts } from './keyboard-shortcuts.ts';
 import { MachinesPane, useActorsModel } from './machines-pane.tsx';
 import { NoticeLine } from './notice-line.tsx';
-import { Panes } from './panes.tsx';
+import { Panes, panes } from './panes.tsx';
 import { SidePanel } from './side-panel.tsx';
-import { StartUpBanner } from './start-up-banner.tsx';
 import { TimeBar } from './time-bar.tsx';
 import { TopBar } from './top-bar.tsx';
 import { ViolationBanner } from './violation-banner.tsx';
@@ -23,11 +23,12 @@ interface Props {
 export const Shell = ({ model, onNavigate, opener }: Props) => {
   useKeyboardShortcuts(model);
   const actors = useActorsModel(model);
+  const hasMap = !model.isMachinesOnly.value && panes.isOpen('map');
   return (
     <div class="shell">
       <TopBar model={model} onNavigate={onNavigate} opener={opener} />
       <ErrorBanner model={model} />
-      <StartUpBanner model={model} />
+      {!hasMap && <StartUpBanner model={model} />}
       <main>
         {model.isMachinesOnly.value ? (
           <MachinesPane model={model} actors={actors} />

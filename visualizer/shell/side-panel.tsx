@@ -12,7 +12,8 @@ export const SidePanel = ({ model, opener }: { model: ViewModel; opener: FileOpe
   const frame = model.throttledFrame.value;
   const { node, intersection } = model.selection.value;
   const isNode = node !== undefined && frame?.district.nodes.has(node) === true;
-  const isSelected = isNode || intersection !== undefined;
+  const isSelected =
+    isNode || frame?.district.streets.intersections.some(({ id }) => id === intersection);
   const { readOnly } = model.source;
   return (
     <aside

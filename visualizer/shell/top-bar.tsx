@@ -9,8 +9,12 @@ import { listClusters, viewCluster } from '../model/clusters.ts';
 import { countNodes, listActiveOrders, listLeaders } from '../model/district-view.ts';
 import { formatIds } from '../model/wording.ts';
 import { districts, isDistrictName } from '../sources/districts.ts';
-import { parseSimulationQuery } from '../sources/simulation-link.ts';
-import { isServedLive, resolveLiveAddress, type SourceAddress } from '../sources/source-address.ts';
+import {
+  isServedLive,
+  resolveSourceAddress,
+  type SourceAddress,
+  writeSource,
+} from '../sources/source-address.ts';
 import type { ViewModel } from '../view-model/view-model.ts';
 import type { FileOpener } from './file-opener.ts';
 import { ACCEPTED_FILES } from './file-text.ts';
@@ -117,14 +121,9 @@ const Summary = ({ model }: { model: ViewModel }) => {
 const SourceMenu = ({ model, onNavigate, opener }: Props) => {
   const { kind, title } = model.source;
   const selectSource = (value: string) => {
-    if (value === 'live') onNavigate(resolveLiveAddress(location));
-    else if (isDistrictName(value)) {
-      const query = new URLSearchParams(location.search);
-      query.set('district', value);
-      query.delete('t');
-      query.delete('done');
-      onNavigate({ kind: 'city', plan: parseSimulationQuery(query) });
-    }
+    if (value !== 'live' && !isDistrictName(value)) return;
+    writeSource(value === 'live' ? {} : { district: value });
+    onNavigate(resolveSourceAddress(location));
   };
   return (
     <div class="source-menu">

@@ -10,7 +10,8 @@
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Action } from '../model/actions.ts';
 import { type DistrictName, titleOf } from './districts.ts';
-import { formatSimulationQuery } from './simulation-link.ts';
+import { changeParameters } from './page-address.ts';
+import { listSimulationParameters } from './simulation-link.ts';
 import type {
   PastAction,
   SimulationSpec,
@@ -134,8 +135,11 @@ export class SimulationSource implements Source {
   #formatLink(district: DistrictName, atMs: number): string {
     const url = new URL(location.href);
     const done = this.#pastActions.filter((action) => action.atMs <= atMs);
-    url.search = formatSimulationQuery({ ...this.#spec, district, untilMs: atMs, done });
-    url.hash = '';
+    // The link keeps the selection and the open views.
+    url.search = changeParameters(
+      url.search,
+      listSimulationParameters({ ...this.#spec, district, untilMs: atMs, done }),
+    );
     return url.href;
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { LiveSource } from './live-source.ts';
+import { readFragment, writeFragment, writeQuery } from './page-address.ts';
 import { parseSimulationQuery } from './simulation-link.ts';
 import type { SimulationSpec } from './simulation-messages.ts';
 import { SimulationSource } from './simulation-source.ts';
@@ -33,11 +34,15 @@ export const resolveSourceAddress = (address: Location): SourceAddress => {
 };
 
 /** Returns the address of the live district that the web UI's server streams. */
-export const resolveLiveAddress = (address: Location): SourceAddress => ({
+const resolveLiveAddress = (address: Location): SourceAddress => ({
   kind: 'live',
   host: address.host,
-  token: loadToken(address),
+  token: loadToken(),
 });
+
+/** Names a new source in the address: a district of the menu, a file, or else the live district. */
+export const writeSource = ({ district, file }: { district?: string; file?: string }): void =>
+  writeQuery({ district, file, t: undefined, done: undefined });
 
 /** True if the web UI's server streams a live district. */
 export const isServedLive = (): boolean =>
@@ -48,11 +53,11 @@ export const isServedLive = (): boolean =>
  * fragment to a server, but the token is still removed from the URL so that users do not share it
  * by accident.
  */
-const loadToken = ({ hash, pathname, search }: Location): string | undefined => {
-  const urlToken = new URLSearchParams(hash.slice(1)).get('token');
-  if (urlToken !== null) {
+const loadToken = (): string | undefined => {
+  const urlToken = readFragment('token');
+  if (urlToken !== undefined) {
     sessionStorage.setItem(TOKEN_KEY, urlToken);
-    history.replaceState(null, '', pathname + search);
+    writeFragment({ token: undefined });
   }
   return urlToken ?? sessionStorage.getItem(TOKEN_KEY) ?? undefined;
 };

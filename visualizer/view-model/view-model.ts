@@ -7,11 +7,12 @@
  * changed.
  */
 import { type ReadonlySignal, type Signal, signal } from '@preact/signals';
+import type { Stop } from '../../protocol/cluster/route.ts';
 import type { JournalLine } from '../../protocol/journal/journal.ts';
 import type { Action, ActionKind } from '../model/actions.ts';
-import type { DistrictView } from '../model/district-view.ts';
+import type { DistrictView, Streets } from '../model/district-view.ts';
 import type { Episode } from '../model/episode-view.ts';
-import { History } from '../model/history.ts';
+import { History, RETENTION_MS } from '../model/history.ts';
 import type { JournalSnapshot } from '../model/snapshot.ts';
 import type { ConnectionState, Source, SourceListener } from '../sources/source.ts';
 import { ReplayPlayer } from './replay-player.ts';
@@ -34,8 +35,13 @@ export type PlaybackMode =
   | { readonly kind: 'still' | 'replay'; readonly atMs: number };
 
 export interface Selection {
-  readonly node?: string;
-  readonly intersection?: string;
+  readonly node?: string | undefined;
+  readonly intersection?: string | undefined;
+}
+
+export interface ViewOptions {
+  readonly pausedAtMs?: number | undefined;
+  readonly selection?: Selection;
 }
 
 export interface Notice {
@@ -50,8 +56,6 @@ const THROTTLE_INTERVAL_MS = 200;
  * virtual time.
  */
 const STEP_MS = 100;
-/** How far a live district or a simulation can be rewound. Memory is constant after this time. */
-const RETENTION_MS = 15 * 60_000;
 
 export class ViewModel implements SourceListener {
   readonly source: Source;
@@ -59,6 +63,8 @@ export class ViewModel implements SourceListener {
   readonly mode: Signal<PlaybackMode> = signal<PlaybackMode>({ kind: 'live' });
   readonly speed: Signal<number> = signal(1);
   readonly selection: Signal<Selection> = signal<Selection>({});
+  /** The preemption route that the user is building. It belongs to the journal's district. */
+  readonly route: Signal<readonly Stop[]> = signal<readonly Stop[]>([]);
   readonly notice: Signal<Notice | undefined> = signal<Notice | undefined>(undefined);
   /** The id of a view that the panes should open. The panes clear it. */
   readonly requestedView: Signal<string | undefined> = signal<string | undefined>(undefined);
@@ -75,8 +81,9 @@ export class ViewModel implements SourceListener {
   #lastAnimationFrameMs = 0;
   #isClosed = false;
 
-  constructor(source: Source, { pausedAtMs }: { pausedAtMs?: number | undefined } = {}) {
+  constructor(source: Source, { pausedAtMs, selection = {} }: ViewOptions = {}) {
     this.source = source;
+    this.selection.value = selection;
     if (pausedAtMs !== undefined) this.mode.value = { kind: 'still', atMs: pausedAtMs };
     this.source.clock?.setSpeed(pausedAtMs === undefined ? 1 : 0);
     source.open(this);
@@ -109,6 +116,11 @@ export class ViewModel implements SourceListener {
     this.#history = new History(snapshot, isEndless ? { retentionMs: RETENTION_MS } : {});
     this.#reachedMs = this.#history.lastMs;
     this.isMachinesOnly.value = snapshot.picture?.isMachinesOnly === true;
+    this.route.value = [];
+    // An address may name an intersection without its node.
+    const { intersection, node } = this.selection.peek();
+    if (intersection !== undefined && node === undefined)
+      this.#select(intersection, snapshot.streets);
     if (this.replay.position.value) this.goLive();
     this.#isStale = true;
   }
@@ -131,9 +143,7 @@ export class ViewModel implements SourceListener {
   /** Selects an intersection, together with its node if it has only one. */
   selectIntersection(intersection: string): void {
     if (this.selection.peek().intersection === intersection) return;
-    const { intersections = [] } = this.#playbackFrame.peek()?.district.streets ?? {};
-    const { node } = intersections.find(({ id }) => id === intersection) ?? {};
-    this.selection.value = { intersection, ...(node !== undefined && { node }) };
+    this.#select(intersection, this.#playbackFrame.peek()?.district.streets);
   }
 
   /** Opens the intersection view, by default for the selected intersection. */
@@ -212,6 +222,11 @@ export class ViewModel implements SourceListener {
 
   onConnectionState(connection: ConnectionState): void {
     this.connection.value = connection;
+  }
+
+  #select(intersection: string, streets: Streets | undefined): void {
+    const { node } = streets?.intersections.find(({ id }) => id === intersection) ?? {};
+    this.selection.value = { intersection, node };
   }
 
   #showStep(atMs: number): void {

@@ -75,9 +75,9 @@ test('a recording shows overrides and alarms as text, and says what it lacks', a
   });
   const { page, errors } = await open(
     fixture.browser,
-    `${fixture.url}?district=arterial&t=1#view=intersection`,
+    `${fixture.url}?district=arterial&t=1&intersection=a1#view=intersection`,
   );
-  await page.waitForURL(/intersection=a1/);
+  await page.waitForURL(/node=n1/);
   const file = { name: 'town.ndjson', mimeType: 'text/plain', buffer: Buffer.from(journal) };
   await page.setInputFiles('input[type=file]', file);
   await page.getByText(`given by: ${MARKUP}`).waitFor();

@@ -74,6 +74,17 @@ test('the web UI shows five intersections and one leader, kills it, shows the ne
   expect(errors).toEqual([]);
 });
 
+test('a tab with an outdated token takes the new one from its address, and ignores a double click', async () => {
+  const { url } = await startUp(1, 13);
+  const { page } = await open(fixture.browser, url.replace(/#.*/, '#token=outdated&view=cluster'));
+  await waitForLeader(page);
+  await page.goto(url);
+  await page.waitForURL(/\/#view=cluster$/);
+  await page.getByRole('button', { name: /Kill the leader \(/ }).click();
+  await page.getByRole('button', { name: /^Restart / }).dblclick();
+  await page.getByRole('status', { name: 'Outcome' }).getByText('was restarted').waitFor();
+});
+
 test('for a live district, statecharts show the active state and messages show their contents and effects', async () => {
   const { url } = await startUp(5, 11);
   const { page, errors } = await open(fixture.browser, url);

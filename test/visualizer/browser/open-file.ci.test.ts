@@ -55,6 +55,25 @@ test('a dropped SUMO network runs, with the district and warnings of greenwave i
   await page.close();
 });
 
+test('a dropped district has no route of the former one, and a reload keeps it and its selection', async () => {
+  const { page, errors } = await open(fixture.browser, `${fixture.url}?t=1&intersection=a1`);
+  await page.getByRole('button', { name: 'Add to route' }).click();
+  await page.locator('p.route').waitFor();
+  await drop(page, 'UTDF.csv', readFileSync('examples/corridor/UTDF.csv'));
+  await page.getByText('4 of 4 nodes').waitFor();
+  await page.locator('.map canvas').press('n');
+  const selection = page.getByRole('heading', { name: 'Preempt 1' });
+  await selection.waitFor();
+  expect(await page.locator('p.route').count()).toBe(0);
+  await page.reload();
+  await page.getByRole('heading', { name: 'UTDF.csv' }).waitFor();
+  await selection.waitFor();
+  await page.evaluate(() => sessionStorage.clear());
+  await page.reload();
+  await page.getByRole('dialog').getByText('open it again').waitFor();
+  expect(errors).toEqual([]);
+});
+
 test('a bad district file lists its mistakes by line, and runs once it is corrected', async () => {
   const { page, errors } = await openPage();
   const district = readDistrict();

@@ -7,11 +7,15 @@ import {
 } from '../../../formats/file-kinds/file-kinds.ts';
 import { describeWorkbook } from '../../../protocol/input-text.ts';
 
-export type FileFormat =
+export interface FileFormat {
   /** Event logs have many formats, so any file that is not recognised is tried as one. */
-  | { readonly kind: 'district' | 'synchro' | 'sumo' | 'journal' | 'eventLogs' }
-  /** `description` says what the file is and gives the remedy, to follow the word “is”. */
-  | { readonly kind: 'unsupported'; readonly description: string };
+  readonly kind: 'district' | 'synchro' | 'sumo' | 'journal' | 'eventLogs' | 'unsupported';
+  /**
+   * Says what the file is and gives the remedy, to follow the word “is”. For a file that is only
+   * tried as an event log, it applies if that fails.
+   */
+  readonly description?: string;
+}
 
 const USE_NETWORK = 'open the network (.net.xml) instead';
 
@@ -28,6 +32,9 @@ const REMEDIES: Partial<Record<FileKind, string>> = {
 const DISTRICT_KEY = /"(groups|stages)"\s*:/;
 const EVENT_LOG_KEY = /"[^"]{0,20}(param|channel|detector)[^"]{0,20}"\s*:/i;
 
+/** A table with times is probably an event log, whose reader can say what is wrong with it. */
+const TIME_OF_DAY_ROW = /\d:\d\d:\d\d[^\n]{0,40}[,;\t]\s*"?\d/;
+
 const unsupported = (description: string): FileFormat => ({ kind: 'unsupported', description });
 
 export const detectFileFormat = (name: string, head: Uint8Array): FileFormat => {
@@ -41,6 +48,10 @@ export const detectFileFormat = (name: string, head: Uint8Array): FileFormat => 
       return { kind: 'sumo' };
     // An event log with unusual headings can resemble counts.
     case 'counts':
+      return {
+        kind: 'eventLogs',
+        description: `${FILE_KIND_NAMES.counts}, which has no signals; open the Synchro file (UTDF) of its streets instead`,
+      };
     case 'eventLog':
     case 'detectors':
       return { kind: 'eventLogs' };
@@ -57,7 +68,11 @@ export const detectFileFormat = (name: string, head: Uint8Array): FileFormat => 
 const chooseReader = (name: string, text: string): FileFormat => {
   if (text === '') return unsupported('empty');
   if (/\.net\.xml(\.gz)?$/i.test(name)) return { kind: 'sumo' };
-  if (!/^(\{|\/[/*]|```)/.test(text)) return { kind: 'eventLogs' };
+  if (!/^(\{|\/[/*]|```)/.test(text)) {
+    if (TIME_OF_DAY_ROW.test(text)) return { kind: 'eventLogs' };
+    const what = text.includes('\0') ? 'a binary file' : 'a text file';
+    return { kind: 'eventLogs', description: `${what} of no known kind` };
+  }
   if (DISTRICT_KEY.test(text)) return { kind: 'district' };
   if (EVENT_LOG_KEY.test(text)) return { kind: 'eventLogs' };
   return { kind: /\.(jsonl|ndjson)(\.gz)?$/i.test(name) ? 'journal' : 'district' };

@@ -61,13 +61,16 @@ const importDetected = async (detected: readonly DetectedFile[]): Promise<Import
     detected.filter(({ format }) => kinds.includes(format.kind)).map(({ file }) => file);
   const [main, ...others] = select('district', 'synchro', 'sumo');
   if (!main) {
-    const messages = detected.flatMap(({ file, format }) =>
-      format.kind === 'unsupported' ? [`${file.name} is ${format.description}`] : [],
-    );
+    const describe = (kind: FileFormat['kind']) =>
+      detected.flatMap(({ file, format }) =>
+        format.kind === kind && format.description ? [`${file.name} is ${format.description}`] : [],
+      );
+    const [messages, doubts] = [describe('unsupported'), describe('eventLogs')];
     if (messages.length > 0) return reject(messages);
     // Together with other files, a journal is read as an event log.
     return {
       kind: detected.length === 1 && select('journal').length === 1 ? 'journal' : 'eventLogs',
+      ...(doubts.length > 0 && { otherwise: reject(doubts) }),
     };
   }
   if (others.length > 0 && select('synchro').length <= others.length) {

@@ -31,4 +31,5 @@ export interface RejectedFiles {
 export type ImportOutcome =
   | OpenedDistrict
   | RejectedFiles
-  | { readonly kind: 'journal' | 'eventLogs' };
+  /** `otherwise` says what the files are, if they turn out not to be event logs. */
+  | { readonly kind: 'journal' | 'eventLogs'; readonly otherwise?: RejectedFiles };

@@ -21,16 +21,19 @@ export const openFiles = async (
   files: readonly File[],
   signal: AbortSignal,
 ): Promise<OpenResult> => {
+  let otherwise: RejectedFiles | undefined;
   try {
     const outcome = await importInWorker(files, signal);
     if (outcome.kind === 'rejected') return outcome;
     if (outcome.kind === 'district') {
       return { kind: 'opened', source: createSimulation(outcome), district: outcome };
     }
+    otherwise = outcome.otherwise;
     const file = files.find(({ size }) => size > 0);
     const isJournal = outcome.kind === 'journal' && file !== undefined;
     return { kind: 'opened', source: await (isJournal ? openJournal(file) : openEventLogs(files)) };
   } catch (error) {
+    if (otherwise && error instanceof LogError) return otherwise;
     const { message } = error as Error;
     const namesFile = error instanceof LogError || error instanceof OperatorError;
     const place = namesFile ? '' : files.map(({ name }) => name).join(', ');
@@ -50,7 +53,7 @@ const importInWorker = (files: readonly File[], signal: AbortSignal): Promise<Im
   }).finally(() => worker.terminate());
 };
 
-const createSimulation = ({ fileName, content }: OpenedDistrict): Source => {
+export const createSimulation = ({ fileName, content }: OpenedDistrict): Source => {
   const { seed } = parseSimulationQuery(new URLSearchParams(location.search));
   const district = { title: fileName, file: content };
   return new SimulationSource({ seed, district, untilMs: 0, done: [] });

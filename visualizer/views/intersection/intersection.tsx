@@ -3,7 +3,7 @@
  * the reasons why greens ended, the intergreen matrix, and the active overrides and alarms.
  */
 
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useMemo, useState } from 'preact/hooks';
 import { isFlashing, type Lamps } from '../../../protocol/cabinet/lamp.ts';
 import type { Intersection } from '../../../protocol/district/district.ts';
 import { nodesOf } from '../../../protocol/district/queries.ts';
@@ -16,7 +16,6 @@ import {
 import { resolveLamps } from '../../model/inferred-lamps.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { IntersectionDrawing } from '../map/intersection-drawing.tsx';
-import { readAddressedIntersection, useIntersectionAddress } from './address.ts';
 import { explainGreen, explainPresentGreen } from './explanations.ts';
 import { GreenList } from './green-list.tsx';
 import { GroupTable } from './group-table.tsx';
@@ -36,15 +35,11 @@ const FORECAST_MS_MAX = 90_000;
 
 export const IntersectionPane = ({ model }: PaneProps) => {
   const frame = model.throttledFrame.value;
-  const [addressed] = useState(readAddressedIntersection);
   const [spanMin, setSpanMin] = useState(chooseSpanMin);
   const { intersections = [] } = frame?.district.streets ?? {};
-  const wanted = model.selection.value.intersection ?? addressed;
+  const wanted = model.selection.value.intersection;
   const found = intersections.find(({ id }) => id === wanted);
   const intersection = found ?? intersections[0];
-  useEffect(() => {
-    if (found) model.selectIntersection(found.id);
-  }, [model, found]);
   if (!frame || !intersection) {
     return <p class="empty">An intersection’s signals will appear here once it is known.</p>;
   }
@@ -83,7 +78,6 @@ export const IntersectionPane = ({ model }: PaneProps) => {
 type PickerProps = PaneProps & { readonly streets: DistrictView['streets']; readonly id: string };
 
 const Picker = ({ model, streets, id }: PickerProps) => {
-  useIntersectionAddress(id);
   const options = useMemo(
     () =>
       streets.intersections.map((one) => (

@@ -5,10 +5,9 @@ import type { Vector } from '../../model/geometry.ts';
 export const TEXT_HEIGHT_PX = 14;
 const NAME_LENGTH_MAX = 44;
 
-export const shorten = (name: string): string =>
-  name.length > NAME_LENGTH_MAX ? `${name.slice(0, NAME_LENGTH_MAX - 1)}…` : name;
+export const shorten = (name: string, lengthMax = NAME_LENGTH_MAX): string =>
+  name.length > lengthMax ? `${name.slice(0, lengthMax - 1).replace(/[\s/&]+$/, '')}…` : name;
 
-/** Draws text with a halo, so that it stays legible where it crosses a street. */
 export const drawText = (
   context: CanvasRenderingContext2D,
   text: string,

@@ -30,6 +30,8 @@ const MIN_LABELLED_RADIUS_PX = 11;
 
 const CAPTION_FONT = font(12, 600);
 const SHORT_NAME_PX = 80;
+/** A name that finds no place in full is tried with this many characters. */
+const SHORT_NAME_LENGTH = 14;
 const BADGE_ROW_PX = 20;
 /** Directions in which a label is tried. Diagonals come first, because most streets are not. */
 const DIRECTIONS = [
@@ -80,11 +82,12 @@ export const drawLabels = (context: CanvasRenderingContext2D, options: SiteLabel
     const isRedundant = name.length > 5 && nodes.some(({ node }) => node.includes(name));
     // A name that reaches as far as the next intersection could be taken for that one's.
     const roomPx = Math.max(SHORT_NAME_PX, placed.site.nearestM * options.scale - 2 * RING_STEP_PX);
-    const isTooLong = !isKey && measureCaption(shorten(name)) > roomPx;
+    const names = [...new Set([shorten(name), shorten(name, SHORT_NAME_LENGTH)])].filter(
+      (text) => isKey || measureCaption(text) <= roomPx,
+    );
     const isCrowded = !placed.isDetailed && placed.site.nearestM * options.scale < SHORT_NAME_PX;
     const isBadgeEnough = isCrowded && name === id && nodes.length > 0;
-    const captions =
-      isSmall || isRedundant || isTooLong || isBadgeEnough ? [''] : [shorten(name), ''];
+    const captions = isSmall || isRedundant || isBadgeEnough ? [''] : [...names, ''];
     const rings = isKey ? 10 : isSmall ? 1 : placed.isDetailed ? 4 : 2;
     for (const caption of captions) {
       const captionPx = caption === '' ? 0 : TEXT_HEIGHT_PX + 2;

@@ -4,6 +4,7 @@ import { listPreemptions, type PreemptionView } from '../../model/preemptions.ts
 import { formatIds } from '../../model/wording.ts';
 import type { PaneProps } from '../../view-model/view-model.ts';
 import { LampSymbol } from './lamp-symbol.tsx';
+import { StartUpBanner } from './start-up-banner.tsx';
 
 const LAMPS = [
   ['green', 'green'],
@@ -19,6 +20,7 @@ const NODE_MARKS = [
   [ROLE_SYMBOLS.candidate, 'candidate'],
   [ROLE_SYMBOLS.leaderless, 'no leader'],
   [SUSPENDED_SYMBOL, 'suspended'],
+  [ROLE_SYMBOLS.stopped, 'stopped'],
   [ROLE_SYMBOLS.down, 'down'],
 ] as const;
 
@@ -42,6 +44,7 @@ export const MapLegend = ({ model }: PaneProps) => {
   const isPartitioned = network && network.sides.length > 0;
   return (
     <div class="map-legend">
+      <StartUpBanner model={model} />
       {network && network.lossRatio > 0 && (
         <p class="warn">··· {Math.round(network.lossRatio * 100)} % packet loss</p>
       )}

@@ -10,6 +10,7 @@ import { assert } from '../../../protocol/assert.ts';
 import { EmptyState } from '../../elements/empty-state.tsx';
 import { leaderOf, roleOf } from '../../model/district-view.ts';
 import { labelState } from '../../model/role-labels.ts';
+import { readQuery, writeQuery } from '../../sources/page-address.ts';
 import type { ReplayPosition } from '../../view-model/replay-player.ts';
 import type { PaneProps, PlaybackFrame } from '../../view-model/view-model.ts';
 import { ReplayBar } from '../cluster/replay-bar.tsx';
@@ -39,7 +40,7 @@ import './statecharts.css';
 const DEFAULT_MACHINE = 'election';
 
 /** This state is at module level so that it persists when the user switches views. */
-const selectedMachine = signal(DEFAULT_MACHINE);
+const selectedMachine = signal(readQuery('machine') ?? DEFAULT_MACHINE);
 /** Off at first, because a chart with all actions is too small to read when fitted. */
 const showsDetails = signal(false);
 const showsCoverage = signal(false);
@@ -119,6 +120,7 @@ const NodeCharts = ({ model, playback }: PaneProps & { readonly playback: Playba
           showsCoverage={showsCoverage}
           onSelectMachine={(machine) => {
             selectedMachine.value = machine;
+            writeQuery({ machine });
             selectPath(undefined);
           }}
           onSelectNode={selectNode}

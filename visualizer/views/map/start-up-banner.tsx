@@ -3,8 +3,8 @@
  * every node exchanges messages with every other node, so the first virtual second costs more than
  * the minute after it.
  */
-import { describeStartUp, measureStartUp } from '../model/start-up.ts';
-import type { PaneProps } from '../view-model/view-model.ts';
+import { describeStartUp, measureStartUp } from '../../model/start-up.ts';
+import type { PaneProps } from '../../view-model/view-model.ts';
 
 /** From this number of nodes, a simulation starts noticeably slowly. */
 const SLOW_START_NODES_MIN = 60;
