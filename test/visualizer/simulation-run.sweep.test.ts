@@ -13,9 +13,8 @@ import {
   districts,
   isDistrictName,
 } from '../../visualizer/sources/districts.ts';
-import { changeParameters } from '../../visualizer/sources/page-address.ts';
 import {
-  listSimulationParameters,
+  formatSimulationQuery,
   parseSimulationQuery,
 } from '../../visualizer/sources/simulation-link.ts';
 import { SimulationRun } from '../../visualizer/sources/simulation-run.ts';
@@ -129,11 +128,7 @@ test.each(Object.keys(districts).filter((name) => !/\d\d/.test(name)))(
 test('a link contains seed, district, time and actions, and invalid parts are ignored', () => {
   const done = [{ atMs: 5, deed: { kind: 'kill' as const, node: 'n1' } }];
   const given = { seed: 5, district: 'arterial', untilMs: 9_000, done } as const;
-  expect(
-    parseSimulationQuery(
-      new URLSearchParams(changeParameters('', listSimulationParameters(given))),
-    ),
-  ).toEqual(given);
+  expect(parseSimulationQuery(new URLSearchParams(formatSimulationQuery(given)))).toEqual(given);
   const wrong = new URLSearchParams({ seed: '-1', district: 'toString', t: 'x', done: '{' });
   expect(parseSimulationQuery(wrong)).toEqual({ seed: 7, district: 'town9', untilMs: 0, done: [] });
   expect(parseSimulationQuery(new URLSearchParams({ t: '9e99' })).untilMs).toBeLessThan(4_000_000);

@@ -14,7 +14,7 @@ export const readFragment = (name: string): string | undefined =>
   new URLSearchParams(location.hash.slice(1)).get(name) ?? undefined;
 
 /** Returns the parameters of a query or a fragment, such as `a=1&b=2`, after the changes. */
-export const changeParameters = (text: string, changes: Changes): string => {
+const changeParameters = (text: string, changes: Changes): string => {
   const parameters = new URLSearchParams(text);
   for (const [name, value] of Object.entries(changes)) {
     if (value === undefined) parameters.delete(name);

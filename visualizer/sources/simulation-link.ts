@@ -30,18 +30,19 @@ export const parseSimulationQuery = (query: URLSearchParams): SimulationSpec => 
   };
 };
 
-/** Returns the query parameters of a link. */
-export const listSimulationParameters = ({
+/** Formats the query string of a link. */
+export const formatSimulationQuery = ({
   seed,
   district,
   untilMs,
   done,
-}: SimulationSpec & { readonly district: DistrictName }): Record<string, string | undefined> => ({
-  district,
-  seed: `${seed}`,
-  t: `${untilMs}`,
-  done: done.length > 0 ? JSON.stringify(done) : undefined,
-});
+}: SimulationSpec & { readonly district: DistrictName }): string =>
+  new URLSearchParams({
+    district,
+    seed: `${seed}`,
+    t: `${untilMs}`,
+    ...(done.length > 0 && { done: JSON.stringify(done) }),
+  }).toString();
 
 const parsePastActions = (text: string | null): PastAction[] => {
   try {

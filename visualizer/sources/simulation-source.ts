@@ -10,8 +10,7 @@
 import type { GroupForecast } from '../../protocol/signal-forecast.ts';
 import type { Action } from '../model/actions.ts';
 import { type DistrictName, titleOf } from './districts.ts';
-import { changeParameters } from './page-address.ts';
-import { listSimulationParameters } from './simulation-link.ts';
+import { formatSimulationQuery } from './simulation-link.ts';
 import type {
   PastAction,
   SimulationSpec,
@@ -135,11 +134,10 @@ export class SimulationSource implements Source {
   #formatLink(district: DistrictName, atMs: number): string {
     const url = new URL(location.href);
     const done = this.#pastActions.filter((action) => action.atMs <= atMs);
+    const query = formatSimulationQuery({ ...this.#spec, district, untilMs: atMs, done });
     // The link keeps the selection and the open views.
-    url.search = changeParameters(
-      url.search,
-      listSimulationParameters({ ...this.#spec, district, untilMs: atMs, done }),
-    );
+    url.searchParams.delete('done');
+    for (const [name, value] of new URLSearchParams(query)) url.searchParams.set(name, value);
     return url.href;
   }
 
