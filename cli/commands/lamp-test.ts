@@ -17,6 +17,7 @@ const HOLD_S_MAX = 60;
 
 interface Options {
   readonly driver: LampsKind;
+  readonly latch?: string;
   readonly roadClosed?: true;
   readonly hold: number;
   readonly json?: true;
@@ -51,6 +52,10 @@ export const lampTestCommand: DocumentedCommand = new DocumentedCommand('lamp-te
       .argParser(parseLampsKind)
       .makeOptionMandatory(),
   )
+  .option(
+    '--latch <dir>',
+    'the lamp driver’s --latch, unless it is the default or the directory latch beside DIR',
+  )
   .option('--road-closed', 'confirm that the road is closed, instead of being asked')
   .option(
     '--hold <seconds>',
@@ -65,8 +70,8 @@ export const lampTestCommand: DocumentedCommand = new DocumentedCommand('lamp-te
         'and reads the outputs back. Watch the heads and compare them with the printed steps: ' +
         'without feedback inputs, only you can see a blown bulb or two swapped wires.',
       'The test shows greens, so it asks whether the road is closed. It refuses to run while a ' +
-        'lamp driver uses the bulbs, and for an unreviewed intersection. It feeds the watchdog ' +
-        'output, and ends with all heads red, also after Ctrl-C.',
+        'lamp driver uses the bulbs or has left them dark by order, and for an unreviewed ' +
+        'intersection. It feeds the watchdog output, and ends with all heads red, also after Ctrl-C.',
     ],
     examples: [
       {
@@ -78,11 +83,11 @@ export const lampTestCommand: DocumentedCommand = new DocumentedCommand('lamp-te
     exits: {
       0: 'every output read back as commanded',
       1: 'an output failed, or the test was interrupted',
-      2: 'invalid arguments or input file, no confirmation, or a lamp driver is running',
+      2: 'invalid arguments or input file, no confirmation, a running lamp driver, or a dark order',
     },
   })
   .action(async (file: string, id: string | undefined, options: Options) => {
-    const { driver, roadClosed, hold, json } = options;
+    const { driver, latch, roadClosed, hold, json } = options;
     const district = readDistrict(file);
     const selected = selectIntersections(file, district, id === undefined ? [] : [id]);
     const [intersection] = selected;
@@ -93,6 +98,7 @@ export const lampTestCommand: DocumentedCommand = new DocumentedCommand('lamp-te
       district,
       intersection,
       folder: driver.folder,
+      latch,
       holdMs: hold * 1000,
       confirm: async () => {
         if (!roadClosed) await confirmRoadClosed(intersection.id);

@@ -1,11 +1,15 @@
 /** Keeps the command record of real lamps in a file beside their last description. */
+import { readFile } from 'node:fs/promises';
 import type { CommandRecord, CommandRecordStore } from '../../cabinet/command-record.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { recordOf, Type } from '../../protocol/schema.ts';
 import { schemaCheck } from '../../protocol/schema-check.ts';
+import { OperatorError } from '../files/operator-error.ts';
 import { readAtStartUp, submitWithTimeout } from '../io/disk.ts';
-import { locateDescription } from './driver-descriptions.ts';
+import { listDescriptionPaths, locateDescription } from './driver-descriptions.ts';
+
+const EXTENSION = '.commands';
 
 const recordCheck = schemaCheck(
   Type.Object({
@@ -21,6 +25,26 @@ const parseRecord = (text: string): CommandRecord => {
   throw new Error('it has unexpected contents');
 };
 
+/** Returns the file in which a driver has recorded a dark order. Throws if a record is unusable. */
+export const findDarkRecord = async (
+  latchFolders: readonly string[],
+  intersection: string,
+): Promise<string | undefined> => {
+  const files = latchFolders.flatMap((one) => listDescriptionPaths(one, intersection, EXTENSION));
+  for (const file of files) {
+    try {
+      if (parseRecord(await readFile(file, 'utf8')).isDark) return file;
+    } catch (error) {
+      if (['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '')) continue;
+      throw new OperatorError(
+        `${file} is unusable, so ${intersection} may be ordered dark: ${messageOf(error)}; ` +
+          'run the command as the user of the lamp driver, or delete the file if nobody works on the lamps',
+      );
+    }
+  }
+  return undefined;
+};
+
 export class DriverCommandRecord implements CommandRecordStore {
   readonly #file: string;
   readonly #descriptionFile: string;
@@ -28,7 +52,7 @@ export class DriverCommandRecord implements CommandRecordStore {
   #record: CommandRecord = {};
 
   constructor(folder: string, intersection: string, report: (message: string) => void) {
-    this.#file = locateDescription(folder, intersection, '.commands');
+    this.#file = locateDescription(folder, intersection, EXTENSION);
     this.#descriptionFile = locateDescription(folder, intersection);
     this.#report = report;
   }

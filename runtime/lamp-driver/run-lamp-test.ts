@@ -1,8 +1,10 @@
 /**
  * Runs the lamp test of `greenwave lamp-test` on bulb files. It holds the same locks as a lamp
  * driver, from before the confirmation until all heads are red again, so the two never run together.
+ * It refuses lamps that their driver has left dark by order, because people may be working on them.
  */
 import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { bulbDirectoryOf, fileHardware } from '../../cabinet/hardware/file-hardware.ts';
 import type { AnyHardware } from '../../cabinet/hardware/hardware.ts';
@@ -14,13 +16,18 @@ import { CabinetError, cabinetSocket, isListening } from '../../cabinet/host/add
 import { hostClock } from '../../cabinet/host/host-clock.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
+import { suggestCommand } from '../../protocol/suggested-command.ts';
 import { OperatorError } from '../files/operator-error.ts';
+import { latchFolder } from '../files/state-folder.ts';
+import { findDarkRecord } from './driver-command-record.ts';
 import { assertCanDrivePins } from './lamp-hardware.ts';
 
 export interface LampTestOptions {
   readonly district: District;
   readonly intersection: Intersection;
   readonly folder: string;
+  /** The driver's latch directory, if it is in none of the usual places. */
+  readonly latch?: string | undefined;
   /** Time for which each step stays lit. */
   readonly holdMs: number;
   /** Called before any bulb is switched. Throws to cancel, or returns a signal that ends the test. */
@@ -47,6 +54,20 @@ const openHardware = async ({ district, intersection, folder }: LampTestOptions)
   throw new OperatorError(warnings.join('\n'));
 };
 
+const assertNotOrderedDark = async (options: LampTestOptions): Promise<void> => {
+  const { district, intersection, folder, latch } = options;
+  const { id } = intersection;
+  // The shipped systemd unit has its latch directory beside the bulbs.
+  const usual = [latchFolder(district), resolve(folder, '..', 'latch')];
+  const record = await findDarkRecord(latch === undefined ? usual : [latch, ...usual], id);
+  if (record === undefined) return;
+  const end = suggestCommand({ name: 'order', operands: [id, 'normal'] });
+  throw new OperatorError(
+    `${id} is ordered dark (${record}), so people may be working on its lamps; once they have ` +
+      `finished, start its lamp driver and its node, and end the order with ${end}`,
+  );
+};
+
 /** Feeds the watchdog, which would otherwise flash the lamps. The result ends the pulse. */
 const feedWatchdog = (hardware: AnyHardware): (() => string[]) => {
   let isHigh = false;
@@ -71,6 +92,7 @@ export const runLampTest = async (options: LampTestOptions) => {
     throw error instanceof CabinetError ? new OperatorError(error.message) : error;
   });
   try {
+    await assertNotOrderedDark(options);
     const signal = await options.confirm();
     const endPulse = feedWatchdog(hardware);
     const onStep = async (step: LampStep) => {

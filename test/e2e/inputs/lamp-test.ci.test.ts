@@ -41,6 +41,28 @@ test('the lamp test refuses to run beside a driver, even one with another TMPDIR
   }
 });
 
+test.each([
+  [
+    'beside the bulbs',
+    'latch.descriptions',
+    [],
+    '{"isDark":true}',
+    /is ordered dark.*order crossing normal/s,
+  ],
+  ['at a mount point', 'disk', ['--latch', 'disk'], '{"isDark":true}', /is ordered dark/],
+  ['that is corrupt', 'latch.descriptions', [], '{"isDa', /may be ordered dark/],
+])(
+  'the lamp test lights nothing under a dark record %s',
+  async (_, folder, options, text, cause) => {
+    mkdirSync(sandbox.path(folder));
+    writeFileSync(sandbox.path(`${folder}/crossing.commands`), text);
+    const lampTest = start('lamp-test', ['--road-closed', ...options]);
+    expect(await lampTest.ended()).toBe(2);
+    await lampTest.until('the cause', () => cause.test(lampTest.stderr));
+    expect(readBulb('north/red')).toBe('0\n');
+  },
+);
+
 test('the lamp test names a dark bulb, and leaves all heads red if it is interrupted', async () => {
   mkdirSync(sandbox.path('bulbs/crossing/north/green-sensed'));
   writeFileSync(sandbox.path('bulbs/crossing/north/green-sensed/value'), '0\n');
