@@ -180,8 +180,11 @@ class Effect {
     const sinceStartMs = realClock.now() - this.#startMs;
     const isKnown =
       nodes.length > 0 && reports.every((one) => one && isApplied(command, id, one.orders));
+    const waiting = nodes.flatMap((node, k) => findWait(node, reports[k]?.startup));
+    // A waiting node sends no command, although its driver's own display may look like the order.
     const isShown =
       isKnown &&
+      waiting.length === 0 &&
       reports.every((one) => description && doLampsFollow(spec, one?.lamps ?? {}, description));
     const knownMs = this.summary.knownMs ?? (isKnown ? sinceStartMs : null);
     const lampsMs = this.summary.lampsMs ?? (isShown ? sinceStartMs : null);
@@ -199,7 +202,6 @@ class Effect {
         ? session.findObstacle(id, { ignores: ['startUp'] })
         : this.#findObstacle();
     // A node that waits at start-up looks absent or silent, because it does not follow the order yet.
-    const waiting = nodes.flatMap((node, k) => findWait(node, reports[k]?.startup));
     const isWaiting = waiting.length > 0 && !['store', 'ended', 'suspended'].includes(reason);
     const isOnlyWaiting = isWaiting && reports.every(Boolean);
     const isOutOfReach = (reason === 'absent' || reason === 'silent') && !isOnlyWaiting;
