@@ -73,9 +73,11 @@ export const describeRemedy = (status: WaitingStatus, intersection = 'INTERSECTI
     ? `${REMEDIES[status]}. If nobody works on the road, run ${suggestCommand(createAcceptLossCommand(intersection))} at the cabinet`
     : REMEDIES[status];
 
-export const describeWait = ({ node, status }: NodeWait, intersection?: string): string =>
-  `${node} is running, but waits with the status ${status}: ${DESCRIPTIONS[status]}. ` +
-  `To end the wait, ${describeRemedy(status, intersection)}`;
+export const describeWaitCause = ({ node, status }: NodeWait): string =>
+  `${node} is running, but waits with the status ${status}: ${DESCRIPTIONS[status]}`;
+
+export const describeWait = (wait: NodeWait, intersection?: string): string =>
+  `${describeWaitCause(wait)}. To end the wait, ${describeRemedy(wait.status, intersection)}`;
 
 /** Returns a clause about a node. A status of a later release is returned as it is. */
 export const describeStartupStatus = (status: string): string =>

@@ -320,6 +320,7 @@ export class DistrictSession<C extends DistrictClient = DistrictClient> implemen
       reports: this.reports.byNode,
       leader: this.client.leader(),
       isSilent: this.#isSilent,
+      intersections: this.district.intersections,
       ...(isSearching && { search: this.client.describeSearch?.() }),
     };
   }

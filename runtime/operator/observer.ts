@@ -201,10 +201,11 @@ class JoinedObserver implements Observer {
 
   /** The obstacle has a line of its own, which a command omits if it has already printed it. */
   #describeJoinTimeout(): string {
-    const { name, fallbackCycle } = this.#district;
+    const { name, fallbackCycle, intersections } = this.#district;
     const { byNode: reports, rejections } = this.reports;
     const search = { ...this.describeSearch(), hasGivenUp: true };
-    const [obstacle] = findObstacles({ nowMs: realClock.now(), reports, leader: null, search });
+    const nowMs = realClock.now();
+    const [obstacle] = findObstacles({ nowMs, reports, leader: null, search, intersections });
     const failure = search.peers.some((peer) => peer.leader === peer.node)
       ? `could not join the district ${name}`
       : `no leader of the district ${name} was found`;

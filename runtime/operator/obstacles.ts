@@ -16,12 +16,15 @@ import type { InboundMessageOf } from '../../protocol/cluster/event.ts';
 import { type Order, orderedLamps } from '../../protocol/cluster/operator-orders.ts';
 import { formatOverride } from '../../protocol/cluster/order-text.ts';
 import { describeMode } from '../../protocol/control-mode.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
+import { nodesOf } from '../../protocol/district/queries.ts';
 import type { Obstacle } from '../../protocol/obstacle.ts';
 import { countToleratedFailures } from '../../protocol/quorum-status.ts';
 import {
   createAcceptLossCommand,
   describeRemedy,
-  describeStartupStatus,
+  describeWaitCause,
+  findWait,
   isWaiting,
 } from '../../protocol/startup-status.ts';
 import { suggestCommand } from '../../protocol/suggested-command.ts';
@@ -56,6 +59,8 @@ export interface Evidence {
   readonly leader: string | null;
   /** True if a node has been asked for long enough, and does not respond. */
   readonly isSilent?: (node: string) => boolean;
+  /** The intersections of the district file, which remedies name. */
+  readonly intersections?: readonly Intersection[];
   /** Set if the district's state should have arrived by now, but has not. */
   readonly search?: Search | undefined;
 }
@@ -87,7 +92,10 @@ export interface Site {
 
 /** Returns the obstacles at an intersection, the most basic first, or else those of the district. */
 export const findObstacles = (evidence: Evidence, site?: Site): Obstacle[] => {
-  if (!site) return [...findNoMajority(evidence), ...findNoState(evidence)];
+  if (!site) {
+    const found = [...findNoMajority(evidence), ...findNoState(evidence)];
+    return found.map((obstacle) => withWaits(obstacle, evidence));
+  }
   return site.nodes
     .flatMap((node) => findAtNode(evidence, site, node))
     .filter(({ cause }, k, all) => all.findIndex((other) => other.cause === cause) === k)
@@ -156,6 +164,24 @@ export const findCabinetObstacles = ({ id, ownCall, driver, node }: Cabinet): Ob
     .map((one) => (one.kind === 'nodeLost' ? { ...one, ...lost } : one))
     .map((one) => (one.kind === 'order' && !node?.report ? { ...one, needsPerson: false } : one))
     .sort((a, b) => Number(b.needsPerson) - Number(a.needsPerson));
+};
+
+/** A node that waits at start-up may form no cluster, so its wait can be why there is no leader. */
+const withWaits = (obstacle: Obstacle, { reports, intersections = [] }: Evidence): Obstacle => {
+  const waits = [...reports]
+    .flatMap(([node, { startup }]) => findWait(node, startup))
+    .sort((a, b) => (a.node < b.node ? -1 : 1));
+  if (waits.length === 0 || !['noLeader', 'noMajority'].includes(obstacle.kind)) return obstacle;
+  const causes = waits.map(describeWaitCause);
+  const remedies = waits.map(({ node, status }) => {
+    const id = intersections.find((one) => nodesOf(one).includes(node))?.id;
+    return `To end the wait of ${node}, ${describeRemedy(status, id)}`;
+  });
+  return {
+    ...obstacle,
+    cause: [obstacle.cause, ...causes].join('. '),
+    remedy: [...remedies, obstacle.remedy].join('. '),
+  };
 };
 
 const findNoMajority = ({ reports }: Evidence): Obstacle[] => {
@@ -250,7 +276,7 @@ const findAtNode = (evidence: Evidence, site: Site, node: string): Obstacle[] =>
   const { startup = '' } = report ?? {};
   // A waiting node may stay outside the cluster, so that its peers report it as lost.
   if (isWaiting(startup)) {
-    const cause = `${node} is running, but waits with the status ${startup}: ${describeStartupStatus(startup)}`;
+    const cause = describeWaitCause({ node, status: startup });
     const remedy = `To end the wait, ${describeRemedy(startup, site.id)}`;
     const commands = [createAcceptLossCommand(site.id)];
     const { alarm } = report?.alarms.find((one) => one.alarm === 'ordersUnknown') ?? {};
