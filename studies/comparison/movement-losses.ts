@@ -8,7 +8,7 @@ import { type Comparison, comparePaired, computeMean } from './statistics.ts';
 /** A smaller increase in delay is not reported as a loss. */
 export const LOSS_S_MIN = 1;
 /** The delay of fewer vehicles a run is mostly chance. */
-const VEHICLES_MIN = 10;
+export const VEHICLES_MIN = 10;
 
 export interface MovementLoss {
   /** The traffic light, or the node of the Synchro file. */

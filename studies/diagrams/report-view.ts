@@ -56,13 +56,17 @@ const findMainStreets = (
     const through = heads.filter(({ kind, turns }) => kind !== 'pedestrian' && /^$|s/.test(turns));
     const toWay = (head: Head): CorridorDirection & { lanes: number } => {
       const groups = through.filter((one) => cosineOf(one, head) > 0.99).map(({ group }) => group);
-      const lanes = intersection.groups
-        .filter((group) => groups.includes(group.id))
-        .flatMap(({ movements = [] }) => movements.map(({ from }) => from));
+      const own = intersection.groups.filter((group) => groups.includes(group.id));
+      const lanes = own.flatMap(({ movements = [] }) => movements.map(({ from }) => from));
+      // The lanes of a district from a Synchro file are not SUMO's, but its groups have speeds.
+      const speedsMps = [
+        ...lanes.map((lane) => speeds.get(lane) ?? 0),
+        ...own.map(({ speedMps = 0 }) => speedMps),
+      ];
       return {
         name: nameDirection(head),
         stops: [{ intersection, distanceM: 0, travelMs: 0, groups }],
-        speedMps: Math.max(0, ...lanes.map((lane) => speeds.get(lane) ?? 0)),
+        speedMps: Math.max(0, ...speedsMps),
         lanes: new Set(lanes).size,
       };
     };

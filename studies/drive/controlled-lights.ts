@@ -6,6 +6,7 @@ import { indexSignals } from '../../formats/sumo/match/signal-links.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import type { District } from '../../protocol/district/resolved-district.ts';
 import type { KeptPrograms } from './left-lights.ts';
+import { listFixedTimeLights } from './simulator/baseline-programs.ts';
 
 interface Lights {
   readonly scenario: SumoScenario;
@@ -22,6 +23,8 @@ export interface LightSummary {
   readonly keptPrograms: readonly KeptProgram[];
   /** The controlled lights whose existing program has placeholder durations, if any. */
   readonly placeholderLights?: readonly string[];
+  /** The controlled lights whose existing program has fixed times, if any. */
+  readonly fixedTimeLights?: readonly string[];
 }
 
 /** Returns the district without the intersections that stay with SUMO. */
@@ -40,11 +43,13 @@ export const summariseLights = (lights: Lights): LightSummary => {
     (one) => signals.findLight(one) ?? [],
   );
   const placeholderLights = listPlaceholderLights(roads, controlledLights);
+  const fixedTimeLights = listFixedTimeLights(roads).filter((id) => controlledLights.includes(id));
   const all = roads.programs.flatMap(({ type, light }) => (type.startsWith('rail_') ? [] : light));
   return {
     controlledLights,
     lightCount: new Set(all).size,
     keptPrograms: [...(lights.keptPrograms?.values() ?? [])],
     ...(placeholderLights.length > 0 && { placeholderLights }),
+    ...(fixedTimeLights.length > 0 && { fixedTimeLights }),
   };
 };

@@ -1,5 +1,5 @@
 /** Renders the risks of both variants, and the movement that loses most. */
-import { listMovementLosses, nameMovement } from '../comparison/movement-losses.ts';
+import { listMovementLosses, nameMovement, VEHICLES_MIN } from '../comparison/movement-losses.ts';
 import { RISK_MEASURES, type RiskMeasure } from '../comparison/risk-measures.ts';
 import type { Comparison } from '../comparison/statistics.ts';
 import {
@@ -13,6 +13,8 @@ import {
 import { type Content, html, type Markup, row, table } from './html.ts';
 
 const HEADINGS = ['Measure', 'Before', 'After', 'Change', 'Number per run', 'Result'];
+
+const ALTERNATIVES = new Intl.ListFormat('en-GB', { type: 'disjunction' });
 
 const PUSH_BUTTONS =
   'Pedestrians press the buttons at the same times under both controls, and do not delay turning vehicles. ' +
@@ -54,8 +56,8 @@ export const renderRisks = (pair: Pair): Content => {
     );
   return html`<h3>Risks and quality of service</h3>
 ${table(HEADINGS, worstRow ? [...rows, worstRow] : rows)}
-<p class="note">${!worst && 'No movement loses.'}
-${missing.length > 0 && `This scenario gives no figure for ${missing.join(', or for ')}.`}
+<p class="note">${!worst && `No movement with ${VEHICLES_MIN} or more vehicles a run loses.`}
+${missing.length > 0 && `This scenario gives no figure for ${ALTERNATIVES.format(missing)}.`}
 A left turn crosses oncoming traffic, so it is a right turn in left-hand traffic. It is stranded
 if it still waits inside the junction 5 s into its red, and caught if it is inside when the cross
 street gets green. The dilemma zone is 2.5 to 5.5 s before the stop line when the amber begins, on

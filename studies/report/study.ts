@@ -14,6 +14,7 @@ export interface ReportRun extends RunFigures, CheckedRun {
   /** The detection, as `--detection` states it. */
   readonly sense?: string;
   readonly controlledLights?: readonly string[];
+  readonly fixedTimeLights?: readonly string[];
   readonly lightCount?: number;
   readonly longestRedS?: number;
   readonly fallbackPercent?: number;

@@ -9,7 +9,7 @@ import { RISK_MEASURES, type RiskMeasure } from '../comparison/risk-measures.ts'
 import { type Comparison, isSignificant } from '../comparison/statistics.ts';
 import { findUnservedCounts } from '../comparison/unserved-counts.ts';
 import { summarisePedestrianWaits } from '../drive/summary/risk-counts.ts';
-import { compare, formatNumber, type RunPair } from './comparison.ts';
+import { compare, type Figure, formatNumber, type RunPair } from './comparison.ts';
 import { describeDetection } from './control-text.ts';
 import {
   compareClasses,
@@ -56,7 +56,10 @@ const formatNames = (findings: readonly Finding[]): string =>
 const formatFinding = ({ name, comparison: { before, after }, digits, unit }: Finding): string =>
   `${name} (${formatNumber(before.mean, digits)} → ${formatNumber(after.mean, digits)}${unit})`;
 
-const OTHER_MEASURES: readonly RiskMeasure[] = [
+type Measure = Omit<RiskMeasure, 'figure'> & { readonly figure: Figure };
+
+const OTHER_MEASURES: readonly Measure[] = [
+  { name: 'the longest wait at red', unit: 's', digits: 0, figure: (run) => run.longestRedS },
   { name: 'stops', unit: 'per vehicle', digits: 2, figure: stopsOf },
   {
     name: 'travel time from end to end',
@@ -81,7 +84,7 @@ const OTHER_MEASURES: readonly RiskMeasure[] = [
 ];
 
 const listMeasures = (pair: RunPair): Finding[] =>
-  [...Object.values(RISK_MEASURES), ...OTHER_MEASURES].flatMap((measure: RiskMeasure) => {
+  [...Object.values(RISK_MEASURES), ...OTHER_MEASURES].flatMap((measure: Measure) => {
     const comparison = compare(pair, measure.figure);
     return comparison ? { ...measure, unit: ` ${measure.unit}`, comparison } : [];
   });
@@ -110,7 +113,7 @@ const describeLosses = ({ after: { runs } }: RunPair, losses: readonly Finding[]
   if (runs.length < 2) {
     return losses.length > 0
       ? `Worse in this one run, perhaps by chance: ${formatNames(losses)}.`
-      : 'No measure is worse in this one run, perhaps by chance.';
+      : 'This one run shows no loss, but other seeds may.';
   }
   const [certain, others] = [losses.filter(isCertain), losses.filter((one) => !isCertain(one))];
   const lead =
@@ -123,9 +126,11 @@ const describeLosses = ({ after: { runs } }: RunPair, losses: readonly Finding[]
 };
 
 const describeAssumptions = ({ before, after: { runs } }: RunPair): string => {
-  const [{ sense } = {}] = runs;
+  const [{ sense, fixedTimeLights = [], controlledLights = [] } = {}] = runs;
+  const fixedCount = `${fixedTimeLights.length} of ${pluralise(controlledLights.length, 'light')}`;
   const assumptions = [
     'SUMO’s drivers',
+    ...(fixedTimeLights.length > 0 ? [`fixed times in the existing program at ${fixedCount}`] : []),
     `the scenario’s demand${runs.some(summarisePedestrianWaits) ? '' : ' without pedestrians'}`,
     ...(sense === undefined
       ? []

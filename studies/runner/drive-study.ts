@@ -36,7 +36,7 @@ export const runDriveStudy = async ({
       { control, sense: settings.sense, options, settings },
     ],
   });
-  const means = computeMeans(rows).map(roundNumbers);
+  const means = computeMeans(rows);
   const [existing, own] = [rows.slice(0, study.seeds.length), rows.slice(-study.seeds.length)];
   const sumoActuated = compareWithBaseline(actuated, own);
   const { plan } = own[0] ?? {};
@@ -46,7 +46,7 @@ export const runDriveStudy = async ({
   const summary = {
     settings: { ...settings, seed: undefined, seeds: study.seeds },
     verdict,
-    means,
+    means: means.map(roundNumbers),
     sumoActuated,
     plan,
   };

@@ -136,9 +136,7 @@ const prepare = async (
 const describeFixedSignals = ({ intersections }: District): string[] => {
   const ids = intersections.flatMap(({ id, control }) => (control === 'fixed' ? id : []));
   return ids.length > 0
-    ? [
-        `Under Greenwave’s control, these signals run their existing program on fixed times: ${formatList(ids)}.`,
-      ]
+    ? [`Under Greenwave’s control, these signals run on fixed times: ${formatList(ids)}.`]
     : [];
 };
 

@@ -3,10 +3,11 @@ import { formatTable } from '../../runtime/io/fitted-table.ts';
 import { nameMovement } from '../comparison/movement-losses.ts';
 import type { Change, RiskChanges } from '../comparison/risk-changes.ts';
 import { RISK_KEYS, RISK_MEASURES } from '../comparison/risk-measures.ts';
+import { formatNumber } from '../report/comparison.ts';
 
 const formatRow = (name: string, one: Change, digits: number): string[] => {
   const format = (mean: number, margin: number | undefined) =>
-    mean.toFixed(digits) + (margin === undefined ? '' : ` ± ${margin.toFixed(digits)}`);
+    formatNumber(mean, digits) + (margin === undefined ? '' : ` ± ${formatNumber(margin, digits)}`);
   return [
     name,
     format(one.before, one.beforeMargin),

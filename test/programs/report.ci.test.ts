@@ -45,6 +45,7 @@ describe.skipIf(!canRun)('--report', () => {
     const cell = await page.locator('tr:has-text("Delay per vehicle") td').first().textContent();
     expect(Math.abs(Number.parseFloat(cell ?? '') - means[0].meanDelayS)).toBeLessThan(0.06);
     expect(await page.locator('.finding').first().locator('p').allTextContents()).toEqual(verdict);
+    expect(verdict[2]).toContain('fixed times in the existing program at 1 of 1 light');
     const ambers = await page.locator('tr:has-text("Ambers") td').first().textContent();
     expect(Number.parseFloat(ambers ?? '')).toBeCloseTo(
       means[1].riskChanges.ambersPerHour.before,

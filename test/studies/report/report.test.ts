@@ -148,6 +148,21 @@ test('the verdict names significant gains and losses, and keeps chance apart', (
   expect(text).toMatch(/gives no figure for .*drivers in the dilemma zone/);
 });
 
+test('the verdict says where the baseline has fixed times, even with one seed', () => {
+  const lights = { controlledLights: ['A0', 'B0'], fixedTimeLights: ['B0'] };
+  const text = renderText(createRuns([50]), createRuns([40], lights));
+  expect(text).toContain('This one run shows no loss, but other seeds may.');
+  expect(text).toContain('fixed times in the existing program at 1 of 2 lights');
+});
+
+test('the verdict names a longer wait at red, which a movement with few vehicles may have', () => {
+  const text = renderText(
+    createRuns([50, 52], { longestRedS: 62 }),
+    createRuns([40, 42], { longestRedS: 100 }),
+  );
+  expect(text).toContain('Significantly worse: the longest wait at red (62 → 100 s).');
+});
+
 test('the verdict includes losses from the other tables of the report', () => {
   const text = renderText(createRuns([50, 52], { co2Kg: 20 }), createRuns([50, 52], { co2Kg: 30 }));
   expect(text).toContain('Significantly worse: CO₂ (20 → 30 kg).');
