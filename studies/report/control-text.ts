@@ -36,7 +36,8 @@ export const describeDetection = (sense: string): string => {
 
 export const nameConfiguration = ({ control, sense }: ConfigurationName): string => {
   const name = CONTROL_NAMES[control] ?? `${control.replace(/^./, (c) => c.toUpperCase())} control`;
-  return sense === undefined ? name : `${name} (${sense.replaceAll(',', ', ')})`;
+  const detection = sense?.replace(/^existing/, 'existing detectors').replaceAll(',', ', ');
+  return detection === undefined ? name : `${name} (${detection})`;
 };
 
 /** Returns the name of a setting if all intersections have it, and with their ids if some do. */

@@ -264,7 +264,7 @@ const checkDelayGain = (
   const effect =
     gainPercent < 0
       ? `adds ${(-gainPercent).toFixed(1)} % to the delay`
-      : `saves ${gainPercent.toFixed(1)} % of the delay`;
+      : `saves ${(Math.floor(10 * gainPercent) / 10).toFixed(1)} % of the delay`;
   const objection = hasGain
     ? 'but has more stops or longer queues'
     : `and a change must save ${GAIN_MIN_PERCENT} %`;

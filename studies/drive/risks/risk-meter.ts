@@ -42,6 +42,7 @@ export class RiskMeter {
     for (const meter of this.#meters) meter.observe(step, changes, counts);
     this.#countCollisions(step, counts);
     if (counts === this.counts) this.#countPedestrians(step, stepS);
+    else this.#pedestrianWaits.ignore(step.people);
   }
 
   #countPedestrians({ people, pedestrianCalls }: ScenarioStep, stepS: number): void {

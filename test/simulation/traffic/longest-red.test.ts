@@ -64,3 +64,11 @@ test('a pedestrian’s wait restarts at each crossing, and all waits add up to t
   waits.observe([], 1);
   expect(waits).toMatchObject({ totalS: 30, longestS: 20 });
 });
+
+test('a pedestrian who began to wait during the warm-up adds no wait', () => {
+  const waits = new PedestrianWaits();
+  const [early, late] = ['p', 'q'].map((person) => ({ person, intersection: 'x', group: 'a' }));
+  waits.ignore([early]);
+  for (let second = 0; second < 8; second += 1) waits.observe([early, late], 1);
+  expect(waits).toMatchObject({ totalS: 8, longestS: 8 });
+});
