@@ -54,8 +54,11 @@ export class ClusterCommand extends DocumentedCommand {
     if (file !== undefined) return readDistrict(file);
     const options = this.opts<SelectionOptions & { local?: true }>();
     const { search = options.local ? 'host' : 'wait', adHocRefusal } = this.selection;
-    const onWaiting = () => printError('Waiting for a node to start');
-    const district = await findDefaultDistrict(options, { search, intersections, onWaiting });
+    const district = await findDefaultDistrict(options, {
+      search,
+      intersections,
+      onWaiting: printError,
+    });
     if (!isAdHoc(district)) return district;
     if (adHocRefusal !== undefined) {
       throw new OperatorError(

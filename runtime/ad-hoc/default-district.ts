@@ -42,8 +42,8 @@ interface Request {
   readonly search: Search;
   /** The intersections that the command line names. */
   readonly intersections: readonly string[];
-  /** Called once if no node responds at first. */
-  readonly onWaiting: () => void;
+  /** Receives a notice if no node responds at first, and whenever another district is heard. */
+  readonly onWaiting: (notice: string) => void;
 }
 
 interface Finding {
@@ -99,6 +99,9 @@ const findOnNetwork = async (
   return { ...(rejected && { district: rejected }), otherDistricts };
 };
 
+const describeOtherDistricts = (names: readonly string[]): string =>
+  `The district ${formatNames(names)} is heard here. If you mean that one, pass its district file`;
+
 const describeSilence = (
   candidates: readonly District[],
   otherDistricts: readonly string[],
@@ -106,8 +109,7 @@ const describeSilence = (
 ): string => {
   const starters = candidates.map((one) => `\`greenwave ${isAdHoc(one) ? 'node' : 'up'}\``);
   const cause = `no district file was given, and no node of ${starters.join(' or ')} responded within ${SEARCH_MS / 1000} s`;
-  if (otherDistricts.length > 0)
-    return `${cause}. The district ${formatNames(otherDistricts)} is heard here. If you mean that one, pass its district file`;
+  if (otherDistricts.length > 0) return `${cause}. ${describeOtherDistricts(otherDistricts)}`;
   const [first] = candidates;
   const usesNetwork = !address.startsWith('127.') || peers.length > 0;
   const advice = usesNetwork && first ? ` ${multicastAdvice(address, first.discovery, peers)}` : '';
@@ -117,17 +119,19 @@ const describeSilence = (
 const waitForNodes = async (
   candidates: readonly District[],
   options: SelectionOptions,
-  onWaiting: () => void,
+  onWaiting: Request['onWaiting'],
 ): Promise<District> => {
   const endMs = performance.now() + SEARCH_MS;
   const others = new Set<string>();
   for (let attempt = 0; performance.now() < endMs; attempt += 1) {
-    if (attempt === 1) onWaiting();
     const shareMs = (endMs - performance.now()) / candidates.length;
     const forMs = attempt === 0 ? PROBE_MS : Math.min(RETRY_PROBE_MS, shareMs);
     const { district, otherDistricts } = await findOnNetwork(candidates, options, forMs);
     if (district) return district;
+    if (attempt === 0) onWaiting('Waiting for a node to start');
+    const knownCount = others.size;
     for (const name of otherDistricts) others.add(name);
+    if (others.size > knownCount) onWaiting(describeOtherDistricts([...others]));
   }
   throw new OperatorError(describeSilence(candidates, [...others], options));
 };

@@ -195,9 +195,21 @@ test('status does not count on a voter whose TCP is blocked', { tags: ['posix'] 
   expect(await readCluster()).not.toHaveProperty('failuresTolerated');
 });
 
+test('without a file, another district is named before the search ends', {
+  tags: ['posix'],
+}, async () => {
+  const town = new VirtualDistrict();
+  town.startNode(1);
+  const run = await town.begin('order x1 dark');
+  await town.until(() => run.text.includes('is heard'), 12_000);
+  const { code, text } = run;
+  await town.until(() => run.code !== undefined, 20_000);
+  expect([code, text]).toEqual([undefined, expect.stringContaining(`${town.name} is heard`)]);
+});
+
 test('an obstacle is named again when its remedy changes', { tags: ['posix'] }, async () => {
   const town = new VirtualDistrict();
-  const run = await town.begin('order x1 dark');
+  const run = await town.begin('order x1 dark districts/arterial.json');
   await town.until(() => run.text.includes('Check the network'), 10_000);
   town.startNode(1);
   await town.advance(3_000);
