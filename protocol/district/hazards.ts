@@ -10,23 +10,13 @@ import type { Problem } from '../assert.ts';
 import { findUnlistedConflicts } from './conflict-warnings.ts';
 import { findUnenforcedRules } from './default-rules.ts';
 import type { Intersection, NumberedIntersection } from './district.ts';
-import { angleDeg, directionOf, inferSide, recoverGeometry } from './movement-geometry.ts';
-import { findUnstatedNearSidePairs } from './near-side-turns.ts';
 import { restoreLabels } from './numbers.ts';
 import type { Plan } from './plan.ts';
-import { resolvePlanStages } from './plan-windows.ts';
 import { lacksConflicts, minAmberSOf } from './plausibility-warnings.ts';
 import type { District } from './resolved-district.ts';
 import { findSequenceWarnings } from './sequence-limit.ts';
-import {
-  acceptedTrapsOf,
-  findCycleGreenTraps,
-  findStageTraps,
-  type GroupPair,
-  hasPair,
-  opposingPairsOf,
-} from './signal-rules.ts';
 import { findAmberWarnings, findCrossingWarnings, findFirstOpponent } from './timing-warnings.ts';
+import { findUnacceptedTraps, isListedByLaw } from './yellow-traps.ts';
 
 /** A hazard that the file does not accept. The path is relative to the intersection. */
 export interface Hazard extends Problem {
@@ -44,9 +34,6 @@ export interface Hazard extends Problem {
 
 /** The parts of a district that hold the acceptances and the other stage orders of a description. */
 export type HazardContext = Partial<Pick<District, 'numbered' | 'plans'>>;
-
-/** Two approaches are opposite if their bearings differ by more than this. */
-const ONCOMING_DEG = 135;
 
 /** Returns the hazards of a valid description that the district's file does not accept. */
 export const findHazards = (description: Intersection, district: HazardContext): Hazard[] => {
@@ -104,59 +91,17 @@ const findConflicts = (intersection: NumberedIntersection): Hazard[] =>
     message: `${reason}; add ${JSON.stringify(pair)} to conflicts, or to yieldsByLaw if one gives way by the rules of the road`,
   }));
 
-/** Finds the traps that the controller runs as configured, although `yellowTraps` lacks them. */
-const findYellowTraps = (intersection: NumberedIntersection, plans: readonly Plan[]): Hazard[] => {
-  const { id, opposing, stages, programs } = intersection;
-  const timetable = programs?.[0]?.timetable;
-  const planOrders = plans
-    .flatMap((plan) => plan.intersections.filter((planned) => planned.id === id))
-    .map((planned) => resolvePlanStages(intersection, planned) ?? []);
-  const isTrapped = (pair: GroupPair) =>
-    [stages, ...planOrders].some((order) => findStageTraps([pair], order).length > 0) ||
-    (timetable !== undefined && findCycleGreenTraps([pair], timetable).length > 0);
-  const trapped = [
-    ...(opposing
-      ? findOmittedPairs(intersection).filter(isTrapped)
-      : acceptedTrapsOf(intersection)),
-    ...findUnstatedNearSidePairs(intersection).filter(isTrapped),
-  ];
-  return trapped
-    .filter(([turn, oncoming], k) => !hasPair(trapped.slice(0, k), turn, oncoming))
-    .map(([turn, oncoming]) => ({
+const findYellowTraps = (intersection: NumberedIntersection, plans: readonly Plan[]): Hazard[] =>
+  findUnacceptedTraps(intersection, plans).map(([turn, oncoming]) => {
+    const isByLaw = isListedByLaw(intersection, [turn, oncoming]);
+    const move = isByLaw ? `make the green of ${turn} permissive, ` : '';
+    return {
       code: 'yellowTrap',
       subject: [turn, oncoming],
-      path: [opposing ? 'opposing' : 'yields'],
-      message: `the permissive green of ${turn} ends while the oncoming ${oncoming} stays green (yellow trap); list ${JSON.stringify([turn, oncoming])} in yields and opposing, and also in yellowTraps to accept the trap`,
-    }));
-};
-
-/** Returns the pairs that `opposing` omits, although the movements show a turn across oncoming traffic. */
-const findOmittedPairs = (intersection: NumberedIntersection): GroupPair[] => {
-  const { groups, yields, opposing = [] } = intersection;
-  const routes = recoverGeometry(intersection).routes.map((route) => ({
-    ...route,
-    direction: directionOf(route),
-  }));
-  const throughs = routes.filter(({ direction }) => direction === 's');
-  const side = intersection.drivingSide ?? inferSide(routes) ?? 'right';
-  const turns = routes.filter(
-    ({ direction }) => direction?.toLowerCase() === (side === 'right' ? 'l' : 'r'),
-  );
-  const isOncoming = ([turn, oncoming]: GroupPair) =>
-    turns.some(
-      (own) =>
-        own.group.id === turn &&
-        throughs.some(
-          ({ group, junction, entryDeg }) =>
-            group.id === oncoming &&
-            junction === own.junction &&
-            angleDeg(entryDeg, own.entryDeg) > ONCOMING_DEG,
-        ),
-    );
-  return opposingPairsOf({ groups, yields }).filter(
-    (pair) => !hasPair(opposing, ...pair) && isOncoming(pair),
-  );
-};
+      path: [isByLaw ? 'yieldsByLaw' : intersection.opposing ? 'opposing' : 'yields'],
+      message: `the permissive green of ${turn} can end while the oncoming ${oncoming} stays green (yellow trap); ${move}list ${JSON.stringify([turn, oncoming])} in yields and opposing, and also in yellowTraps to accept the trap`,
+    };
+  });
 
 const findUnacceptedRules = (intersection: NumberedIntersection): Hazard[] => {
   const accepting = intersection.groups.filter(({ acceptsLateWalk }) => acceptsLateWalk);

@@ -63,6 +63,25 @@ const UNLISTED = { conflicts: CONFLICTS.filter(([, other]) => other !== 'west') 
 const undirected = (from: string, to: string) => ({
   movements: [{ link: 0, from: `${from}_0`, to: `${to}-exit_0` }],
 });
+const ONCOMING = { id: 'oncoming', green: ['east'] };
+const BOTH = { id: 'main', green: ['west', 'east', 'left'] };
+const BY_LAW = {
+  conflicts: CONFLICTS.slice(1),
+  yields: [],
+  yieldsByLaw: [LEFT],
+  stages: [BOTH, SIDE, WALK],
+};
+/** A program whose turn ends after `turnS`, and whose oncoming green ends after 20 s. */
+const program = (id: string, turnS: number, permissive: boolean) => ({
+  id,
+  offsetS: 0,
+  steps: [{ stage: 'main', greenS: 20 }],
+  timetable: {
+    cycleS: 60,
+    greens: { east: [{ fromS: 0, untilS: 20 }], left: [{ fromS: 0, untilS: turnS, permissive }] },
+  },
+});
+const TRAP = ['yellowTrap left east'];
 const nearSide = { east: vehicles('east', 'E', 'N', 'r') };
 
 describe('a hazard counts until the file accepts that very pair or value', () => {
@@ -100,6 +119,40 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
       'a near-side turn that ends early',
       { stages: TRAPPING, opposing: [] },
       { left: vehicles('left', 'W', 'S', 'r') },
+      [],
+    ],
+    ['a turn that yields by law', BY_LAW, {}, []],
+    ['its trap', { ...BY_LAW, stages: [BOTH, ONCOMING, SIDE, WALK] }, {}, TRAP],
+    [
+      'its trap if stages are skipped',
+      { ...BY_LAW, stages: [ONCOMING, BOTH, SIDE, WALK] },
+      {},
+      TRAP,
+    ],
+    ['its trap in a program', { ...BY_LAW, programs: [program('a', 10, false)] }, {}, TRAP],
+    [
+      'its trap with the pair reversed',
+      { ...BY_LAW, yieldsByLaw: [['east', 'left']], adaptiveStages: [ONCOMING] },
+      {},
+      TRAP,
+    ],
+    [
+      'a merge by law that ends early',
+      { ...BY_LAW, adaptiveStages: [ONCOMING] },
+      { left: vehicles('left', 'N', 'W', 'r') },
+      [],
+    ],
+    ['an adaptive stage, which the controller guards', { adaptiveStages: [ONCOMING] }, {}, []],
+    [
+      'that stage if opposing omits the pair',
+      { adaptiveStages: [ONCOMING], opposing: [] },
+      {},
+      TRAP,
+    ],
+    [
+      'a trap in a second program, which never runs',
+      { programs: [program('a', 20, true), program('b', 10, true)] },
+      {},
       [],
     ],
     ['a trap that the controller avoids', { stages: TRAPPING, opposing: [LEFT] }, {}, []],
