@@ -40,7 +40,7 @@ export const scenarioCommand: DocumentedCommand = synchroOptions()
   .document({
     notes: [
       'The directory gets corridor.sumocfg with its network, one hour of demand and the signal ' +
-        'programs. corridor.street.json records the file’s detectors and counts, and corridor.district.json is the district that `greenwave drive` runs. The command needs SUMO’s netconvert.',
+        'programs. corridor.street.json records the file’s detectors and counts, and the district that `greenwave drive` runs. The command needs SUMO’s netconvert.',
       'With `--counts`, the scenario records their peak hour, which selects the plan in ' +
         '`greenwave drive --district`.',
     ],

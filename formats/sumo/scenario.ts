@@ -30,8 +30,8 @@ export interface SumoScenario extends SumoConfig {
   readonly fleet?: Fleet;
   /** Set if `greenwave scenario` has built the scenario from a Synchro file. */
   readonly street?: StreetRecord;
-  /** The absolute path of the district file that `street` names. */
-  readonly districtFile?: string;
+  /** The absolute path of the street record, if it contains a district. `street` omits that. */
+  readonly districtRecord?: string;
   /** The files whose vehicle parameters decide which vehicles SUMO's outputs cover. */
   readonly filesWithDeviceParameters?: ReadonlySet<string>;
   /** The state from which the scenario starts. `beginS` and the offsets in `roads` reflect it. */
@@ -143,15 +143,11 @@ export const readNetworkFile = async (
   return reader.end();
 };
 
-const readStreet = (
-  file: string,
-  scope: FileScope,
-): Promise<Pick<SumoScenario, 'street' | 'districtFile'>> =>
+const readStreet = (file: string): Promise<Pick<SumoScenario, 'street' | 'districtRecord'>> =>
   withFileContext(file, async () => {
     if (!existsSync(file)) throw new SumoError(MISSING_RECORD_MESSAGE);
-    const street = parseStreetRecord(await readConfigText(file));
-    const { district } = street;
-    return { street, ...(district && { districtFile: scope.resolveInput(district, file) }) };
+    const { district, ...street } = parseStreetRecord(await readConfigText(file));
+    return { street, ...(district && { districtRecord: file }) };
   });
 
 const readState = (file: string, { scope, fleet }: FileContext): Promise<SavedState> =>

@@ -1,17 +1,19 @@
 /** Reads a district file that replaces the import of a scenario's network in a run. */
 
 import type { ImportedDistrict } from '../../formats/import/imported-district.ts';
+import type { StreetRecord } from '../../formats/sumo/io/street-record.ts';
 import type { SignalIndex } from '../../formats/sumo/match/signal-links.ts';
 import { compareStreets } from '../../formats/sumo/match/street-differences.ts';
 import type { SumoScenario } from '../../formats/sumo/scenario.ts';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Control, DistrictFile, Intersection } from '../../protocol/district/district.ts';
 import { parseFile, problemsError } from '../../runtime/files/district-file.ts';
+import type { ParsedFile } from '../../runtime/files/json-text.ts';
 import { findMismatches } from './district-match.ts';
 import { restrictDistrict } from './pilot.ts';
 
 interface EditedDistrictOptions {
-  readonly scenario: Pick<SumoScenario, 'network' | 'roads'>;
+  readonly scenario: Pick<SumoScenario, 'network' | 'roads' | 'districtRecord'>;
   readonly signals: SignalIndex;
   /** Returns the intersections that an import of the network yields. */
   readonly importIntersections: () => readonly Intersection[];
@@ -24,7 +26,8 @@ export const readEditedDistrict = (
   file: string,
   { scenario, signals, importIntersections, control }: EditedDistrictOptions,
 ): ImportedDistrict => {
-  const { value, list } = parseFile(file, 'district');
+  const parsed = parseFile(file, 'district');
+  const { value, list } = file === scenario.districtRecord ? selectRecordedDistrict(parsed) : parsed;
   const result = checkDistrict(value);
   if ('problems' in result) throw problemsError(file, list(result.problems), 'nothing was done');
   const district = value as DistrictFile;
@@ -46,3 +49,9 @@ export const readEditedDistrict = (
   const ids = new Set(intersections.flatMap(({ id }) => (absent.has(id) ? [] : id)));
   return { district: restrictDistrict({ ...district, intersections }, ids), warnings };
 };
+
+/** `readScenario` has checked that the street record has a district. */
+const selectRecordedDistrict = ({ value, list }: ParsedFile): Omit<ParsedFile, 'locate'> => ({
+  value: (value as StreetRecord).district,
+  list: (problems) => list(problems.map((one) => ({ ...one, path: ['district', ...one.path] }))),
+});

@@ -22,11 +22,11 @@ export const selectDefaultDetection = ({
 };
 
 /**
- * Returns the path of the scenario's own district, unless the options name another file or ask for
+ * Returns the path of the record with the scenario's own district, unless the options name another file or ask for
  * something that only an import of the network can do.
  */
 export const selectOwnDistrict = (
-  { districtFile }: Pick<SumoScenario, 'districtFile'>,
+  { districtRecord }: Pick<SumoScenario, 'districtRecord'>,
   options: Omit<DriveOptions, 'control'>,
 ): string | undefined => {
   const { redClearanceS = DRIVE_DEFAULTS.redClearanceS, minGreenS = DRIVE_DEFAULTS.minGreenS } =
@@ -39,7 +39,7 @@ export const selectOwnDistrict = (
     options.keepClearanceTimes === false ||
     options.allowNewPhasing ||
     options.trustGeometry;
-  return importsNetwork || options.districtFile !== undefined ? undefined : districtFile;
+  return importsNetwork || options.districtFile !== undefined ? undefined : districtRecord;
 };
 
 const FILL_TIME_S_MAX = 300;

@@ -1,6 +1,5 @@
 /** Builds the district that `greenwave drive` runs for a SUMO scenario. */
 
-import { existsSync } from 'node:fs';
 import type { Warning } from '../../formats/import/imported-district.ts';
 import { addMainStreetPriority } from '../../formats/import/main-street-priority.ts';
 import {
@@ -70,7 +69,7 @@ export const buildScenarioDistrict = (
 
 type Scenario = Pick<
   SumoScenario,
-  'roads' | 'network' | 'beginS' | 'countedHour' | 'street' | 'districtFile'
+  'roads' | 'network' | 'beginS' | 'countedHour' | 'street' | 'districtRecord'
 >;
 /** The options of a run, with a control mode that nodes can run. */
 type GivenOptions = Omit<DriveOptions, 'control'> & { readonly control?: Control | undefined };
@@ -92,10 +91,6 @@ export const importScenarioDistrict = (
   const { lights } = options;
   assertNoImportOptions(options);
   const ownFile = selectOwnDistrict(scenario, options);
-  if (ownFile !== undefined && !existsSync(ownFile))
-    throw new OperatorError(
-      `${ownFile} does not exist; copy it with the scenario, or build the scenario again`,
-    );
   const districtFile = options.districtFile ?? ownFile;
   const signals = indexSignals(scenario.roads);
   const {

@@ -12,7 +12,6 @@ import { isUsable } from '../../formats/synchro/import/import-utdf.ts';
 import type { Warn } from '../../formats/synchro/utdf/cells.ts';
 import { readControllers } from '../../formats/synchro/utdf/controller-reader.ts';
 import { SynchroError, type Tables } from '../../formats/synchro/utdf/tables.ts';
-import { formatDistrict } from '../../runtime/files/district-text.ts';
 import { writeOutputFile } from '../../runtime/files/output-file.ts';
 import { formatZones, keepActuatedZones } from './baseline-zones.ts';
 import { buildRoutes, type Route } from './demand.ts';
@@ -92,7 +91,6 @@ const FILES = {
   programs: 'corridor.add.xml',
   street: 'corridor.street.json',
 };
-const DISTRICT_FILE = 'corridor.district.json';
 
 /** Counts of several days take the schedule of the first. */
 const formatPeakHour = ({ from, days: [day] }: PeakHour): string =>
@@ -103,7 +101,7 @@ export const writeScenario = (
   folder: string,
   scenario: CorridorScenario & { readonly peakHour?: PeakHour | undefined },
   durationS = HOUR_S,
-): typeof FILES & { readonly district?: string } => {
+): typeof FILES => {
   const write = (name: string, text: string) => {
     const path = join(folder, name);
     writeOutputFile(path, text);
@@ -121,7 +119,8 @@ export const writeScenario = (
     formatStreetInstruction(FILES.street),
   ];
   const { plan, district } = scenario;
-  const street = { ...scenario.street, plan, district: district && DISTRICT_FILE };
+  // A scenario is replaced without --force, so it has no district file that someone might edit.
+  const street = { ...scenario.street, plan, district };
   return {
     network: write(FILES.network, scenario.networkText),
     routes: write(FILES.routes, formatRouteFile(scenario.routes, scenario.edgesOf, durationS)),
@@ -130,7 +129,6 @@ export const writeScenario = (
       formatProgramFile(scenario.programs, formatZones(scenario.street)),
     ),
     street: write(FILES.street, `${JSON.stringify(street, undefined, 2)}\n`),
-    ...(district && { district: write(DISTRICT_FILE, formatDistrict(district)) }),
     scenario: write(FILES.scenario, formatDocument('configuration', [...instructions, ...options])),
   };
 };

@@ -1,7 +1,8 @@
 /** `greenwave scenario` and `greenwave drive` without options make the comparison of the traffic tables. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { recogniseFile } from '../../formats/file-kinds/file-kinds.ts';
 import { importSynchro } from '../../formats/synchro/import/import-synchro.ts';
 import type { DriveOptions } from '../../studies/drive/drive-options.ts';
 import { prepareDrive } from '../../studies/drive/drive-setup.ts';
@@ -54,6 +55,13 @@ describe.skipIf(!isInstalled)('a scenario of actuated signals, built without opt
     const imported = await prepare({ districtFile, control: 'adaptive' });
     expect((await prepare()).district).toEqual(imported.district);
     expect((await prepare({ keepClearanceTimes: true })).district).toEqual(imported.district);
+  });
+
+  test('has no district file, whose edits the next scenario would replace', () => {
+    const names = readdirSync(sandbox.path('street'));
+    const kinds = names.map((name) => recogniseFile(name, readFileSync(sandbox.path(`street/${name}`))));
+    expect(names).toContain('corridor.street.json');
+    expect(kinds).not.toContain('district');
   });
 
   test.each<DriveOptions>([{ fromNetwork: true }, { amberS: 5 }, { keepClearanceTimes: false }])(

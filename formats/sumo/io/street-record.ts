@@ -1,6 +1,6 @@
 /**
- * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, counts, plan
- * and units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
+ * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, counts, plan,
+ * district and units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
  * configuration names that file in a processing instruction.
  */
 import { tryParseJson } from '../../../protocol/json.ts';
@@ -53,8 +53,8 @@ const recordSchema = Type.Object({
   lanes: Type.Array(laneSchema),
   movements: Type.Array(movementSchema),
   plan: Type.Optional(planSchema),
-  /** The district file that was imported from the same signals, relative to the record. */
-  district: Type.Optional(Type.String()),
+  /** The import of the same signals. A run validates it like a district file. */
+  district: Type.Optional(Type.Object({})),
 });
 
 export type StreetRecord = Static<typeof recordSchema>;

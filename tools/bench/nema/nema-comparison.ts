@@ -4,6 +4,7 @@
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { parseStreetRecord } from '../../../formats/sumo/io/street-record.ts';
 import { readScenario } from '../../../formats/sumo/scenario.ts';
 import {
   performRun,
@@ -81,7 +82,10 @@ export const prepareStreet = async ({ utdf, signals, timing, work }: Street) => 
       return figures;
     });
   // Naming the district keeps its own control modes.
-  const { districtFile } = await readScenario(file);
+  const { districtRecord = '' } = await readScenario(file);
+  const districtFile = join(work, `${name}.district.json`);
+  const { district } = parseStreetRecord(await readFile(districtRecord, 'utf8'));
+  await writeFile(districtFile, JSON.stringify(district));
   const own = [digestRunCode()];
   return {
     runNema: (seed: number) => run({ seed, control: 'filed' }, []),
