@@ -124,7 +124,7 @@ export const lampsCommand: DocumentedCommand = new DocumentedCommand('lamps')
         '`terminationGracePeriodSeconds` in Kubernetes (30 seconds by default).',
       'With `--driver files:DIR`, the driver refuses an unreviewed intersection, and an unlisted ' +
         'conflict or a yellow trap that the file does not accept. It also refuses a short amber, ' +
-        'a short pedestrian clearance or a signal group without conflicts, unless the file ' +
+        'minimum green, walk or pedestrian clearance, and a signal group without conflicts, unless the file ' +
         'accepts it or this cabinet already runs it. `--check` lists all of these.',
       'Simulated lamps (`terminal` and `memory`) stop when a driver of real lamps starts for the ' +
         'same intersection. From then on, they run on this host only with `--socket`.',

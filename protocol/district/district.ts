@@ -639,6 +639,9 @@ export const numberedGroupSchema = extendSchema(
         'Accepts a short pedestrian clearance for real lamps, as long as the clearance and the shortest buffer add up to this very value',
       ),
     ),
+    acceptedMinGreenS: Type.Optional(
+      seconds('Accepts a short walk or minimum green for real lamps, as long as `minGreenS` has this very value'),
+    ),
     acceptsLateWalk: Type.Optional(
       Type.Boolean({
         description:

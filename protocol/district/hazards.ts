@@ -12,7 +12,7 @@ import { findUnenforcedRules } from './default-rules.ts';
 import type { Intersection, NumberedIntersection } from './district.ts';
 import { restoreLabels } from './numbers.ts';
 import type { Plan } from './plan.ts';
-import { lacksConflicts, minAmberSOf } from './plausibility-warnings.ts';
+import { lacksConflicts, minAmberSOf, minGreenSOf } from './plausibility-warnings.ts';
 import type { District } from './resolved-district.ts';
 import { findSequenceWarnings } from './sequence-limit.ts';
 import { findAmberWarnings, findCrossingWarnings, findFirstOpponent } from './timing-warnings.ts';
@@ -25,6 +25,7 @@ export interface Hazard extends Problem {
     | 'yellowTrap'
     | 'shortAmber'
     | 'shortClearance'
+    | 'shortGreen'
     | 'noConflict'
     | 'greenTooLong'
     | 'unenforcedRule';
@@ -49,6 +50,7 @@ export const findHazards = (description: Intersection, district: HazardContext):
         group,
         g,
       ),
+      ...findShortGreen(intersection, group, g),
       ...findUnprotectedGroup(intersection, group, g),
     ]),
     ...findUnrunnableGreens(intersection),
@@ -136,6 +138,16 @@ const findShortClearance: GroupCheck = (intersection, group, g) => {
   const message = `${cause}, or accept it with "acceptedClearanceS": ${clearanceS}`;
   const path = ['groups', g, 'amberS'];
   return [{ code: 'shortClearance', subject: [id, clearanceS], path, message }];
+};
+
+const findShortGreen: GroupCheck = (_, group, g) => {
+  const { id, kind, minGreenS, acceptedMinGreenS } = group;
+  const minS = minGreenSOf(group);
+  if (minGreenS >= minS || minGreenS === acceptedMinGreenS) return [];
+  const interval = kind === 'pedestrian' ? 'walk' : 'minimum green';
+  const message = `${id} has ${minGreenS} s of ${interval}, but needs at least ${minS} s; lengthen the ${interval}, or accept it with "acceptedMinGreenS": ${minGreenS}`;
+  const path = ['groups', g, 'minGreenS'];
+  return [{ code: 'shortGreen', subject: [id, minGreenS], path, message }];
 };
 
 const describeBelowMinimum = (group: NumberedGroup, interval: string): string | undefined => {

@@ -26,6 +26,7 @@ const LABELS = [
   'yieldsByLaw',
   'acceptedAmberS',
   'acceptedClearanceS',
+  'acceptedMinGreenS',
   'acceptsNoConflict',
   'acceptsLateWalk',
 ] as const;

@@ -15,16 +15,19 @@ export const minAmberSOf = ({ kind, crossingLengthM }: Group): number => {
   return kind === 'vehicle' ? 3 : 2;
 };
 
+/** Returns the shortest plausible minimum green. For a walk, it is that of MUTCD 2009, 4E.06. */
+export const minGreenSOf = ({ kind }: Group): number => (kind === 'pedestrian' ? 4 : 2);
+
 const listRanges = (group: Group): Range[] => {
   const { kind, crossingLengthM } = group;
   if (kind === 'pedestrian') {
     return [
-      ['minGreenS', 4, 60],
+      ['minGreenS', minGreenSOf(group), 60],
       ['amberS', minAmberSOf(group), Math.max(60, crossingLengthM ?? 0)],
     ];
   }
   return [
-    ['minGreenS', 2, 60],
+    ['minGreenS', minGreenSOf(group), 60],
     ['amberS', minAmberSOf(group), 8],
     ['permissiveAmberS', 3, 8],
     ['redAmberS', 1, 4],

@@ -29,6 +29,7 @@ export const listReviewPoints = (
     ['yellow trap', [...yellowTraps, ...subjectsOf('yellowTrap')].map(formatPair)],
     ['short amber', subjectsOf('shortAmber').map(formatTime)],
     ['short pedestrian clearance', subjectsOf('shortClearance').map(formatTime)],
+    ['short walk or minimum green', subjectsOf('shortGreen').map(formatTime)],
     ['no conflict', subjectsOf('noConflict').map(([id]) => `${id}`)],
     ['no red clearance', listWithoutRedClearance(intersection)],
     ['implausible value', implausible],

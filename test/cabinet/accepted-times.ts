@@ -3,11 +3,13 @@ import type { DistrictFile, NumberedIntersection } from '../../protocol/district
 
 export const acceptTimes = (intersection: NumberedIntersection): NumberedIntersection => ({
   ...intersection,
-  groups: intersection.groups.map((group) =>
-    group.kind === 'pedestrian'
-      ? { ...group, acceptedClearanceS: group.amberS + group.redClearanceS }
-      : { ...group, acceptedAmberS: group.amberS },
-  ),
+  groups: intersection.groups.map((group) => ({
+    ...group,
+    acceptedMinGreenS: group.minGreenS,
+    ...(group.kind === 'pedestrian'
+      ? { acceptedClearanceS: group.amberS + group.redClearanceS }
+      : { acceptedAmberS: group.amberS }),
+  })),
 });
 
 export const acceptAllTimes = (district: DistrictFile): DistrictFile => ({

@@ -173,6 +173,11 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
       { west: { minGreenS: 300, maxGreenS: 300 } },
       ['greenTooLong groups.0.minGreenS'],
     ],
+    ['a walk of 3 s', {}, { walk: { minGreenS: 3 } }, ['shortGreen walk 3']],
+    ['a minimum green of 0.1 s', {}, { west: { minGreenS: 0.1 } }, ['shortGreen west 0.1']],
+    ['the shortest greens', {}, { west: { minGreenS: 2 }, walk: { minGreenS: 4 } }, []],
+    ['an accepted walk', {}, { walk: { minGreenS: 3, acceptedMinGreenS: 3 } }, []],
+    ['another walk accepted', {}, { walk: { minGreenS: 1, acceptedMinGreenS: 3 } }, ['shortGreen walk 1']],
     ['a clearance of 1 s', {}, { walk: { amberS: 1 } }, ['shortClearance walk 4']],
     ['too short a clearance', {}, { walk: { crossingLengthM: 20 } }, ['shortClearance walk 6']],
     ['an accepted clearance', {}, { walk: { crossingLengthM: 20, acceptedClearanceS: 6 } }, []],
@@ -224,18 +229,19 @@ test('an empty list of conflicts is a hazard, even if the movements prove no con
 test('accepting a value does not change the digest of the description', () => {
   const accepting = {
     west: { acceptedAmberS: 3, acceptsNoConflict: true },
-    walk: { acceptedClearanceS: 6 },
+    walk: { acceptedClearanceS: 6, acceptedMinGreenS: 5 },
   };
   expect(digestOf(read({}, accepting)[0])).toBe(digestOf(read()[0]));
 });
 
 test('a cabinet keeps the short times that it already runs, but no conflict and no trap', () => {
-  const short = { west: { amberS: 2 } };
+  const short = { west: { amberS: 2 }, walk: { minGreenS: 3 } };
   const [installed] = read({ ...UNLISTED, stages: TRAPPING }, short);
   const refuse = (...edits: Parameters<typeof read>) =>
     findRefusedHazards(...read(...edits), () => installed).map(({ code }) => code);
   expect(refuse({ maxWaitS: 99 }, short)).toEqual([]);
   expect(refuse({}, { west: { amberS: 1 } })).toEqual(['shortAmber']);
+  expect(refuse({}, { walk: { minGreenS: 1 } })).toEqual(['shortGreen']);
   expect(refuse({ ...UNLISTED, stages: TRAPPING }, short)).toEqual(['conflict', 'yellowTrap']);
 });
 
