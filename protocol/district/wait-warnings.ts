@@ -46,7 +46,7 @@ const findProgramWarnings = (intersection: Intersection): TimingWarning[] => {
   const splits = steps.map(({ stage, greenS, splitS = greenS }) => ({ stage, splitS }));
   return reportLongestWait(intersection, ['programs', 0], (group) =>
     timetable
-      ? computeCycleWaitS(timetable, group)
+      ? computeCycleWaitS(intersection, timetable, group)
       : computeSplitWaitS(intersection, splits, group),
   );
 };
@@ -84,10 +84,27 @@ const computeSplitWaitS = ({ stages }: Intersection, splits: Splits, { id }: Gro
   return longestS;
 };
 
-const computeCycleWaitS = (timetable: CycleGreens, group: Group): number => {
+/** A crossing without green intervals walks with the next parallel green if it is called or on recall. */
+const holdsParallelGreen = (
+  { stages }: Intersection,
+  { greens }: CycleGreens,
+  { id, kind, onCall, recall }: Group,
+): boolean =>
+  kind === 'pedestrian' &&
+  Boolean(onCall || recall) &&
+  stages.map(greenGroupsOf).some((lit) => lit.includes(id) && lit.some((one) => greens[one]));
+
+const computeCycleWaitS = (
+  intersection: Intersection,
+  timetable: CycleGreens,
+  group: Group,
+): number => {
   const runs = computeGreenRuns(timetable, group);
   const [first] = runs;
-  if (!first) return Number.POSITIVE_INFINITY;
+  if (!first)
+    return holdsParallelGreen(intersection, timetable, group)
+      ? timetable.cycleS
+      : Number.POSITIVE_INFINITY;
   const nextCycleS = first.fromS + timetable.cycleS;
   return Math.max(...runs.map(({ untilS }, k) => (runs[k + 1]?.fromS ?? nextCycleS) - untilS));
 };

@@ -97,6 +97,15 @@ test.each<[string, Intersection]>([
   expect(warningsOf(intersection)).toEqual([expected]);
 });
 
+test('a called crossing without green intervals is served if it has a parallel green', () => {
+  const { programs } = program({});
+  for (const { timetable } of programs) Reflect.deleteProperty(timetable.greens, 'walk');
+  const onCall = { walk: { onCall: true } };
+  const stages = [noWalk, A, B].map((one) => (one === A ? { id: 'A', green: ['walk'] } : one));
+  expect(warningsOf(stated({ programs }, onCall))).toEqual([]);
+  expect(warningsOf(stated({ programs, stages }, onCall))).toContain('waitingLimit programs[0]');
+});
+
 test('warns of one long intergreen that the other groups of a cycle would hide', () => {
   const ids = ['main', 'left', 'side'];
   const intersection = stated({
