@@ -3,6 +3,7 @@
  * not validate the file, and it uses no file system, so that it also runs in a browser.
  */
 import { describeWorkbook, EncodingError, InputDecoder } from '../../protocol/input-text.ts';
+import { indicatesKeyFile, listTopLevelKeys } from '../../protocol/json-keys.ts';
 import { isVolumeFile } from '../synchro/counts/volume-file.ts';
 import { isUtdf } from '../synchro/utdf/tables.ts';
 
@@ -60,8 +61,6 @@ const XML_ROOTS: Rules<RegExp> = [
 const JSON_KEYS: Rules<readonly string[]> = [
   [['name', 'intersections'], 'district'],
   [['cycleS', 'intersections'], 'plan'],
-  [['district', 'root'], 'key'],
-  [['district', 'about'], 'key'],
   [['channels'], 'wiring'],
   [['type', 'features'], 'geojson'],
 ];
@@ -135,6 +134,7 @@ const recogniseJson = (text: string): FileKind | undefined => {
   // A journal starts with a snapshot, or with one of its lines.
   if (keys[0] === 'opening' || keys[0] === 't' || isJournalLine(text)) return 'journal';
   if (keys.join() === 'timing') return 'timing';
+  if (indicatesKeyFile(keys)) return 'key';
   const kind = findKind(JSON_KEYS, (required) => required.every((key) => keys.includes(key)));
   return kind ?? recogniseHeadings(keys.join());
 };
@@ -145,20 +145,4 @@ const isJournalLine = (text: string): boolean => {
   } catch {
     return false;
   }
-};
-
-/** Matches a string with any colon after it, a comment or a brace. */
-const JSON_TOKEN = /"((?:[^"\\]|\\.)*)"?(\s*:)?|\/\/.*|\/\*[\s\S]*?(?:\*\/|$)|[{}]/g;
-
-/** Lists the keys of the first object in a JSON text, which may be truncated. */
-const listTopLevelKeys = (text: string): string[] => {
-  const keys: string[] = [];
-  let depth = 0;
-  for (const [token, key = '', colon] of text.matchAll(JSON_TOKEN)) {
-    if (token === '{') depth += 1;
-    if (token === '}') depth -= 1;
-    if (token === '}' && depth === 0) break;
-    if (colon !== undefined && depth === 1) keys.push(key);
-  }
-  return keys;
 };

@@ -18,6 +18,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { changeOwner } from '../../cabinet/host/file-owner.ts';
+import { assertNoKey } from './key-protection.ts';
 import { OperatorError } from './operator-error.ts';
 import { formatWriteError } from './system-errors.ts';
 
@@ -41,6 +42,7 @@ const UNCHANGED = -1;
  * user may set them. Throws an `OperatorError`.
  */
 export const writeOutputFile = (file: string, contents: Contents): void => {
+  assertNoKey(file);
   try {
     if (!tryReplace(file, contents)) writeAndClose(openSync(file, 'w'), contents);
   } catch (error) {

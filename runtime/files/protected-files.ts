@@ -4,6 +4,7 @@
  * writes the first, so that a refusal leaves no mixture of two runs.
  */
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
+import { assertNoKey } from './key-protection.ts';
 import { OperatorError } from './operator-error.ts';
 import { type Contents, listChunks, writeOutputFile } from './output-file.ts';
 import { formatWriteError } from './system-errors.ts';
@@ -49,6 +50,7 @@ export const isReplaceable = (files: readonly PlannedFile[], { force }: ForceOpt
 
 /** Throws an `OperatorError` that names the files whose content would be lost. */
 export const assertReplaceable = (files: readonly PlannedFile[], { force }: ForceOption): void => {
+  for (const [path] of files) assertNoKey(path);
   const paths = force ? [] : files.filter(wouldLoseContent).map(([path]) => path);
   if (paths.length === 0) return;
   const unlisted = paths.length - LISTED_FILES_MAX;

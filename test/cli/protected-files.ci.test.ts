@@ -54,6 +54,17 @@ test.each([
   4 * LIMIT_MS,
 );
 
+test('--force does not replace a key', async () => {
+  expect(await run('key OUT')).toMatchObject({ code: 0 });
+  const key = sandbox.path('out');
+  const written = readFileSync(key, 'utf8');
+  expect(await run('new crossing --country GB -o OUT --force')).toMatchObject({
+    code: 2,
+    stderr: expect.stringContaining(`${key} is a key`),
+  });
+  expect(readFileSync(key, 'utf8')).toBe(written);
+});
+
 test('an empty file, as mktemp creates it, needs no --force', async () => {
   writeFileSync(sandbox.path('out'), '');
   expect(await run('import UTDF -o OUT')).toMatchObject({ code: 0 });

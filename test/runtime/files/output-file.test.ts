@@ -7,6 +7,7 @@ import {
   readdirSync,
   readFileSync,
   symlinkSync,
+  writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -22,6 +23,17 @@ test('a symbolic link stays, whether or not its target exists', { tags: 'posix' 
     expect([lstatSync(link).isSymbolicLink(), readFileSync(link, 'utf8')]).toEqual([true, text]);
   }
   expect(readdirSync(folder).sort()).toEqual(['link', 'target']);
+});
+
+test.each([
+  '{ "district": "town", "root": "00" }',
+  '// Ann\n{ "about": "a key", "district": "town" }',
+  '-----BEGIN EC PRIVATE KEY-----\n',
+])('no output replaces the key %j', (key) => {
+  const file = join(temporaryFolder(), 'report.html');
+  writeFileSync(file, key);
+  expect(() => writeOutputFile(file, 'report')).toThrow(/report.html is a key/);
+  expect(readFileSync(file, 'utf8')).toBe(key);
 });
 
 test('a redirected descriptor is written in place', { tags: 'linux' }, () => {
