@@ -4,6 +4,7 @@
  */
 
 import { existsSync } from 'node:fs';
+import { JSON_BYTES_MAX } from '../../runtime/files/json-text.ts';
 import { FLEET_MARKERS, Fleet } from './fleet.ts';
 import { isEnabled, optionOf, readSumoConfig, type SumoConfig } from './io/config.ts';
 import { DEVICE_MARKERS, isDeviceParameter } from './io/device-parameters.ts';
@@ -91,7 +92,7 @@ export const readScenario = async (
   const merged = mergePrograms([...roads.programs, ...additionalPrograms], { ...config, beginS });
   const programs = state ? resumePrograms(merged, state, beginS) : merged;
   const streetFile = isForPrograms ? undefined : config.streetFile;
-  const recorded = streetFile !== undefined && (await readStreet(path(streetFile), scope));
+  const recorded = streetFile !== undefined && (await readStreet(path(streetFile)));
   const paths = { file: scope.file, network, additional, routes };
   return {
     ...config,
@@ -146,7 +147,7 @@ export const readNetworkFile = async (
 const readStreet = (file: string): Promise<Pick<SumoScenario, 'street' | 'districtRecord'>> =>
   withFileContext(file, async () => {
     if (!existsSync(file)) throw new SumoError(MISSING_RECORD_MESSAGE);
-    const { district, ...street } = parseStreetRecord(await readConfigText(file));
+    const { district, ...street } = parseStreetRecord(await readConfigText(file, JSON_BYTES_MAX));
     return { street, ...(district && { districtRecord: file }) };
   });
 

@@ -640,7 +640,9 @@ export const numberedGroupSchema = extendSchema(
       ),
     ),
     acceptedMinGreenS: Type.Optional(
-      seconds('Accepts a short walk or minimum green for real lamps, as long as `minGreenS` has this very value'),
+      seconds(
+        'Accepts a short walk or minimum green for real lamps, as long as `minGreenS` has this very value',
+      ),
     ),
     acceptsLateWalk: Type.Optional(
       Type.Boolean({

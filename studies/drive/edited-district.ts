@@ -27,7 +27,8 @@ export const readEditedDistrict = (
   { scenario, signals, importIntersections, control }: EditedDistrictOptions,
 ): ImportedDistrict => {
   const parsed = parseFile(file, 'district');
-  const { value, list } = file === scenario.districtRecord ? selectRecordedDistrict(parsed) : parsed;
+  const { value, list } =
+    file === scenario.districtRecord ? selectRecordedDistrict(parsed) : parsed;
   const result = checkDistrict(value);
   if ('problems' in result) throw problemsError(file, list(result.problems), 'nothing was done');
   const district = value as DistrictFile;

@@ -125,7 +125,11 @@ test('real lamps do not return to an agreed description with a hazard', LINUX, a
   writeFileSync(sandbox.path('latch.descriptions/x1.description'), JSON.stringify(crossingGreens));
   writeFile({
     ...crossingGreens,
-    groups: crossingGreens.groups.map((group) => ({ ...group, minGreenS: 1, acceptedMinGreenS: 1 })),
+    groups: crossingGreens.groups.map((group) => ({
+      ...group,
+      minGreenS: 1,
+      acceptedMinGreenS: 1,
+    })),
     conflicts: [...crossingGreens.conflicts, ['NS', 'EW']],
     stages: [
       { id: 'ns', green: ['NS'] },

@@ -59,7 +59,9 @@ describe.skipIf(!isInstalled)('a scenario of actuated signals, built without opt
 
   test('has no district file, whose edits the next scenario would replace', () => {
     const names = readdirSync(sandbox.path('street'));
-    const kinds = names.map((name) => recogniseFile(name, readFileSync(sandbox.path(`street/${name}`))));
+    const kinds = names.map((name) =>
+      recogniseFile(name, readFileSync(sandbox.path(`street/${name}`))),
+    );
     expect(names).toContain('corridor.street.json');
     expect(kinds).not.toContain('district');
   });

@@ -15,15 +15,18 @@ const NETWORK_CHARACTERS_MAX = 4 * 1024 ** 3;
 /**
  * Reads a configuration file. Throws `SumoError` if it is too large; file system errors propagate.
  */
-export const readConfigText = async (file: string): Promise<string> => {
+export const readConfigText = async (
+  file: string,
+  bytesMax = CONFIG_BYTES_MAX,
+): Promise<string> => {
   const { size } = await stat(file);
-  if (size > CONFIG_BYTES_MAX) {
+  if (size > bytesMax) {
     throw new SumoError(
-      `the file has ${size} bytes, but a configuration may have at most ${CONFIG_BYTES_MAX}`,
+      `the file has ${size} bytes, but a configuration may have at most ${bytesMax}`,
     );
   }
   let text = '';
-  for await (const chunk of streamChunks(file, CONFIG_BYTES_MAX)) text += chunk;
+  for await (const chunk of streamChunks(file, bytesMax)) text += chunk;
   return text;
 };
 

@@ -177,7 +177,12 @@ describe('a hazard counts until the file accepts that very pair or value', () =>
     ['a minimum green of 0.1 s', {}, { west: { minGreenS: 0.1 } }, ['shortGreen west 0.1']],
     ['the shortest greens', {}, { west: { minGreenS: 2 }, walk: { minGreenS: 4 } }, []],
     ['an accepted walk', {}, { walk: { minGreenS: 3, acceptedMinGreenS: 3 } }, []],
-    ['another walk accepted', {}, { walk: { minGreenS: 1, acceptedMinGreenS: 3 } }, ['shortGreen walk 1']],
+    [
+      'another walk accepted',
+      {},
+      { walk: { minGreenS: 1, acceptedMinGreenS: 3 } },
+      ['shortGreen walk 1'],
+    ],
     ['a clearance of 1 s', {}, { walk: { amberS: 1 } }, ['shortClearance walk 4']],
     ['too short a clearance', {}, { walk: { crossingLengthM: 20 } }, ['shortClearance walk 6']],
     ['an accepted clearance', {}, { walk: { crossingLengthM: 20, acceptedClearanceS: 6 } }, []],
