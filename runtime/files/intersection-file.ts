@@ -5,13 +5,21 @@
 import { statSync } from 'node:fs';
 import { checkDistrict } from '../../protocol/district/check-district.ts';
 import type { Intersection } from '../../protocol/district/district.ts';
-import { findHazards, stopsSignals } from '../../protocol/district/hazards.ts';
+import { findHazards, findRefusedHazards, stopsSignals } from '../../protocol/district/hazards.ts';
 import { describeUnreviewed, isUnreviewed } from '../../protocol/district/review-mark.ts';
 import { parseFile } from './district-file.ts';
 import { OperatorError } from './operator-error.ts';
 
-/** Validates only the requested intersection. Throws an `OperatorError` if it cannot be used. */
-export const readIntersection = (file: string, id: string): Intersection => {
+/**
+ * Validates only the requested intersection. Throws an `OperatorError` if it cannot be used.
+ *
+ * @param installed - The description that the lamps ran last, if they are real.
+ */
+export const readIntersection = (
+  file: string,
+  id: string,
+  installed?: Intersection,
+): Intersection => {
   // Reading a pipe a second time would block.
   if (statSync(file, { throwIfNoEntry: false })?.isFile() === false)
     throw new OperatorError(`${file} is not a regular file`);
@@ -30,8 +38,10 @@ export const readIntersection = (file: string, id: string): Intersection => {
     throw new OperatorError(`${file}: ${id} is invalid: ${problem?.message}`);
   }
   if (isUnreviewed(intersection)) throw new OperatorError(describeUnreviewed(intersection));
-  // `greenwave change` of 0.10.0 commits a description with a hazard.
-  const hazard = findHazards(intersection, result.district).find(stopsSignals);
+  // A node with an empty store asks for its own file, and `greenwave change` of 0.10.0 commits any.
+  const [hazard] = installed
+    ? findRefusedHazards(intersection, result.district, () => installed)
+    : findHazards(intersection, result.district).filter(stopsSignals);
   if (hazard) throw new OperatorError(`${file}: at ${id}, ${hazard.message}`);
   return intersection;
 };

@@ -6,6 +6,7 @@ import { appendFile, open, readdir, readFile, rename, rm, stat, truncate } from 
 import { dirname, join } from 'node:path';
 import { writeLatch } from '../../cabinet/file-latch.ts';
 import { createDirectory, writeOrRemove } from '../../cabinet/host/durable-file.ts';
+import type { Intersection } from '../../protocol/district/district.ts';
 
 export type DiskJob =
   /** Reads a text file, such as a latch. There is no result if the file does not exist. */
@@ -34,7 +35,12 @@ export type DiskJob =
       readonly bytesMax: number;
     }
   /** Reads one intersection from a district file. The result is its description as JSON. */
-  | { readonly kind: 'readIntersection'; readonly file: string; readonly id: string }
+  | {
+      readonly kind: 'readIntersection';
+      readonly file: string;
+      readonly id: string;
+      readonly installed?: Intersection;
+    }
   /** Reads a file and its metadata. The result is a `FileSnapshot` encoded as JSON. */
   | { readonly kind: 'find'; readonly file: string; readonly bytesMax: number };
 
@@ -81,7 +87,7 @@ const runJobNow = async (
   if (job.kind === 'readAll') return JSON.stringify(await readAll(job.folder, job.suffix));
   if (job.kind === 'readIntersection') {
     const { readIntersection } = await import('../files/intersection-file.ts');
-    return JSON.stringify(readIntersection(job.file, job.id));
+    return JSON.stringify(readIntersection(job.file, job.id, job.installed));
   }
   if (job.kind === 'report') return storeReport(job.folder, job.name, job.text);
   await writeLatch(job.file, job.reason);

@@ -118,8 +118,12 @@ export const createDescriptions = (
       );
     },
     ...(file !== undefined && {
-      readFile: async () =>
-        JSON.parse((await submitWithTimeout({ kind: 'readIntersection', file, id })) ?? ''),
+      readFile: async () => {
+        const known = realIn && { installed: last ?? current };
+        return JSON.parse(
+          (await submitWithTimeout({ kind: 'readIntersection', file, id, ...known })) ?? '',
+        );
+      },
     }),
   };
   return source;

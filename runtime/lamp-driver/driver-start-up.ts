@@ -26,7 +26,7 @@ import { latchFolder, stateFolder } from '../files/state-folder.ts';
 import { submitWithTimeout } from '../io/disk.ts';
 import { readKeyring } from '../keys/keyring.ts';
 import { isStoredByDriver, locateDescription, locateDescriptions } from './driver-descriptions.ts';
-import { assertAccepted } from './real-lamps-gate.ts';
+import { selectAccepted } from './real-lamps-gate.ts';
 
 /** Interval at which a blocked driver checks whether its files have changed. */
 const POLL_INTERVAL_MS = 2_000;
@@ -76,14 +76,19 @@ const readDriverFiles = async (files: DriverFiles): Promise<DriverStartUp> => {
   );
   const intersections = selectIntersections(file, read.district, ids);
   if (files.keyFile !== undefined) readKeyring(read.district.name, files.keyFile);
-  if (pins !== undefined) {
-    const gate = { ...read, latch: latch ?? latchFolder(read.district) };
-    for (const one of intersections) {
-      withOperatorErrors(() => assertAccepted(one, gate));
-      assertWired(pins, one);
-    }
-  }
-  return { ...read, intersections };
+  if (pins === undefined) return { ...read, intersections };
+  const gate = { ...read, latch: latch ?? latchFolder(read.district) };
+  const accepted = intersections.map((one) => {
+    const selected = withOperatorErrors(() => selectAccepted(one, gate));
+    assertWired(pins, selected.intersection);
+    return selected;
+  });
+  const problems = [read, ...accepted].flatMap(({ fileProblem }) => fileProblem ?? []);
+  return {
+    ...read,
+    intersections: accepted.map(({ intersection }) => intersection),
+    ...(problems.length > 0 && { fileProblem: problems.join('\n') }),
+  };
 };
 
 const isWired = (pins: string, intersection: Intersection): boolean =>
@@ -97,9 +102,9 @@ const assertWired = (pins: string, intersection: Intersection): void =>
     if (isWired(pins, intersection)) fileHardware(pins, intersection);
   });
 
-const withOperatorErrors = (check: () => void): void => {
+const withOperatorErrors = <T>(check: () => T): T => {
   try {
-    check();
+    return check();
   } catch (error) {
     throw error instanceof CabinetError ? new OperatorError(error.message) : error;
   }

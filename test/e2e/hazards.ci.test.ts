@@ -1,5 +1,5 @@
 /** Tests that real lamps and `greenwave change` refuse the hazards that a file does not accept. */
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { memoryHardware } from '../../cabinet/hardware/hardware.ts';
 import type { Intersection, NumberedIntersection } from '../../protocol/district/district.ts';
@@ -115,6 +115,26 @@ test('a cabinet that already runs a short amber keeps cycling with an alarm', LI
   writeFile(acceptTimes(shortAmber));
   await node.until('its end', () => findAlarm(node, 'hazardUnaccepted', 'ended'));
   expect(findAlarm(node, 'descriptionDiffers')).toBeUndefined();
+});
+
+test('a restart with a hazard in the file keeps the agreed description', LINUX, async () => {
+  const safe = { ...shortAmber, groups: shortAmber.groups.map((one) => ({ ...one, amberS: 3 })) };
+  writeFile(safe);
+  const [before, first] = [startLamps(), startNode()];
+  await first.fact('enrolment.enrolled');
+  await waitForLamp(before, 'green');
+  await Promise.all([stop(first), stop(before)]);
+  writeFile(shortAmber);
+  const [driver, node] = [startLamps(), startNode()];
+  await waitForLamp(driver, 'green');
+  expect(`${driver.stdout}${driver.stderr}`).toMatch(/stays in use.*NS has 1 s of amber/s);
+  await stop(node);
+  // Without its store, the node asks for the file's description.
+  rmSync(sandbox.path('store'), { recursive: true });
+  const empty = startNode();
+  expect(await empty.until('the alarm', () => findAlarm(empty, 'lampsMismatched'))).toMatchObject({
+    reason: expect.stringContaining('NS has 1 s of amber'),
+  });
 });
 
 test('real lamps do not return to an agreed description with a hazard', LINUX, async () => {
