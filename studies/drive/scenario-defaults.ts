@@ -22,8 +22,8 @@ export const selectDefaultDetection = ({
 };
 
 /**
- * Returns the path of the record with the scenario's own district, unless the options name another file or ask for
- * something that only an import of the network can do.
+ * Returns the path of the record with the scenario's own district, unless the options name another
+ * file or ask for something that only an import of the network can do.
  */
 export const selectOwnDistrict = (
   { districtRecord }: Pick<SumoScenario, 'districtRecord'>,

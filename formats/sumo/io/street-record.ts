@@ -1,7 +1,7 @@
 /**
- * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, counts, plan,
- * district and units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown options, so the
- * configuration names that file in a processing instruction.
+ * What a Synchro file says about a street, and SUMO's files cannot hold: its detectors, counts,
+ * plan, district and units. `greenwave scenario` writes it as a JSON file. SUMO rejects unknown
+ * options, so the configuration names that file in a processing instruction.
  */
 import { tryParseJson } from '../../../protocol/json.ts';
 import { FOOT_M } from '../../../protocol/length.ts';
