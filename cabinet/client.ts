@@ -5,6 +5,7 @@
  * cannot be sent immediately is dropped rather than queued, because a late sequence is useless.
  */
 import type { Socket } from 'node:net';
+import { STORE_VERSION } from '../protocol/cabinet/driver-features.ts';
 import {
   type Bridge,
   type DriverSchedule,
@@ -19,6 +20,7 @@ import {
   type LineFromDriver,
   type LineFromNode,
   parseLineFromDriver,
+  type StoreVersion,
   serialiseLampLine,
   type Timelines,
 } from '../protocol/cabinet/lamp-driver-lines.ts';
@@ -48,9 +50,13 @@ export interface LampsClientHandlers {
   /**
    * Called once the driver has accepted this node and the clock offset is known. `digest` is the
    * hash of the intersection configuration that the driver validates commands against.
-   * `features` is empty if the driver announces none.
+   * `features` is empty if the driver announces none. `storeVersion` is the last one that it received.
    */
-  readonly onRegistered: (line: LampsEntered, features: readonly string[]) => void;
+  readonly onRegistered: (
+    line: LampsEntered,
+    features: readonly string[],
+    storeVersion?: StoreVersion,
+  ) => void;
   /**
    * Called after each clock synchronisation except the first, because the clock offset estimate may
    * have become more accurate.
@@ -142,6 +148,8 @@ export interface LampsClient {
   load(digest: string): void;
   /** Passes all key records to the driver, now and on every new connection, if it takes them. */
   setKeyRecords(records: readonly string[]): void;
+  /** Passes the version of the node's store to the driver, if it is connected and keeps one. */
+  setStoreVersion(version: StoreVersion): void;
   /** Notifies the lamp driver that this incarnation of the node will send no more commands. */
   leave(): void;
   /** Flushes pending lines and closes the connection permanently. */
@@ -169,6 +177,7 @@ class LampsConnection implements LampsClient {
    */
   #pendingRegistration: LampsEntered | undefined;
   #features: readonly string[] = [];
+  #storeVersion: StoreVersion | undefined;
   /** True while the request for the driver's features is unanswered. */
   #isProbing = false;
   #hasClosedOnProbe = false;
@@ -255,6 +264,12 @@ class LampsConnection implements LampsClient {
     this.#keys.setRecords(records);
   }
 
+  setStoreVersion(version: StoreVersion): void {
+    const { intersection } = this.#options;
+    if (this.#isRegistered && this.#features.includes(STORE_VERSION))
+      this.#write({ type: 'lamps.storeVersion', intersection, version });
+  }
+
   leave(): void {
     const { intersection, incarnation } = this.#options;
     if (this.#isRegistered) this.#write({ type: 'lamps.leave', intersection, incarnation });
@@ -287,6 +302,7 @@ class LampsConnection implements LampsClient {
     });
     socket.on('connect', () => {
       this.#features = [];
+      this.#storeVersion = undefined;
       this.#isProbing = needsFeatures || !this.#hasClosedOnProbe;
       if (this.#isProbing) this.#write({ type: 'lamps.features', intersection });
       this.#write({ type: 'lamps.enter', node, intersection, incarnation });
@@ -320,8 +336,10 @@ class LampsConnection implements LampsClient {
     const isProbeReply = this.#isProbing;
     this.#isProbing = false;
     if (isProbeReply && line.type === 'lamps.refused') return;
-    if (line.type === 'lamps.features') this.#features = line.features;
-    else if (line.type === 'lamps.armed') handlers.onArmed?.(line.refused);
+    if (line.type === 'lamps.features') {
+      this.#features = line.features;
+      this.#storeVersion = line.storeVersion;
+    } else if (line.type === 'lamps.armed') handlers.onArmed?.(line.refused);
     else if (line.type === 'lamps.schedule') this.#receiveSchedule(line.schedule);
     else if (line.type === 'lamps.loading') handlers.onLoading?.(line.refused);
     else if (line.type === 'lamps.keysReceived') this.#keys.acknowledge();
@@ -347,7 +365,7 @@ class LampsConnection implements LampsClient {
     this.#pendingRegistration = undefined;
     this.#isRegistered = true;
     this.#failures = 0;
-    this.#options.handlers.onRegistered(registration, this.#features);
+    this.#options.handlers.onRegistered(registration, this.#features, this.#storeVersion);
     if (this.#features.includes('keys')) this.#keys.open();
   }
 

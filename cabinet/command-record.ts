@@ -1,4 +1,5 @@
 /** What a lamp driver remembers across restarts about the commands that it has accepted. */
+import type { StoreVersion } from '../protocol/cabinet/lamp-driver-lines.ts';
 
 export interface CommandRecord {
   /** True once a node has sent a lamp sequence, or an order for flashing amber or dark. */
@@ -7,6 +8,8 @@ export interface CommandRecord {
   readonly incarnations?: Readonly<Record<string, number>>;
   /** True while the lamps of an intersection with one node are dark by order. */
   readonly isDark?: boolean;
+  /** The last version that a node has reported of its store. */
+  readonly storeVersion?: StoreVersion;
 }
 
 /** Persists the record in the background, so that the lamps never wait for the disk. */

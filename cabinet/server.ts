@@ -10,6 +10,7 @@ import {
   DRIVER_FEATURES,
   HAS_RUN,
   REAL_LAMPS,
+  STORE_VERSION,
   UNREAD,
 } from '../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../protocol/cabinet/lamp.ts';
@@ -376,9 +377,11 @@ class CabinetServer implements Cabinet {
     if (!driver)
       this.#reject(client, `this driver does not serve intersection ${line.intersection}`);
     else if (this.#refuseIfBlocked(client, line)) return;
-    else if (line.type === 'lamps.features')
-      this.#send(client, { ...line, features: this.#listFeatures(line.intersection) });
-    else if (line.type === 'lamps.load') void this.#handleLoad(client, line, driver);
+    else if (line.type === 'lamps.features') this.#sendFeatures(client, line.intersection);
+    else if (line.type === 'lamps.storeVersion') {
+      if (client.registrations.has(line.intersection))
+        this.#options.commandRecordOf?.(line.intersection)?.update({ storeVersion: line.version });
+    } else if (line.type === 'lamps.load') void this.#handleLoad(client, line, driver);
     else if (line.type === 'lamps.enter') this.#register(client, line, driver);
     else if (line.type === 'lamps.fallback') this.#handleFallback(client, line, driver);
     else if (line.type === 'lamps.schedule') this.#sendSchedule(client, driver);
@@ -404,6 +407,12 @@ class CabinetServer implements Cabinet {
     return refusal !== undefined;
   }
 
+  #sendFeatures(client: ConnectedClient, intersection: string): void {
+    const { storeVersion } = this.#options.commandRecordOf?.(intersection)?.read() ?? {};
+    const line = { intersection, features: this.#listFeatures(intersection) };
+    this.#send(client, { type: 'lamps.features', ...line, ...(storeVersion && { storeVersion }) });
+  }
+
   #listFeatures(intersection: string): string[] {
     const hasFile = this.#descriptions.get(intersection)?.readFile !== undefined;
     return [
@@ -416,7 +425,8 @@ class CabinetServer implements Cabinet {
   #describePast(intersection: string): string[] {
     const { startUpReadOf, commandRecordOf } = this.#options;
     if (startUpReadOf?.(intersection).unread !== undefined) return [UNREAD];
-    return commandRecordOf?.(intersection)?.read().hasRun ? [HAS_RUN] : [];
+    const record = commandRecordOf?.(intersection)?.read();
+    return record ? [STORE_VERSION, ...(record.hasRun ? [HAS_RUN] : [])] : [];
   }
 
   async #handleLoad(client: ConnectedClient, line: LampsLoad, driver: Driver): Promise<void> {

@@ -36,6 +36,8 @@ export interface Stored extends StartupRecord {
   readonly isRetired?: boolean;
   /** True if the store started empty, and its node has not yet been released with a lamp driver. */
   readonly isUnused?: boolean;
+  /** Counts the changes of flash and dark orders at real lamps (`actors/io/store-version-keeper.ts`). */
+  readonly version?: number;
 }
 
 /** Assembles the state from a store's log and its other values, which `read` returns by key. */
@@ -46,6 +48,7 @@ export const toStored = (read: (key: string) => unknown, log: StoredLog): Stored
   const carried = get<'carried'>('carried');
   const added = get<'added'>('added');
   const followed = get<'followed'>('followed');
+  const version = get<'version'>('version');
   const loss = get<'loss'>('loss');
   return {
     group: get<'group'>('group') ?? null,
@@ -61,6 +64,7 @@ export const toStored = (read: (key: string) => unknown, log: StoredLog): Stored
     ...(read('retired') === true && { isRetired: true }),
     ...(read('supplied') === true && { isSupplied: true }),
     ...(read('unused') === true && { isUnused: true }),
+    ...(version !== undefined && { version }),
     ...(loss && { loss }),
   };
 };

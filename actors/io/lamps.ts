@@ -18,13 +18,18 @@ import {
   identifyLamps,
 } from '../../protocol/cabinet/driver-features.ts';
 import type { Lamps } from '../../protocol/cabinet/lamp.ts';
-import type { DriverSchedule, FallbackCycle } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type {
+  DriverSchedule,
+  FallbackCycle,
+  StoreVersion,
+} from '../../protocol/cabinet/lamp-driver-lines.ts';
 import type { BusEvent, Fact, Only } from '../../protocol/cluster/event.ts';
 import type { RecordSet } from '../../protocol/cluster/key-records.ts';
 import type { Flash, ShowLampsRequest } from '../../protocol/cluster/requests.ts';
 import type { Deliver } from '../bus/bus.ts';
 import { CabinetInputs } from './cabinet-inputs.ts';
 import { DriverKeyReporter } from './driver-key-reporter.ts';
+import { StoreVersionKeeper, type VersionedStore } from './store-version-keeper.ts';
 
 /**
  * The callbacks through which a lamp driver connection reports to its node. See {@link OpenLamps}.
@@ -37,9 +42,15 @@ export interface LampHandlers {
    * @param clockSync `boundMs` is the maximum error of the node's estimate of the driver's clock.
    * `features` lists the optional displays and timing rules that the driver supports (default:
    * none). If the intersection needs another one, the node sends no commands. `lacksFlash` is true
-   * if the driver is too old to flash or go dark on command.
+   * if the driver is too old to flash or go dark on command. `storeVersion` is the last value of
+   * `setStoreVersion` that the driver has recorded.
    */
-  ready(clockSync: { boundMs: number; features?: readonly string[]; lacksFlash?: boolean }): void;
+  ready(clockSync: {
+    boundMs: number;
+    features?: readonly string[];
+    lacksFlash?: boolean;
+    storeVersion?: StoreVersion;
+  }): void;
   /**
    * Reports that the connection to the driver was lost. The node sends no commands until the next
    * `ready` call.
@@ -131,6 +142,11 @@ export interface LampPort {
    */
   setKeyRecords?(records: readonly string[]): void;
   /**
+   * Passes the version of the node's store to a driver of real lamps. If an implementation omits this
+   * method, the node cannot detect an older copy of its store.
+   */
+  setStoreVersion?(version: StoreVersion): void;
+  /**
    * Gives up control of the lamps during a graceful stop. The driver still completes the sequence
    * that it has already accepted.
    */
@@ -170,6 +186,7 @@ export const lampsEvents = [
   'description.checked',
   'reload.requested',
   'wire.keysChanged',
+  'storage.written',
 ] as const;
 
 const NO_FALLBACK_REASON = 'the lamp driver does not support a fallback cycle; upgrade it';
@@ -180,6 +197,7 @@ export const lampsActor = (
   open: OpenLamps,
   digestOf: (value: unknown) => string,
   deliver: Deliver,
+  store: VersionedStore,
   records?: RecordSet,
 ) =>
   fromCallback<BusEvent, NodeInput>(({ input, receive }) => {
@@ -220,7 +238,8 @@ export const lampsActor = (
     const scheduled = (schedule?: DriverSchedule) =>
       deliver({ type: 'lamps.scheduleReported', ...(schedule && { schedule }) });
     const keys = new DriverKeyReporter(records, deliver);
-    const port = open(identity, {
+    const versions = new StoreVersionKeeper(store, deliver, (one) => port.setStoreVersion?.(one));
+    const port: LampPort = open(identity, {
       keysStored: keys.onStored,
       armed,
       scheduled,
@@ -232,7 +251,13 @@ export const lampsActor = (
         );
         if (missing !== undefined) return lost(missing, 'missingFeatures');
         const lamps = input.mayHaveRealLamps && !ready && identifyLamps(clockSync.features);
-        if (lamps) deliver({ type: 'lamps.identified', ...lamps });
+        if (lamps) {
+          if (lamps.isReal) versions.compare(clockSync.storeVersion);
+          const outdated = versions.isOutdated && { isStoreOutdated: true };
+          deliver({ type: 'lamps.identified', ...lamps, ...outdated });
+        }
+        // Even a sequence of all-red would end a dark order that the store has lost.
+        if (versions.isOutdated) return;
         ready = clockSync;
         emitReady();
       },
@@ -254,6 +279,7 @@ export const lampsActor = (
     };
     receive((event) => {
       try {
+        versions.onEvent(event);
         if (event.type === 'membership.settled') isSettled = true;
         if (event.type === 'wire.keysChanged') keys.pass(port);
         if (event.type === 'reload.requested') port.allowReload?.();

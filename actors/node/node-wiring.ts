@@ -185,6 +185,7 @@ export class NodeWiring {
         options.lamps,
         digestOf,
         (event) => send(event, 'lamps'),
+        options.store,
         options.seal?.records,
       ),
       sensors: sensorsActor(options.sensors ?? noSensors, (event) => send(event, 'sensors')),

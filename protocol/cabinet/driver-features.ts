@@ -37,7 +37,9 @@ export const DRIVER_COMMANDS = ['flash', 'reload', 'fallback', 'handover', 'keys
 export const REAL_LAMPS = 'realLamps';
 /** A driver of real lamps adds this if a node has commanded them before, also in an earlier run. */
 export const HAS_RUN = 'hasRun';
-/** It adds this instead while it has not read its stored state. It disconnects its nodes once it has. */
+/** It adds this if it keeps a copy of its node's `lamps.storeVersion`. */
+export const STORE_VERSION = 'storeVersion';
+/** It adds this instead of both while it has not read its stored state. It disconnects its nodes once it has. */
 export const UNREAD = 'unread';
 
 /** Returns what a driver's features say about its lamps, or undefined if it does not know yet. */

@@ -21,6 +21,7 @@ import {
   DRIVER_FEATURES,
   HAS_RUN,
   REAL_LAMPS,
+  STORE_VERSION,
   UNREAD,
 } from './driver-features.ts';
 import { lampSchema } from './lamp.ts';
@@ -116,6 +117,26 @@ const keysSchema = Type.Object(
   },
 );
 export type LampsKeys = Static<typeof keysSchema>;
+
+export const storeVersionSchema = Type.Object(
+  {
+    store: Type.String({ maxLength: 200, description: 'The id of the node’s store.' }),
+    count: Type.Integer({
+      minimum: 1,
+      description: 'The number of changes of flash and dark orders that are durable in that store.',
+    }),
+  },
+  closed,
+);
+export type StoreVersion = Static<typeof storeVersionSchema>;
+
+const storeVersionLineSchema = Type.Object(
+  { type: Type.Literal('lamps.storeVersion'), intersection: idSchema, version: storeVersionSchema },
+  {
+    ...closed,
+    description: `The version of a registered node’s store. The driver persists the last one and returns it in \`lamps.features\`, so that the node can detect an older copy of its store. There is no response. Needs the feature \`${STORE_VERSION}\`.`,
+  },
+);
 
 const keysReceivedSchema = Type.Object(
   { type: Type.Literal('lamps.keysReceived'), intersection: idSchema },
@@ -504,6 +525,7 @@ export const featuresSchema = Type.Object(
       maxItems: 256,
       description: `The displays, timing rules and commands that the driver supports: ${[...DRIVER_FEATURES, ...DRIVER_COMMANDS].map((name) => `\`${name}\``).join(', ')}. A driver that switches real lamps adds \`${REAL_LAMPS}\`, with \`${HAS_RUN}\` if a node has ever commanded them, or \`${UNREAD}\` while it does not know. A node ignores other names.`,
     }),
+    storeVersion: Type.Optional(storeVersionSchema),
   },
   { description: 'Response to a node’s `lamps.features` request.' },
 );
@@ -626,6 +648,7 @@ export const fromNodeSchema = Type.Union([
   leaveSchema,
   clearSchema,
   keysSchema,
+  storeVersionLineSchema,
   inputSchema,
   watchSchema,
 ]);

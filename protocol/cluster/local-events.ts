@@ -219,9 +219,14 @@ export const facts = {
   }),
   /**
    * The lamp driver has said whether its lamps are real, and whether a node has commanded such lamps
-   * before. The event precedes `lamps.ready`.
+   * before. `isStoreOutdated` is set if it has seen a newer version of the node's store. The event
+   * precedes `lamps.ready`.
    */
-  'lamps.identified': Type.Object({ isReal: Type.Boolean(), hasRun: Type.Boolean() }),
+  'lamps.identified': Type.Object({
+    isReal: Type.Boolean(),
+    hasRun: Type.Boolean(),
+    isStoreOutdated: Type.Optional(Type.Boolean()),
+  }),
   /** The lamp driver rejects this node because it has accepted a newer incarnation (`by`). */
   'lamps.outlived': Type.Object({ by: count }),
   /**

@@ -1,6 +1,7 @@
 /** Keeps the command record of real lamps in a file beside their last description. */
 import { readFile } from 'node:fs/promises';
 import type { CommandRecord, CommandRecordStore } from '../../cabinet/command-record.ts';
+import { storeVersionSchema } from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { canonicalJson } from '../../protocol/digest.ts';
 import { messageOf } from '../../protocol/error-message.ts';
 import { recordOf, Type } from '../../protocol/schema.ts';
@@ -16,6 +17,7 @@ const recordCheck = schemaCheck(
     hasRun: Type.Optional(Type.Boolean()),
     incarnations: Type.Optional(recordOf(Type.Integer({ minimum: 0 }))),
     isDark: Type.Optional(Type.Boolean()),
+    storeVersion: Type.Optional(storeVersionSchema),
   }),
 );
 

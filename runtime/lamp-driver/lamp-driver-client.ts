@@ -6,7 +6,11 @@ import type { LampHandlers, OpenLamps } from '../../actors/io/lamps.ts';
 import { connectLamps } from '../../cabinet/client.ts';
 import type { SocketAddress } from '../../cabinet/host/local-socket.ts';
 import { describeMissingFeatures } from '../../protocol/cabinet/driver-features.ts';
-import type { FallbackCycle, LampsShowing } from '../../protocol/cabinet/lamp-driver-lines.ts';
+import type {
+  FallbackCycle,
+  LampsShowing,
+  StoreVersion,
+} from '../../protocol/cabinet/lamp-driver-lines.ts';
 import { parseRefusalCode } from '../../protocol/cabinet/latch-refusal.ts';
 import { isNewerSequence, type LastSequence } from '../../protocol/cluster/incarnation.ts';
 import type { ShowLampsRequest } from '../../protocol/cluster/requests.ts';
@@ -86,14 +90,14 @@ export const lampsAt =
       needsFeatures: neededFeatures.length > 0,
       now,
       handlers: {
-        onRegistered: (line, features) => {
+        onRegistered: (line, features, storeVersion) => {
           if (checkSuperseded(line.last)) return;
           if (isWithdrawn) setFallback(undefined);
           // A driver that lacks a feature may also compute another digest, so report that cause first.
           const missing = describeMissingFeatures(intersection, neededFeatures, features);
           if (missing !== undefined) readiness.markMismatched(missing, 'missingFeatures');
           else if (line.digest === digest)
-            readiness.markReady(client.clockOffset()?.boundMs ?? 0, features);
+            readiness.markReady(client.clockOffset()?.boundMs ?? 0, features, storeVersion);
           else if (features.includes('reload')) reportComparison({ needsReload: true });
           else readiness.markMismatched(MISMATCH, 'descriptionMismatch');
         },
@@ -146,6 +150,7 @@ export const lampsAt =
       setFallback,
       requestSchedule: () => client.requestSchedule(),
       setKeyRecords: (records) => client.setKeyRecords(records),
+      setStoreVersion: (version) => client.setStoreVersion(version),
       allowReload: () => {
         if (needsReload) client.load(digest);
       },
@@ -167,15 +172,17 @@ export class Readiness {
    */
   #boundMs = 0;
   #features: readonly string[] = [];
+  #storeVersion: StoreVersion | undefined;
   #mismatch = '';
 
   constructor(handlers: LampHandlers) {
     this.#handlers = handlers;
   }
 
-  markReady(measuredMs: number, features: readonly string[]): void {
+  markReady(measuredMs: number, features: readonly string[], storeVersion?: StoreVersion): void {
     if (this.#reported === 'ready') return;
     this.#features = features;
+    this.#storeVersion = storeVersion;
     this.#reported = 'ready';
     this.#reportReady(measuredMs);
   }
@@ -218,6 +225,7 @@ export class Readiness {
     this.#handlers.ready({
       boundMs: this.#boundMs,
       ...(features.length > 0 && { features }),
+      ...(this.#storeVersion && { storeVersion: this.#storeVersion }),
       ...(!features.includes('flash') && { lacksFlash: true }),
     });
   }

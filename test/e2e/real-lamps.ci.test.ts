@@ -1,5 +1,5 @@
 /** Tests that a driver of simulated lamps never takes the place of a real one, and what real lamps remember. */
-import { readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { acceptAllTimes } from '../cabinet/accepted-times.ts';
 import { crossroads } from './crossroads.ts';
@@ -86,6 +86,27 @@ test('real lamps that have run show no green once their store is gone', LINUX, a
   expect(listShown(driver)).not.toContain('green');
   expect(await start('clear x1 town.json --accept-lost-orders').ended(60_000)).toBe(0);
   await waitForLamp(driver, 'green');
+});
+
+test('an older copy of the store does not end a dark order', LINUX, async () => {
+  const driver = startReal();
+  await waitForLamp(driver, 'red');
+  const first = startNode();
+  await waitForLamp(driver, 'green');
+  first.signal('SIGSTOP');
+  cpSync(sandbox.path('store'), sandbox.path('copy'), { recursive: true });
+  first.signal('SIGCONT');
+  expect(await start('order x1 dark town.json').ended(90_000)).toBe(0);
+  first.signal('SIGKILL');
+  await first.ended();
+  rmSync(sandbox.path('store'), { recursive: true });
+  cpSync(sandbox.path('copy'), sandbox.path('store'), { recursive: true });
+  const second = startNode();
+  await second.until('the wait', () => second.stdout.includes('ordersUnknown'), 60_000);
+  const order = start('order x1 dark town.json');
+  expect(await order.ended(90_000)).toBe(1);
+  expect(order.stdout + order.stderr).toContain('damagedStore');
+  expect(new Set(listShown(second))).toEqual(new Set(['dark']));
 });
 
 test('real lamps that are ordered dark stay dark while their driver restarts', LINUX, async () => {

@@ -117,6 +117,9 @@ const events = {
     voters: [{ node: 'a', store: 'sa' }, { node: 'b', store: 'sb' }, { node: 'c', store: 'sc' }],
   },
   'lamps.identified, hasRun true': { ...usual['lamps.identified'], hasRun: true },
+  'lamps.identified, hasRun true, isStoreOutdated true': {
+    ...usual['lamps.identified'], hasRun: true, isStoreOutdated: true,
+  },
   'membership.announce, group': { ...usual['membership.announce'], group: '' },
   'membership.announce, group , phase joining': {
     ...usual['membership.announce'], phase: 'joining', group: '',
@@ -165,6 +168,10 @@ given('an empty board', `
   membership.settled → holding.listening; districtWait of holding.listening in 5000 ms
   lamps.identified → stays; lamps = real
   lamps.identified, hasRun true → restartingAfterLoss
+    says startup.changed {status: damagedStore}
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: damagedStore}, {key:
+      unused, value: null}], removes: []}
+  lamps.identified, hasRun true, isStoreOutdated true → restartingAfterLoss
     says startup.changed {status: damagedStore}
     says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: damagedStore}, {key:
       unused, value: null}], removes: []}
@@ -231,6 +238,7 @@ given('a board whose store was damaged', `
   node.lossAccepted → restarting
     says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: accepted}], removes:
       []}
+  lamps.identified, hasRun true, isStoreOutdated true → stays; lamps = real
 `);
 
 given('a locked-out board', `
@@ -372,6 +380,11 @@ given('a board that must wait; membership.settled', `
   wait → stays; says startup.held; no districtWait of holding.listening
 `);
 
+given('a board whose store was damaged; membership.settled', `
+  in holding.listening
+  lamps.identified, hasRun true, isStoreOutdated true → stays; lamps = real
+`);
+
 given('a locked-out board; membership.settled', `
   in holding.callingRoll
   election.elected, leader b → stays; target = {term: 1, index: 0}
@@ -448,6 +461,10 @@ given('a node at a shared intersection; membership.settled', `
   election.elected, leader b → stays
   lamps.identified → stays; lamps = real
   lamps.identified, hasRun true → stays; lamps = real
+  lamps.identified, hasRun true, isStoreOutdated true → restartingAfterLoss
+    says startup.changed {status: damagedStore}
+    says storage.write {owner: startup, ticket: 2, puts: [{key: loss, value: damagedStore}],
+      removes: []}
   membership.announce → released.unchecked.fetching; ask of released.unchecked.fetching in 2000 ms
   membership.announce, group → stays
   membership.announce, group , phase joining → stays
@@ -632,6 +649,11 @@ given('a board that must wait; membership.settled; membership.announce', `
   lamps.identified, hasRun true → stays; lamps = real
   lamps.shown → stays
   wire.keyRejected → stays
+`);
+
+given('a board whose store was damaged; membership.settled; membership.announce', `
+  in holding.contacted.fetching
+  lamps.identified, hasRun true, isStoreOutdated true → stays; lamps = real
 `);
 
 given('a locked-out board; membership.settled; startup.answer, no digest, nonce 2bb9b5a8aea02dc9, no orders, st', `
@@ -979,6 +1001,11 @@ given('a restarted node; membership.settled; startup.answer; orders.changed; gen
   replica.committed → released.checked
     says startup.supplied {orders: [], isContradicted: false}
     answers = []; applied.index = 1; applied.term = 1
+`);
+
+given('a board whose store was damaged; membership.settled; membership.announce; startup.answer; wait × 2', `
+  in released.unchecked.alone
+  lamps.identified, hasRun true, isStoreOutdated true → stays; lamps = real
 `);
 
 given('a locked-out board; membership.announce; membership.settled; startup.answer; wait × 2', `

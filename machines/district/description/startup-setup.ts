@@ -120,6 +120,7 @@ export const startupSetup = setup({
     hasPeer: not('lacksPeer'),
     hasLostStore: ({ context, event }) => {
       assertEvent(event, 'lamps.identified');
+      if (event.isStoreOutdated) return !isStoredLoss(context.storeStatus);
       return event.hasRun && context.isUnused === true && !needsSupplier(context.storeStatus);
     },
     startedWithoutPeer: ({ context, event }) => {

@@ -21,6 +21,7 @@
  * - A store is *unused* from its creation until its node is released with a lamp driver. If real lamps
  *   have run before such a store, an earlier one was lost, and the node needs a supplier. At other
  *   real lamps, it may be a replacement board, so it waits until another node of its file answers.
+ * - A store that is older than the orders that its lamps have obeyed also counts as lost.
  * - Any other node that reaches nobody follows its file, and asks at first contact. At a shared
  *   intersection it starts at once, because it needs the log for every green.
  *
@@ -57,7 +58,7 @@ const LOCK_OUT = [
 const END_WAIT = { type: 'storeLoss', params: { loss: 'accepted' } } as const;
 
 const ON_LOST_STORE = {
-  description: 'The lamps have run before, so the store that held their orders is lost.',
+  description: 'The store is empty although the lamps have run, or older than their orders.',
   guard: 'hasLostStore',
   target: '#startup.restartingAfterLoss',
   actions: [reportStatus('lost'), { type: 'storeLoss', params: { loss: 'damagedStore' } }],

@@ -16,7 +16,13 @@ import { admitRequest, replicaModel } from './replica.ts';
 import { rightsModel } from './rights.ts';
 import { startupLockedOut } from './roll-call.ts';
 import { roster } from './roster.ts';
-import { startupDamaged, startupEmpty, startupIntact, startupReal } from './startup.ts';
+import {
+  startupDamaged,
+  startupEmpty,
+  startupIntact,
+  startupOutdated,
+  startupReal,
+} from './startup.ts';
 import { votersModel } from './voters.ts';
 
 const threeNodes = ['a', 'b', 'c'];
@@ -382,6 +388,7 @@ export const models: readonly Model[] = [
   startupEmpty,
   startupDamaged,
   startupReal,
+  startupOutdated,
   startupIntact,
   startupLockedOut,
 ];

@@ -95,13 +95,15 @@ interface Driver {
   readonly isConnected: boolean;
   /** True once the cabinet has heard a node of its file. */
   readonly hasHeardPeer: boolean;
+  /** Set while the driver has a newer version than the store, and the node has not stored that loss. */
+  readonly isAhead?: boolean;
 }
 
 const updateDriver = ({ driver, evidence }: World, event: BusEvent): Partial<World> => {
   if (!driver) return {};
   switch (event.type) {
     case 'lamps.identified': {
-      const isLoss = driver.hasRun === null && event.hasRun;
+      const isLoss = (driver.hasRun === null && event.hasRun) || event.isStoreOutdated;
       return {
         driver: { ...driver, hasRun: event.hasRun, isConnected: true },
         evidence: evidence ?? (isLoss ? 'loss' : null),
@@ -149,7 +151,7 @@ const update = (world: World, event: BusEvent): Partial<World> => {
   }
 };
 
-const createWorld = (initialDisk: Disk, hasRealLamps: boolean): Environment => ({
+const createWorld = (initialDisk: Disk, driver: Driver | undefined): Environment => ({
   receives: [],
   initial: {
     order: null,
@@ -160,7 +162,7 @@ const createWorld = (initialDisk: Disk, hasRealLamps: boolean): Environment => (
     isEmpty: false,
     evidence: null,
     isCleared: false,
-    ...(hasRealLamps && { driver: { hasRun: null, isConnected: false, hasHeardPeer: false } }),
+    ...(driver && { driver }),
   } satisfies World,
   handle: (environment) => ({ environment, emits: [] }),
   advance: (environment) => environment,
@@ -177,7 +179,7 @@ const createWorld = (initialDisk: Disk, hasRealLamps: boolean): Environment => (
     return {
       ...world,
       evidence: evidence ?? (isForgotten ? 'loss' : null),
-      driver: { ...driver, isConnected: false },
+      driver: { ...driver, isConnected: false, ...(driver.isAhead && { isAhead: !stored.loss }) },
     };
   },
   intercept: (environment, received) => {
@@ -223,6 +225,7 @@ const listConnections = ({ driver }: World) =>
         type: 'lamps.identified',
         isReal: true,
         hasRun,
+        ...(driver.isAhead && { isStoreOutdated: true }),
       }));
 
 const request = (command: object) => ({
@@ -237,7 +240,9 @@ const fromLeader = (message: object) => ({ ...message, from: LEADER, group: CLUS
 const listRequests = (view: NodeView): Emitted[] => {
   const world = worldOf(view);
   if (world.order === null) {
-    const orders = [darkOf('signed'), darkOf('unsigned')];
+    // Only an order that the cabinet has followed puts its driver ahead of the copy.
+    const isFollowed = world.driver?.isAhead !== undefined;
+    const orders = [darkOf('signed'), ...(isFollowed ? [] : [darkOf('unsigned')])];
     return orders.map((order) => request({ kind: 'order.give', ...order }) as Emitted);
   }
   const snapshot = snapshotOf(world);
@@ -306,10 +311,11 @@ const hasStatus =
 interface Options
   extends Pick<Model, 'name' | 'title' | 'counts' | 'stepProperties' | 'sometimes'> {
   readonly disk: Disk;
-  readonly hasRealLamps?: boolean;
+  /** Present if the lamps are real. */
+  readonly driver?: Driver;
 }
 
-const startupModel = ({ disk: initialDisk, hasRealLamps = false, ...options }: Options): Model => ({
+const startupModel = ({ disk: initialDisk, driver, ...options }: Options): Model => ({
   ...options,
   setup: {
     machines: { orders: ordersMachine, description: descriptionMachine, startup: startupMachine },
@@ -332,14 +338,14 @@ const startupModel = ({ disk: initialDisk, hasRealLamps = false, ...options }: O
             stored.log.base?.state.members.map(({ node, store }) => ({ node, store })) ?? [],
           countdowns: {},
           status,
-          ...(hasRealLamps && { isUnused: isUnusedStore(stored, status) }),
+          ...(driver && { isUnused: isUnusedStore(stored, status) }),
           hasUnverifiedOrder: hasUnverifiedOrder(verifier.followed),
           districtWaitMs: 1,
         },
       };
     },
     startEvents: () => [{ type: 'genesis.formed', group: CLUSTER }, { type: 'membership.settled' }],
-    environment: createWorld(initialDisk, hasRealLamps),
+    environment: createWorld(initialDisk, driver),
   },
   disks: () => initialDisk,
   bounds: { crashes: 1, drops: 0, duplicates: 0, timeouts: 2, beats: 0, requests: 5, letters: 0 },
@@ -385,7 +391,7 @@ export const startupReal = startupModel({
   name: 'startup-real',
   title: 'a cabinet starts with an empty store at real lamps, new or used',
   disk: {},
-  hasRealLamps: true,
+  driver: { hasRun: null, isConnected: false, hasHeardPeer: false },
   counts: { states: 21_174, transitions: 49_151, depth: 14 },
   stepProperties: [noGreenUnderLostOrder, signedOrderIsFollowed, noGreenAloneAtRealLamps],
   sometimes: {
@@ -397,13 +403,28 @@ export const startupReal = startupModel({
   },
 });
 
+const registeredDisk: Disk = {
+  base: snapshotOf({ order: null, isRegistered: true }),
+  followed: { orders: [], ended: [], description: { intersection: file } },
+};
+
+export const startupOutdated = startupModel({
+  name: 'startup-outdated',
+  title: 'a cabinet starts with a copy of its store from before a dark order',
+  disk: registeredDisk,
+  driver: { hasRun: true, isConnected: false, hasHeardPeer: false, isAhead: true },
+  counts: { states: 2_856, transitions: 5_112, depth: 13 },
+  stepProperties: [noGreenUnderLostOrder, signedOrderIsFollowed],
+  sometimes: {
+    'the driver reveals the loss': hasStatus('damagedStore'),
+    'a technician ends the wait': ({ after }) => mayShowGreen(after) && worldOf(after).isCleared,
+  },
+});
+
 export const startupIntact = startupModel({
   name: 'startup-intact',
   title: 'a cabinet with an intact store learns of a dark order',
-  disk: {
-    base: snapshotOf({ order: null, isRegistered: true }),
-    followed: { orders: [], ended: [], description: { intersection: file } },
-  },
+  disk: registeredDisk,
   counts: { states: 1_545, transitions: 2_642, depth: 13 },
   stepProperties: [intactCabinetRuns, signedOrderIsFollowed],
   sometimes: {

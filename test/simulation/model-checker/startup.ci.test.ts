@@ -77,6 +77,14 @@ test.each([
     found: 'before any peer has answered',
   },
   {
+    fault: 'an older copy of the store counts as intact',
+    model: 'startupOutdated',
+    file: STARTUP,
+    replace: 'if (event.isStoreOutdated) return !isStoredLoss(context.storeStatus);',
+    by: '',
+    found: GREEN,
+  },
+  {
     fault: 'one answer from each peer ends a roll call',
     model: 'startupLockedOut',
     file: ROLL_CALL,

@@ -47,6 +47,7 @@ const real = { type: 'lamps.identified', isReal: true, hasRun: false };
 const events = [
   real,
   { ...real, hasRun: true },
+  { ...real, hasRun: true, isStoreOutdated: true },
   announcement('g'),
   announcement(''),
   announcement('', 'joining'),

@@ -179,6 +179,12 @@ class Host {
     this.killDriver();
   }
 
+  /** Returns a function that puts the copy back. The host must be switched off for that. */
+  copyStore(): () => void {
+    const image = this.#disk.copy();
+    return () => this.#disk.restore(image);
+  }
+
   /** Replaces the store as a node does that finds it corrupt. The host must be switched off. */
   damageStore(): void {
     this.#disk.rewrite(() => toStartupPuts({ loss: 'damagedStore' }));
@@ -318,6 +324,7 @@ class Host {
           handlers.ready({
             boundMs: 0,
             features: [...FEATURES, ...(this.hasRealLamps ? real : [])],
+            ...(this.commands.storeVersion && { storeVersion: this.commands.storeVersion }),
           });
         }
         handlers.shown(driver.lamps());
@@ -346,6 +353,10 @@ class Host {
           command(ticket, (to) => to.accept({ incarnation, counter, notAfterMs, timelines })),
         flash: ({ lamps, untilMs, ticket }) =>
           command(ticket, (to) => to.flash(node, { incarnation, counter, lamps, untilMs })),
+        setStoreVersion: (storeVersion) => {
+          if (matching && matching === this.driver)
+            this.commands = { ...this.commands, storeVersion };
+        },
         allowReload: () => later(load),
         leave: () => {},
         close: () => {},
