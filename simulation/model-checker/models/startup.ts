@@ -313,9 +313,10 @@ interface Options
   readonly disk: Disk;
   /** Present if the lamps are real. */
   readonly driver?: Driver;
+  readonly crashes?: number;
 }
 
-const startupModel = ({ disk: initialDisk, driver, ...options }: Options): Model => ({
+const startupModel = ({ disk: initialDisk, driver, crashes = 1, ...options }: Options): Model => ({
   ...options,
   setup: {
     machines: { orders: ordersMachine, description: descriptionMachine, startup: startupMachine },
@@ -348,7 +349,7 @@ const startupModel = ({ disk: initialDisk, driver, ...options }: Options): Model
     environment: createWorld(initialDisk, driver),
   },
   disks: () => initialDisk,
-  bounds: { crashes: 1, drops: 0, duplicates: 0, timeouts: 2, beats: 0, requests: 5, letters: 0 },
+  bounds: { crashes, drops: 0, duplicates: 0, timeouts: 2, beats: 0, requests: 5, letters: 0 },
   limits: [
     'one cabinet with holders’ keys, one dark order, and one peer, whose log is up to date',
     'the log arrives as snapshots; a restart counts as a crash',
@@ -413,7 +414,9 @@ export const startupOutdated = startupModel({
   title: 'a cabinet starts with a copy of its store from before a dark order',
   disk: registeredDisk,
   driver: { hasRun: true, isConnected: false, hasHeardPeer: false, isAhead: true },
-  counts: { states: 2_856, transitions: 5_112, depth: 13 },
+  // The node restarts once to begin its wait, and once to end it.
+  crashes: 2,
+  counts: { states: 6_847, transitions: 14_249, depth: 15 },
   stepProperties: [noGreenUnderLostOrder, signedOrderIsFollowed],
   sometimes: {
     'the driver reveals the loss': hasStatus('damagedStore'),
