@@ -156,7 +156,7 @@ test('a saved journal can be opened, and shows the same leader', async () => {
     mimeType: 'text/plain',
     buffer: Buffer.from('not a journal'),
   });
-  await other.page.getByText('notes.txt:1 has no column TimeStamp').waitFor();
+  await other.page.getByText('notes.txt is a text file of no known kind').waitFor();
   expect([...errors, ...other.errors]).toEqual([]);
 });
 
