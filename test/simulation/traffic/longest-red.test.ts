@@ -67,7 +67,8 @@ test('a pedestrian’s wait restarts at each crossing, and all waits add up to t
 
 test('a pedestrian who began to wait during the warm-up adds no wait', () => {
   const waits = new PedestrianWaits();
-  const [early, late] = ['p', 'q'].map((person) => ({ person, intersection: 'x', group: 'a' }));
+  const early = { person: 'p', intersection: 'x', group: 'a' };
+  const late = { ...early, person: 'q' };
   waits.ignore([early]);
   for (let second = 0; second < 8; second += 1) waits.observe([early, late], 1);
   expect(waits).toMatchObject({ totalS: 8, longestS: 8 });
