@@ -69,6 +69,7 @@ const studyRuns = ['filed', 'adaptive'].flatMap((control, k) =>
     meanDelayS: 200 - 50 * k + seed,
     longestRedS: 120,
     teleports: 0,
+    intersections: [],
     classes: [{ vehicleClass: 'bus', vehicles: 1, meanDelayS: 90, meanStops: 0 }],
   })),
 ) as unknown as StudyRow[];

@@ -14,6 +14,7 @@ const createRows = (scenario: string, name: Partial<StudyRow>, delaysS: readonly
     (meanDelayS, seed) =>
       ({
         ...{ scenario, seed, meanDelayS, people: 0, co2Kg: 1, teleports: seed, emergencyStops: 0 },
+        intersections: [],
         classes: [{ vehicleClass: 'bus', vehicles: 1, meanDelayS: 2 * meanDelayS, meanStops: 0 }],
         ...name,
       }) as StudyRow,
