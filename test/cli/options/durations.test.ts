@@ -18,6 +18,7 @@ const FORMS: [RegExp, string, ...string[]][] = [
   [/<ms>/, '120', '0.12s', '0.002m'],
   [/<minutes>|--minutes/, '15', '15m', '900s', '0.25h'],
   [/<hours>|--hours/, '2', '2h', '120m'],
+  [/--yellow-red-latency/, '1.5', '1.5s', '1500ms'],
   [/<(s|seconds)>/, '30', '30s', '0.5m', '30000ms'],
   [/--cycle <range>|--span/, '60..120', '1m..2m'],
   [/plan --(offset|split)/, 'x:a=120', 'x:a=2m'],
