@@ -4,10 +4,15 @@
  * If the walk lasts 5 s in each cycle, 55 of 60 pedestrians wait for 55, 54, … 1 s.
  */
 import { describe, expect, test } from 'vitest';
+import { placeIntersections } from '../../../formats/sumo/match/place-intersections.ts';
+import { mergePrograms } from '../../../formats/sumo/programs/signal-programs.ts';
+import { listUsedCrossings } from '../../../formats/sumo/programs/used-crossings.ts';
 import { readTables } from '../../../formats/synchro/utdf/tables.ts';
 import { buildShownStrip, findGreenPeriods } from '../../../simulation/traffic/lamp-strip.ts';
 import { mapRisks } from '../../../studies/comparison/risk-measures.ts';
 import { performRun, type StudyOptions } from '../../../studies/comparison/study-run.ts';
+import { prepareDrive } from '../../../studies/drive/drive-setup.ts';
+import { startScenario } from '../../../studies/drive/simulator/running-scenario.ts';
 import { inTemporaryFolder } from '../../../studies/retime-sumo/plain-run.ts';
 import { buildScenario, writeScenario } from '../../../studies/scenario/scenario.ts';
 import { isInstalled, warnIfSumoMissing } from '../../simulation/traffic/small-town.ts';
@@ -18,12 +23,19 @@ const CONTROL_TYPES = { pretimed: 0, free: 2, coordinated: 3 };
 
 interface Signal {
   readonly type: keyof typeof CONTROL_TYPES;
+  /** The pedestrian clearances of phase 4, and of the main street's phases 2 and 6. */
   readonly clearanceS: number;
+  readonly mainClearanceS?: number;
   /** The cells of `PedCalls` for phases 2, 4, 6 and 8. */
   readonly calls?: string;
 }
 
-const formatUtdf = ({ type, clearanceS, calls = '0,3600,0,0' }: Signal) => `[Network]
+const formatUtdf = ({
+  type,
+  clearanceS,
+  mainClearanceS = 8,
+  calls = '0,3600,0,0',
+}: Signal) => `[Network]
 RECORDNAME,DATA
 Metric,0
 [Nodes]
@@ -60,21 +72,21 @@ AllRed,1,1,1,1,1
 VehExt,1,2,2,2,2
 Recall,1,3,0,3,0
 Walk,1,5,5,5,5
-DontWalk,1,8,${clearanceS},8,8
+DontWalk,1,${mainClearanceS},${clearanceS},${mainClearanceS},8
 PedCalls,1,${calls}
 DualEntry,1,1,1,1,1
 `;
+
+const writeSignal = async (folder: string, signal: Signal): Promise<string> =>
+  writeScenario(folder, await buildScenario(readTables(formatUtdf(signal)), { ids: ['1'] }))
+    .scenario;
 
 const PERIOD = { fromMs: 120_000, toMs: 360_000 };
 
 /** Returns the figures of four cycles, and the lengths of the side street's greens. */
 const run = (signal: Signal, options: StudyOptions) =>
   inTemporaryFolder(async (folder) => {
-    const text = formatUtdf(signal);
-    const { scenario } = writeScenario(
-      folder,
-      await buildScenario(readTables(text), { ids: ['1'] }),
-    );
+    const scenario = await writeSignal(folder, signal);
     const period = { warmUpS: PERIOD.fromMs / 1000, endS: PERIOD.toMs / 1000 };
     let greensS: number[] = [];
     const { figures } = await performRun(
@@ -103,6 +115,46 @@ const run = (signal: Signal, options: StudyOptions) =>
     };
   });
 
+/**
+ * Follows the existing program as a pedestrian would. A walk begins in the step in which those who
+ * wait leave. Returns the crossing of each walk, and the walks whose green ended too early.
+ */
+const watchWalks = (signal: Signal) =>
+  inTemporaryFolder(async (folder) => {
+    const { scenario, district } = await prepareDrive(
+      await writeSignal(folder, signal),
+      {},
+      () => {},
+    );
+    const crossings = mergePrograms(scenario.roads.programs).flatMap(listUsedCrossings);
+    const traffic = await startScenario({
+      scenario,
+      intersections: placeIntersections(district.intersections, scenario.roads),
+      pedestrianSeed: 1,
+      environment: process.env,
+      args: ['--seed', '1'],
+    });
+    const walks: string[] = [];
+    const cuts: string[] = [];
+    const clearedS = new Map<string, number>();
+    let waiting = new Set<string>();
+    for (let fromS = 0; fromS < 1800; fromS++) {
+      const { people, states } = await traffic.step();
+      const waited = waiting;
+      waiting = new Set(people.map(({ group }) => group));
+      for (const { id, links, walkS, clearanceS } of crossings) {
+        if (waited.has(id) && !waiting.has(id)) {
+          walks.push(id);
+          clearedS.set(id, fromS + walkS + clearanceS);
+        }
+        const isGreen = links.some((link) => /g/i.test(states.get('1')?.[link] ?? ''));
+        if (!isGreen && fromS < (clearedS.get(id) ?? 0)) cuts.push(`${id} at ${fromS} s`);
+      }
+    }
+    await traffic.close();
+    return { walks, cuts };
+  });
+
 /** The figures if the pedestrians of each cycle wait for `longestS`, … 2, 1 s. */
 const countByHand = (longestS: number, cycleS = 60) => ({
   calls: 240,
@@ -121,6 +173,21 @@ describe.skipIf(!isInstalled)('the existing program', () => {
       greensS: [greenS],
     });
   });
+
+  // The main street has a green of 35 s. The side street's crossing needs 25 s beside a green of 15 s.
+  test.each([
+    ['coordinated', 40, '300,30,60,0'],
+    ['coordinated', 20, '300,20,300,0'],
+    ['free', 40, '120,120,120,0'],
+  ] as const)(
+    'ends no %s green before the clearance of a served call, with %d s on the main street',
+    async (type, mainClearanceS, calls) => {
+      const { walks, cuts } = await watchWalks({ type, clearanceS: 20, mainClearanceS, calls });
+      expect(cuts).toEqual([]);
+      for (const crossing of ['E-ped', 'N-ped', 'W-ped'])
+        expect(walks.filter((id) => id === crossing).length).toBeGreaterThan(5);
+    },
+  );
 
   test('walks on recall for as long as the clearance allows', async () => {
     // The green of 15 s leaves 7 s of walk.

@@ -74,8 +74,11 @@ export const createRingHold = (
     const { crossing, greenFromS, holdUntilS } = state;
     if (greenFromS === undefined || holdUntilS <= nowS) return 0;
     if (findLimitS(state, nowS) >= Math.min(holdUntilS, nowS + stepS)) return 0;
-    // SUMO must see the start of the cycle to resume the coordination.
-    const resumeS = isCoordinatedPhase(crossing) ? findCycleStartS(nowS) + cycleS : Infinity;
+    // SUMO resumes the coordination only if the phase already rests when the cycle starts, and it
+    // needs a step to begin resting. Otherwise a call could end the green before its force-off.
+    const resumeS = isCoordinatedPhase(crossing)
+      ? findCycleStartS(nowS) + cycleS - stepS
+      : Infinity;
     return stepS * Math.ceil((Math.min(holdUntilS, resumeS) - nowS) / stepS);
   };
 
