@@ -132,22 +132,29 @@ export const signalsAhead: ValueType<SignalAhead[]> = compound(
     })),
 );
 
-/** A collision that lasts in the current step. The victim may be a person. */
+/** A collision that lasts in the current step. The collider is always a vehicle. */
 export interface Collision {
   readonly collider: string;
   readonly victim: string;
+  readonly colliderSpeedMps: number;
+  readonly isVictimPerson: boolean;
   readonly lane: string;
 }
+
+/** The kinds of collision between a vehicle and a person (MSLane.cpp). */
+const PERSON_COLLISIONS = new Set(['crossing', 'walkingarea', 'sharedLane', 'junctionPedestrian']);
 
 export const collisions: ValueType<Collision[]> = compound('a list of collisions', (reader) =>
   repeat(readCountComponent(reader, 57), () => {
     const [collider, victim] = [readValue(reader, text), readValue(reader, text)];
-    // Skip the types and speeds of both, and the kind of collision.
-    for (const type of [text, text, double, double, text]) readValue<unknown>(reader, type);
+    // Skip the types of both.
+    for (const type of [text, text]) readValue(reader, type);
+    const [colliderSpeedMps] = [readValue(reader, double), readValue(reader, double)];
+    const isVictimPerson = PERSON_COLLISIONS.has(readValue(reader, text));
     const lane = readValue(reader, text);
     // Skip the position.
     readValue(reader, double);
-    return { collider, victim, lane };
+    return { collider, victim, colliderSpeedMps, isVictimPerson, lane };
   }),
 );
 

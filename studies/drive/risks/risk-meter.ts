@@ -6,6 +6,7 @@
 import type { SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
 import { PedestrianWaits } from '../../../simulation/traffic/pedestrian-waits.ts';
 import type { ScenarioStep } from '../simulator/running-scenario.ts';
+import { STOPPED_MPS } from '../simulator/sightings.ts';
 import { createRiskCounts, type RiskCounts } from '../summary/risk-counts.ts';
 import { ApproachMeter } from './approach-meter.ts';
 import { SignalHistory } from './signal-history.ts';
@@ -53,10 +54,12 @@ export class RiskMeter {
   }
 
   #countCollisions({ collisions }: ScenarioStep, counts: RiskCounts): void {
-    for (const { collider, victim, lane } of collisions) {
+    for (const { collider, victim, colliderSpeedMps, isVictimPerson, lane } of collisions) {
       const pair = [collider, victim].sort().join(' ');
       if (this.#collidedPairs.has(pair)) continue;
       this.#collidedPairs.add(pair);
+      // SUMO's pedestrians squeeze past a vehicle that stands in their way, and overlap it.
+      if (isVictimPerson && colliderSpeedMps < STOPPED_MPS) continue;
       counts[this.#layout.junctionLanes.has(lane) ? 'signalCollisions' : 'otherCollisions'] += 1;
     }
   }

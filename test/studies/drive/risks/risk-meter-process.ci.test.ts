@@ -11,6 +11,10 @@ import { canRun, FROM_NORTH, FROM_WEST, makeCrossroads } from '../summary/crossr
 
 const FROM_SOUTH = 'from="bottom0A0" to="A0top0"';
 const EXACT = '<vType id="DEFAULT_VEHTYPE" sigma="0" speedDev="0"/>';
+const RECKLESS = EXACT.replace(
+  '/>',
+  ' maxSpeed="3" jmIgnoreJunctionFoeProb="1" jmIgnoreFoeProb="1" jmIgnoreFoeSpeed="9"/>',
+);
 
 /** A duration, and the link state of each approach that is not red. */
 type Phase = readonly [durationS: number, states: Readonly<Record<string, string>>];
@@ -143,7 +147,7 @@ describe.skipIf(!canRun)('the risks of a run', () => {
 
   const makeCrash = (options = {}) =>
     makeScenario([[120, { top: 'G', left: 'G' }]], {
-      routes: `${EXACT.replace('/>', ' maxSpeed="3" jmIgnoreJunctionFoeProb="1" jmIgnoreFoeProb="1" jmIgnoreFoeSpeed="9"/>')}
+      routes: `${RECKLESS}
         <trip id="north" ${FROM_NORTH} depart="0" departPos="100"/>
         <trip id="west" ${FROM_WEST} depart="0" departPos="97"/>`,
       options,
@@ -158,6 +162,31 @@ describe.skipIf(!canRun)('the risks of a run', () => {
     const unchecked = await runBaselinePrograms(await readScenario(file), options);
     const { meanTripS, meanDelayS, co2Kg } = figures;
     expect(unchecked).toMatchObject({ collisions: 0, meanTripS, meanDelayS, co2Kg });
+  });
+
+  // The vehicle ignores pedestrians, and either stops on the crossing of its exit or drives over it.
+  test.each([
+    [
+      'a stopped vehicle is no collision',
+      '<stop lane=":A0_1_0" endPos="14" duration="99"/>',
+      20,
+      0,
+    ],
+    ['a moving vehicle is a collision', '', 12, 1],
+  ])('a pedestrian who meets %s', async (_, stop, departS, signalCollisions) => {
+    const file = makeCrossroads({
+      network: ['--sidewalks.guess', '--crossings.guess'],
+      additional: `<tlLogic id="A0" programID="test" type="static">
+        <phase duration="200" state="${'G'.repeat(16)}"/></tlLogic>`,
+      routes: `${RECKLESS.replace('maxSpeed="3"', 'maxSpeed="1"')}
+        <trip id="car" ${FROM_NORTH} depart="0" departPos="140">${stop}</trip>
+        <person id="walker" depart="${departS}" departPos="1">
+          <walk from="A0bottom0" to="bottom0A0" arrivalPos="-1"/></person>`,
+      options: { end: 60 },
+    });
+    const { collisions, riskCounts } = await run(file);
+    expect(collisions).toBeGreaterThan(0);
+    expect(riskCounts).toMatchObject({ signalCollisions, otherCollisions: 0 });
   });
 
   test.each([{ 'collision.action': 'teleport' }, { 'collision.stoptime': 10 }])(
