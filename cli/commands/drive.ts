@@ -18,7 +18,6 @@ import { createJsonPrinter, createPrinter, rerunWith } from '../../runtime/io/pr
 import { SIMULATION_V8_FLAGS } from '../../runtime/io/simulation-flags.ts';
 import type { TimeRange } from '../../simulation/traffic/lamp-strip.ts';
 import { roundNumbers } from '../../studies/comparison/rounded-figures.ts';
-import { compareWithExisting } from '../../studies/comparison/single-comparison.ts';
 import { selectDefaultSpan } from '../../studies/diagrams/default-span.ts';
 import {
   type DiagramOptions,
@@ -26,12 +25,10 @@ import {
   selectCorridor,
 } from '../../studies/diagrams/diagrams.ts';
 import { DRIVE_DEFAULTS, type DriveOptions, SEED_MAX } from '../../studies/drive/drive-options.ts';
-import { type DriveSetup, drive } from '../../studies/drive/drive-run.ts';
-import { prepareDrive } from '../../studies/drive/drive-setup.ts';
+import type { DriveSetup } from '../../studies/drive/drive-run.ts';
 import { DRIVE_CONTROLS } from '../../studies/drive/request-options.ts';
 import { selectDefaultDetection } from '../../studies/drive/scenario-defaults.ts';
 import { describeVerdict } from '../../studies/report/verdict.ts';
-import { runDriveStudy } from '../../studies/runner/drive-study.ts';
 import { formatRiskTable } from '../../studies/runner/risk-table.ts';
 import { detectionOption } from '../options/detection-option.ts';
 import {
@@ -294,6 +291,7 @@ const compare = async (
   const options = command.opts<Options>();
   assertComparable(command, 1);
   const scenario = await asOperatorError(() => readScenario(file, { reach: options.scenarioRoot }));
+  const { runDriveStudy } = await import('../../studies/runner/drive-study.ts');
   return runDriveStudy({
     file,
     seeds,
@@ -308,6 +306,10 @@ const compare = async (
 };
 
 const run = async (file: string, options: Options, command: Command): Promise<boolean> => {
+  // The process that only restarts this command with V8 flags does not load the simulation.
+  const { prepareDrive } = await import('../../studies/drive/drive-setup.ts');
+  const { drive } = await import('../../studies/drive/drive-run.ts');
+  const { compareWithExisting } = await import('../../studies/comparison/single-comparison.ts');
   const setup = await asOperatorError(() =>
     prepareDrive(
       file,

@@ -143,7 +143,8 @@ export class TraciClient {
     const last = outcomes.at(-1);
     if (!last || 'refused' in last)
       throw last?.refused ?? new TraciError('refused', 'no response to the step command');
-    return { ...(last.value as Observations), refused };
+    const { observed, surroundings, errors } = last.value as Observations;
+    return { observed, surroundings, errors, refused };
   }
 
   /** Closes the simulation. Resolves with true if SUMO acknowledged the command. */

@@ -1,12 +1,20 @@
 /** Wires loops in SUMO to a simulated cabinet at each intersection. */
-import { formatDetectorsFile, type LoopSite, partsOf } from '../../../formats/sumo/detectors.ts';
+import {
+  formatDetectorsFile,
+  type LoopPart,
+  type LoopSite,
+  partsOf,
+} from '../../../formats/sumo/detectors.ts';
 import {
   type PlacedIntersection,
   renameLaneList,
 } from '../../../formats/sumo/placed-intersection.ts';
 import { createSubscription } from '../../../formats/sumo/traci/observations.ts';
 import { inductionLoop } from '../../../formats/sumo/traci/variables.ts';
-import { createSimulatedCabinet } from '../../../gateways/inputs/simulated-cabinet.ts';
+import {
+  createSimulatedCabinet,
+  type Presence,
+} from '../../../gateways/inputs/simulated-cabinet.ts';
 import { findUndetectedGroups } from '../../../gateways/inputs/wiring/resolve-sensor.ts';
 import type { SensorFrame } from '../../../protocol/cabinet/sensor-readings.ts';
 import type { ChannelEntry } from '../../../protocol/cabinet/wiring-table.ts';
@@ -66,13 +74,16 @@ export const createCabinetSensors = (
     frameOf: (intersection) => frames.get(intersection),
     read: ({ observations, timeS }) => {
       const valuesById = loops.in(observations);
-      const listPresences = ({ id }: { readonly id: string }) =>
-        (valuesById.get(id)?.vehicleData ?? []).map(({ enteredS, leftS }) => ({
-          fromMs: Math.round(enteredS * 1000),
-          toMs: Math.round((leftS ?? Number.POSITIVE_INFINITY) * 1000),
-        }));
+      const listPresences = (wired: readonly LoopPart[]) => {
+        const presences: Presence[] = [];
+        for (const { id } of wired) {
+          for (const { enteredS, leftS = Infinity } of valuesById.get(id)?.vehicleData ?? [])
+            presences.push({ fromMs: Math.round(enteredS * 1000), toMs: Math.round(leftS * 1000) });
+        }
+        return presences;
+      };
       for (const { id, parts, buildFrame } of cabinets) {
-        const presences = parts.map((wired) => wired.flatMap(listPresences));
+        const presences = parts.map(listPresences);
         frames.set(id, buildFrame(presences, Math.round(timeS * 1000)));
       }
       return new Map([...frames].map(([id, { readings }]) => [id, readings]));
