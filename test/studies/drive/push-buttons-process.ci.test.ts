@@ -155,11 +155,14 @@ const watchWalks = (signal: Signal) =>
     return { walks, cuts };
   });
 
-/** The figures if the pedestrians of each cycle wait for `longestS`, … 2, 1 s. */
-const countByHand = (longestS: number, cycleS = 60) => ({
+/**
+ * The figures if the pedestrians of each cycle wait for `longestS`, … 2, 1 s. The run ends 40 s before
+ * a walk, so the last `longestS - 40` of them wait 40 s less.
+ */
+const countByHand = (longestS: number) => ({
   calls: 240,
   longestS,
-  meanS: expect.closeTo((longestS * (longestS + 1)) / 2 / cycleS, 5),
+  meanS: expect.closeTo(((4 * longestS * (longestS + 1)) / 2 - 40 * (longestS - 40)) / 240, 5),
 });
 
 describe.skipIf(!isInstalled)('the existing program', () => {
