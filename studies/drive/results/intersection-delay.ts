@@ -7,7 +7,7 @@
  * those that end their trip or turn off before the stop line.
  */
 
-import { createOutputReader } from '../../../formats/sumo/io/output-reader.ts';
+import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
 import type { ApproachZone } from '../../../formats/sumo/network/approach-zones.ts';
 import { escapeXml } from '../../../formats/sumo/programs/program-file.ts';
 import { sumOf } from '../../../protocol/arithmetic.ts';
@@ -81,30 +81,33 @@ const readMeasurements = async (
     zones.flatMap((zone) => zone.upstream.map((edge) => [edge, waitingS.get(zone)] as const)),
   );
   let [periods, interval] = [0, ''];
-  const reader = createOutputReader((name, attributes) => {
-    const { id = '' } = attributes;
-    if (name === 'interval') {
-      interval = id;
-      if (interval === 'greenwave-queue') periods += 1;
-    }
-    if (name !== 'edge') return;
-    const read = (key: string) => Number(attributes[key] ?? 0);
-    if (interval === 'greenwave-queue') {
-      const queue = queues.get(id);
-      queue?.set(periods, (queue.get(periods) ?? 0) + read('waitingTime'));
-      return;
-    }
-    const totals = edges.get(id) ?? { ...NO_TRAFFIC };
-    edges.set(id, totals);
-    if (interval === 'greenwave-warm-up') {
-      totals.initial = Math.max(
-        0,
-        read('departed') + read('entered') - read('arrived') - read('left'),
-      );
-      return;
-    }
-    totals.lossS += read('timeLoss');
-    for (const key of ['departed', 'entered', 'arrived', 'left'] as const) totals[key] += read(key);
+  const reader = createXmlReader({
+    open: (name, attributes) => {
+      const { id = '' } = attributes;
+      if (name === 'interval') {
+        interval = id;
+        if (interval === 'greenwave-queue') periods += 1;
+      }
+      if (name !== 'edge') return;
+      const read = (key: string) => Number(attributes[key] ?? 0);
+      if (interval === 'greenwave-queue') {
+        const queue = queues.get(id);
+        queue?.set(periods, (queue.get(periods) ?? 0) + read('waitingTime'));
+        return;
+      }
+      const totals = edges.get(id) ?? { ...NO_TRAFFIC };
+      edges.set(id, totals);
+      if (interval === 'greenwave-warm-up') {
+        totals.initial = Math.max(
+          0,
+          read('departed') + read('entered') - read('arrived') - read('left'),
+        );
+        return;
+      }
+      totals.lossS += read('timeLoss');
+      for (const key of ['departed', 'entered', 'arrived', 'left'] as const)
+        totals[key] += read(key);
+    },
   });
   for await (const chunk of chunks) reader.write(chunk);
   reader.end();

@@ -7,10 +7,9 @@
  * wherever they stand. SUMO's route output would give the same times, but a scenario may need that
  * output itself, and it omits the vehicles that could not enter.
  */
-
-import { createOutputReader } from '../../../formats/sumo/io/output-reader.ts';
 import type { StreetRecord } from '../../../formats/sumo/io/street-record.ts';
 import { parseSumoTime } from '../../../formats/sumo/io/time.ts';
+import { createXmlReader } from '../../../formats/sumo/io/xml.ts';
 import { createInternalLengthLookup } from '../../../formats/sumo/network/internal-lanes.ts';
 import type { SumoNetwork } from '../../../formats/sumo/network/sumo-network.ts';
 import { escapeXml } from '../../../formats/sumo/programs/program-file.ts';
@@ -54,11 +53,13 @@ export const formatPassageRequest = (
 /** Parses the output that `formatPassageRequest` requested. */
 export const readPassages = async (chunks: AsyncIterable<string>): Promise<Passages> => {
   const passages = new Map<string, Map<string, number>>();
-  const reader = createOutputReader((_, { id = '', state, vehID = '', time = '' }) => {
-    if (state !== 'enter') return;
-    const edge = id.slice(LOOP_PREFIX.length).replace(/_\d+$/, '');
-    const own = passages.get(vehID) ?? new Map<string, number>();
-    if (!own.has(edge)) passages.set(vehID, own.set(edge, parseSumoTime(time)));
+  const reader = createXmlReader({
+    open: (_, { id = '', state, vehID = '', time = '' }) => {
+      if (state !== 'enter') return;
+      const edge = id.slice(LOOP_PREFIX.length).replace(/_\d+$/, '');
+      const own = passages.get(vehID) ?? new Map<string, number>();
+      if (!own.has(edge)) passages.set(vehID, own.set(edge, parseSumoTime(time)));
+    },
   });
   for await (const chunk of chunks) reader.write(chunk);
   reader.end();

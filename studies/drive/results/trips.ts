@@ -6,8 +6,8 @@
  */
 
 import { Fleet } from '../../../formats/sumo/fleet.ts';
-import { createOutputReader } from '../../../formats/sumo/io/output-reader.ts';
 import { parseSumoTime } from '../../../formats/sumo/io/time.ts';
+import { createXmlReader, type XmlReader } from '../../../formats/sumo/io/xml.ts';
 import type {
   ClassSums,
   CompletedTrip,
@@ -43,6 +43,11 @@ interface TripsOptions {
 }
 
 type Attributes = Record<string, string | undefined>;
+
+const createReader = (open: (name: string, attributes: Attributes) => void): XmlReader =>
+  createXmlReader({
+    open,
+  });
 
 /**
  * Parses a numeric attribute, which may be a time in `HH:MM:SS` format. Returns 0 if it is missing
@@ -149,7 +154,7 @@ export const createTripsReader = ({
       stops: attribute('waitingCount'),
     });
   };
-  let reader = createOutputReader(readElement);
+  let reader = createReader(readElement);
   const mean = (sum: number, count: number) => (count > 0 ? sum / count : 0);
   const computeMeans = (): Trips => ({
     vehicles: sums.vehicles,
@@ -167,7 +172,7 @@ export const createTripsReader = ({
     write: (text) => reader.write(text),
     nextFile: () => {
       reader.end();
-      reader = createOutputReader(readElement);
+      reader = createReader(readElement);
     },
     details,
     end: () => {
@@ -223,7 +228,7 @@ const addToClass = (
 /** Parses the vehicle totals from SUMO's statistic output. */
 export const readVehicleCounts = (text: string): VehicleCounts => {
   let counts: VehicleCounts = { loaded: 0, inserted: 0, waiting: 0 };
-  const reader = createOutputReader((name, attributes) => {
+  const reader = createReader((name, attributes) => {
     if (name !== 'vehicles') return;
     const read = (key: string) => parseNumber(attributes, key);
     counts = { loaded: read('loaded'), inserted: read('inserted'), waiting: read('waiting') };
@@ -236,7 +241,7 @@ export const readVehicleCounts = (text: string): VehicleCounts => {
 /** Parses the numbers of teleports, collisions and emergency stops from SUMO's statistic output. */
 export const readStatistics = (text: string): Statistics => {
   let [teleports, collisions, emergencyStops] = [0, 0, 0];
-  const reader = createOutputReader((name, attributes) => {
+  const reader = createReader((name, attributes) => {
     if (name === 'teleports') teleports = parseNumber(attributes, 'total');
     if (name !== 'safety') return;
     collisions = parseNumber(attributes, 'collisions');
