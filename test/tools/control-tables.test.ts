@@ -169,11 +169,11 @@ test.each<[string, Row[], RegExp]>([
     'a retiming adds stops in one direction',
     createRows(
       'synchro-retiming',
-      'rural-82',
+      'rural-93',
       { backwardStops: [1, 1] },
       { backwardStops: [2, 2] },
     ),
-    /rural-82.*backwardStops/,
+    /rural-93.*backwardStops/,
   ],
   [
     'a run is invalid',
@@ -216,13 +216,33 @@ test('every published table has been measured for this release', () => {
   expect(earlier).toEqual({});
 });
 
+test('a street that keeps its timing lowers the mean gain of retime', () => {
+  const listMisses = (keptCount: number) =>
+    listMissedTargets(
+      CORRIDORS.flatMap(({ name }, k) =>
+        createRows('synchro-retiming', name, { delayS: [10, 10] }, { delayS: [9, 9] }).slice(
+          0,
+          k < keptCount ? 1 : 2,
+        ),
+      ),
+      createCorridorRows(),
+    );
+  expect(listMisses(CORRIDORS.length / 2 - 1)).toEqual([]);
+  expect(listMisses(CORRIDORS.length / 2 + 1)).toEqual([
+    'synchro-retiming: the mean gain is below 5 %',
+  ]);
+});
+
 test('the published results have every network, control and seed', () => {
   const expected = Object.entries(STUDY_TABLES).flatMap(([table, one]) =>
     one.networks.flatMap(({ name }) =>
       Object.keys(one.controls).map((control) => `${table} ${name} ${control} ${one.seedCount}`),
     ),
   );
-  const retimed = RETIMED_CORRIDORS.map(({ name }) => `synchro-retiming ${name} Existing 5`);
+  // A street that keeps its timing is not simulated.
+  const retimed = RETIMED_CORRIDORS.map(({ name }) =>
+    expect.stringMatching(`^synchro-retiming ${name} Existing (5|undefined)$`),
+  );
   const published = readResults().rows.map(
     ({ table, network, control, figures }) =>
       `${table} ${network} ${control} ${figures.delayS?.length}`,

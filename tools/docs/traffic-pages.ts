@@ -1,4 +1,5 @@
 /** Generates the manual's traffic tables and the README's chart from the file of results. */
+import { averageRetimingChange } from '../bench/control/corridor-results.ts';
 import { type Conditions, readResults } from '../bench/control/results.ts';
 import type { TableName } from '../bench/control/table-list.ts';
 import { TABLE_FORMATS } from '../bench/control/table-text.ts';
@@ -27,6 +28,11 @@ const describeConditions = (): string => {
   ].join(' ');
 };
 
+const describeRetimingGain = (): string => {
+  const percent = averageRetimingChange(readRows('synchro-retiming'), readRows('corridors')) ?? 0;
+  return `On the streets that count among the [corridors](#corridors), including those that keep their timing, the delay ${percent > 0 ? 'rises' : 'falls'} by ${Math.abs(percent).toFixed(1)} % on average.`;
+};
+
 export const TRAFFIC_PICTURES = {
   [DELAY_CHART_FILE]: () => drawDelayChart(readRows('corridors')),
 };
@@ -39,5 +45,6 @@ export const TRAFFIC_SECTIONS = {
   trafficNetworks: generateTable('networks'),
   trafficMaps: generateTable('maps'),
   trafficAutomaticRetiming: generateTable('automatic-retiming'),
-  trafficSynchroRetiming: generateTable('synchro-retiming'),
+  trafficSynchroRetiming: () =>
+    `${generateTable('synchro-retiming')()}\n\n${describeRetimingGain()}`,
 };

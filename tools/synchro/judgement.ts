@@ -25,11 +25,16 @@ type Start = string | undefined;
 /** The rise in the stops or the travel time of a direction that a retiming should not exceed. */
 export const RISE_PERCENT_MAX = 10;
 
-export const judgeRetiming = async (input: SynchroInput, options: VerificationOptions) => {
+/** Returns undefined, and simulates nothing, if the existing timing is kept. */
+export const judgeRetiming = async (
+  input: SynchroInput,
+  options: VerificationOptions,
+): Promise<Judgement | undefined> => {
   const retiming = retimeUtdf(input, { name: 'street' });
+  const summary = summariseUtdfRetiming(retiming);
+  if (summary.outcome === 'nothing-better') return undefined;
   const timings = { before: input.tables, after: retiming.tables, ids: input.ids };
-  const verification = await verifyInSumo(timings, options);
-  return { retiming, summary: summariseUtdfRetiming(retiming), verification };
+  return { summary, verification: await verifyInSumo(timings, options) };
 };
 
 /** The first direction of a street starts at its first signal, unless it is a one-way street. */
@@ -51,5 +56,3 @@ const selectTrips = (bySeed: readonly EndToEnd[] = [], start: Start) =>
 
 export const listValues = (side: Verification['before'], start: Start, figure: Figure) =>
   selectTrips(side.endToEndBySeed, start).map((trips) => trips[figure]);
-
-export const isKept = ({ summary }: Judgement) => summary.outcome === 'nothing-better';

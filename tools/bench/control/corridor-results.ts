@@ -5,7 +5,8 @@
  * judges it over all seeds. Such a street stays in the table, marked, but counts towards no mean. The
  * rule looks only at SUMO's own runs, so no result of Greenwave can decide which streets count.
  */
-import type { Comparison } from './comparison.ts';
+import { computeMean } from '../../../studies/comparison/statistics.ts';
+import { type Comparison, compareRows, estimateChange, isBaseline } from './comparison.ts';
 import { CORRIDORS, type Corridor } from './networks.ts';
 import type { Row } from './results.ts';
 import { WITH_ADVANCE, WITH_EXISTING } from './table-list.ts';
@@ -55,3 +56,18 @@ export const compareControls = (
 /** Like `compareControls`, without the overloaded streets. */
 export const compareCounted: typeof compareControls = (rows, controls) =>
   compareControls(rows, controls).filter(({ network }) => !isOverloaded(rows, network));
+
+/**
+ * Returns the mean change in delay of the table on `retime`, over the streets that count in
+ * `corridorRows`. A street that keeps its timing has no change. Undefined unless all were retimed or kept.
+ */
+export const averageRetimingChange = (
+  rows: readonly Row[],
+  corridorRows: readonly Row[],
+): number | undefined => {
+  const own = listCountedCorridors(corridorRows).map((one) => compareRows(rows, [one]).at(-1));
+  const changes = own.flatMap((one) =>
+    !one ? [] : isBaseline(one) ? 0 : estimateChange(one, 'delayS').mean,
+  );
+  return own.length > 0 && changes.length === own.length ? computeMean(changes) : undefined;
+};

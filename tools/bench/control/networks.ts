@@ -95,10 +95,10 @@ export const PRETIMED_CORRIDORS = [
  * The streets that are held out for `retime`. They were chosen from the files alone, before any of
  * them was retimed here. Camelback Road is the only coordinated street of another city that no table
  * had. In Tempe, a candidate is three consecutive signals of one street that have counts, one node
- * each and a common cycle, and that are in neither `CORRIDORS` nor `RETIMED_CORRIDORS`.
+ * each and a common cycle, and that served for no tuning of `retime`.
  * The nine busiest were taken, with no signal or street name twice.
  */
-export const HELD_OUT_FOR_RETIMING = [
+const HELD_OUT_FOR_RETIMING = [
   defineCorridor('Camelback Road', [1, 2, 3, 4], { file: 'field/camelback/UTDF.csv', ...HELD_OUT }),
   defineCorridor('Broadway Road', [80, 90, 83], HELD_OUT),
   defineCorridor('Southern Avenue', [120, 121, 122], HELD_OUT),
@@ -112,30 +112,14 @@ export const HELD_OUT_FOR_RETIMING = [
 ];
 
 /**
- * The corridors on which SUMO judges `greenwave retime UTDF.csv`. Bullhead City is not among them,
- * because its counts cannot be reproduced under its existing timing.
+ * The corridors on which SUMO judges `greenwave retime UTDF.csv`. All but the first ten served to tune
+ * it. Bullhead City is not among them, because its counts cannot be reproduced under its existing timing.
  */
-export const RETIMED_CORRIDORS = [
-  defineCorridor('University Drive', [25, 38, 39, 40, 41]),
-  defineCorridor('Rural Road', [82, 93, 94, 106]),
-  defineCorridor('Southern Avenue', [123, 124, 125]),
-  defineCorridor('McClintock Drive', [175, 177, 186, 195]),
-  defineCorridor('Baseline Road', [159, 160, 162]),
-  defineCorridor('Ruby Road at 120 s', [3, 6], {
-    name: 'ruby-120',
-    file: `${OTHER_FILES}/i19-ruby-am-120.csv`,
-  }),
-  defineCorridor('Ruby Road at 110 s', [3, 6], {
-    name: 'ruby-110',
-    file: `${OTHER_FILES}/i19-ruby-am-110.csv`,
-    ...HELD_OUT,
-  }),
-  defineCorridor('Sedona', [20, 14, 9, 10, 7, 3], {
-    file: `${OTHER_FILES}/sedona-optimized.csv`,
-    ...HELD_OUT,
-  }),
-  defineCorridor('Broadway Road', [87, 88, 89, 91], HELD_OUT),
-  defineCorridor('Priest Drive', [105, 109, 104], HELD_OUT),
+export const RETIMED_CORRIDORS: readonly Corridor[] = [
+  ...HELD_OUT_FOR_RETIMING,
+  ...CORRIDORS.map(({ isHeldOut, ...corridor }) => corridor),
+  defineCorridor('Ruby Road', [3, 6], { file: `${OTHER_FILES}/i19-ruby-am-120.csv` }),
+  defineCorridor('Sedona', [20, 14, 9, 10, 7, 3], { file: `${OTHER_FILES}/sedona-optimized.csv` }),
 ];
 
 export const PUBLIC_NETWORKS = [

@@ -2,7 +2,7 @@
 import { MATCHING_SHARE_MIN } from '../../../studies/scenario/turning-flows.ts';
 import type { VerificationOptions } from '../../../studies/scenario/verification.ts';
 import { countMatches } from '../../../studies/scenario/verification-text.ts';
-import { isKept, judgeRetiming, listDirections, listValues } from '../../synchro/judgement.ts';
+import { judgeRetiming, listDirections, listValues } from '../../synchro/judgement.ts';
 import type { Corridor } from './networks.ts';
 import type { Row } from './results.ts';
 import { readCorridor } from './scenarios.ts';
@@ -10,7 +10,7 @@ import { SYNCHRO_TABLE } from './table-list.ts';
 
 export const SYNCHRO_SEED_COUNT = 5;
 
-/** Returns no row for the new timing if `retime` keeps the existing one. */
+/** Returns only a row without figures if `retime` keeps the existing timing. */
 export const measureRetiming = async (
   corridor: Corridor,
   data: string,
@@ -18,8 +18,11 @@ export const measureRetiming = async (
 ): Promise<Row[]> => {
   const input = await readCorridor(corridor, data);
   const judgement = await judgeRetiming(input, options);
+  if (!judgement)
+    return [{ table: SYNCHRO_TABLE, network: corridor.name, control: 'Existing', figures: {} }];
   const { summary, verification } = judgement;
   const starts = listDirections(judgement).flatMap(({ start }) => start ?? []);
+  const isOverloaded = Boolean(verification.before.unservedCounts?.length);
   const createRow = (control: string, side: typeof verification.before, extra: object): Row => {
     const directions = starts.flatMap((start, k) => {
       const direction = k === 0 ? 'forward' : 'backward';
@@ -28,7 +31,9 @@ export const measureRetiming = async (
         [`${direction}TripS`, listValues(side, start, 'meanTripS')],
       ];
     });
-    const reproducesCounts = countMatches(side) >= MATCHING_SHARE_MIN * side.movements;
+    // An overload explains missing traffic, and the table marks it.
+    const reproducesCounts =
+      isOverloaded || countMatches(side) >= MATCHING_SHARE_MIN * side.movements;
     return {
       table: SYNCHRO_TABLE,
       network: corridor.name,
@@ -41,7 +46,6 @@ export const measureRetiming = async (
   const existing = createRow('Existing', verification.before, {
     fixedTimeSignals: [input.ids.length - verification.actuated.length],
   });
-  if (isKept(judgement)) return [existing];
   const predictedChangePercent = [summary.delayS?.changePercent ?? 0];
   return [existing, createRow('Retimed', verification.after, { predictedChangePercent })];
 };

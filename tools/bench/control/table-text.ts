@@ -387,7 +387,7 @@ const formatSynchroRetiming: Format = (rows) =>
     {
       'Corridor (`INTID`)': nameWithSignals,
       'Signals on fixed times': ({ before }) => valuesOf(before, 'fixedTimeSignals').join(),
-      'Existing delay (s)': interval('before', 'delayS', 1),
+      'Existing delay (s)': (one) => (isBaseline(one) ? '' : interval('before', 'delayS', 1)(one)),
       Predicted: ({ after }) =>
         valuesOf(after, 'predictedChangePercent')
           .map((percent) => `${formatNumber(percent, 0, '+')} %`)

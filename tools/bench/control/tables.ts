@@ -75,9 +75,13 @@ const isSelected = ({ name, isHeldOut }: Network): boolean =>
 const measureTable = async (name: TableName): Promise<Row[]> => {
   if (name === SYNCHRO_TABLE) {
     const options = { seeds: listSeeds(SYNCHRO_SEED_COUNT), jobs, memoise };
-    const rows = await runInParallel(RETIMED_CORRIDORS.filter(isSelected), 1, (corridor) => {
-      console.error(`[${name}] ${corridor.name}`);
-      return measureRetiming(corridor, data, options);
+    const rows = await runInParallel(RETIMED_CORRIDORS.filter(isSelected), 1, async (corridor) => {
+      const own = await measureRetiming(corridor, data, options);
+      const delays = own.map(({ figures }) =>
+        figures.delayS?.map((one) => one.toFixed(1)).join(' '),
+      );
+      console.error(`[${name}] ${corridor.name}: ${delays.join(' → ') || 'kept'}`);
+      return own;
     });
     return rows.flat();
   }
@@ -110,7 +114,7 @@ try {
 } finally {
   pool.close();
 }
-for (const missed of listMissedTargets(rows)) {
+for (const missed of listMissedTargets(rows, readResults().rows)) {
   console.error(missed);
   process.exitCode = 1;
 }

@@ -6,6 +6,7 @@ import { type Comparison, estimateChange, isAbove, listChanges, valuesOf } from 
 import {
   ADAPTIVE_CONTROLS,
   type AdaptiveControl,
+  averageRetimingChange,
   COUNTED_CORRIDORS_MIN,
   compareCounted,
   listMeasuredCorridors,
@@ -28,6 +29,9 @@ const CORRIDOR_GAINS_PERCENT_MIN = {
   [WITH_EXISTING]: 26,
   [WITH_ADVANCE]: 26,
 };
+
+/** The same for `retime`, on the same streets. */
+const RETIMING_GAIN_PERCENT_MIN = 5;
 
 /** The rise in per cent that no network of a table may exceed significantly. */
 const RISE_LIMITS: readonly (readonly [TableName, Figure, number])[] = [
@@ -63,15 +67,22 @@ const listCorridorMisses = (rows: readonly Row[], { control }: AdaptiveControl):
   return [...losses, ...misses.flatMap((text) => (text ? `corridors, ${control}: ${text}` : []))];
 };
 
-/** Returns a message for each miss. */
-export const listMissedTargets = (rows: readonly Row[]): string[] => {
+/** Returns a message for each miss. The streets that count for `retime` are those of `published`. */
+export const listMissedTargets = (rows: readonly Row[], published = rows): string[] => {
   const changesOf = (name: TableName) =>
     listChanges(
       rows.filter(({ table }) => table === name),
       name === SYNCHRO_TABLE ? RETIMED_CORRIDORS : STUDY_TABLES[name].networks,
     );
   const corridors = rows.filter(({ table }) => table === 'corridors');
+  const retimingChange = averageRetimingChange(
+    rows.filter(({ table }) => table === SYNCHRO_TABLE),
+    published.filter(({ table }) => table === 'corridors'),
+  );
   return [
+    ...(retimingChange !== undefined && -retimingChange < RETIMING_GAIN_PERCENT_MIN
+      ? [`${SYNCHRO_TABLE}: the mean gain is below ${RETIMING_GAIN_PERCENT_MIN} %`]
+      : []),
     ...rows.flatMap((row) => (row.problem ? describe(row, row.problem) : [])),
     ...RISE_LIMITS.flatMap(([table, figure, limit]) =>
       changesOf(table)
