@@ -9,6 +9,7 @@
  */
 import type { Controller, Timing } from '../../formats/synchro/utdf/controller.ts';
 import { selectPhases } from '../../formats/synchro/utdf/phases.ts';
+import { sumOf } from '../../protocol/arithmetic.ts';
 import type { CycleRange } from '../retime-sumo/timing.ts';
 import type { ServedTiming } from './analysis/capacity-profiles.ts';
 import { listOverflowing } from './analysis/link-storage.ts';
@@ -38,6 +39,9 @@ export type Decision =
 
 /** A smaller predicted gain is within the error of the method. */
 export const GAIN_MIN_PERCENT = 5;
+
+/** The delay of a platoon depends on the second at which it arrives, so a change may be off by this factor. */
+const PLATOON_ERROR_FACTOR = 2;
 
 const ENDS_COORDINATION =
   'the timing found would end the coordination with a neighbour; --break-coordination allows that';
@@ -260,17 +264,38 @@ const checkDelayGain = (
   const computeCost = (some: Timings) =>
     new HillClimb({ ...system, goals: [] }, some).settle().cost;
   const hasGain = gainPercent >= GAIN_MIN_PERCENT;
-  if (hasGain && computeCost(timings) < computeCost(system.existing)) return undefined;
+  const isRobust = computeCautiousSaving(counted, system.existing, timings) > 0;
+  if (hasGain && isRobust && computeCost(timings) < computeCost(system.existing)) return undefined;
   const effect =
     gainPercent < 0
       ? `adds ${(-gainPercent).toFixed(1)} % to the delay`
       : `saves ${(Math.floor(10 * gainPercent) / 10).toFixed(1)} % of the delay`;
-  const objection = hasGain
-    ? 'but has more stops or longer queues'
-    : `and a change must save ${GAIN_MIN_PERCENT} %`;
+  const drawback = isRobust
+    ? 'has more stops or longer queues'
+    : 'delays other traffic by so much that the gain is uncertain';
+  const objection = hasGain ? `but ${drawback}` : `and a change must save ${GAIN_MIN_PERCENT} %`;
   const subject = system.goals.length > 0 ? 'that keeps the progression' : 'found';
   const condition = system.guarded ? 'with more time for lane groups that would fall to F, ' : '';
   return `${condition}the best timing ${subject} ${effect}, ${objection}`;
+};
+
+/** Returns the vehicle-seconds per hour that are saved if every platoon fares worse than predicted. */
+const computeCautiousSaving = (
+  signals: readonly Signal[],
+  before: Timings,
+  after: Timings,
+): number => {
+  const [old = [], current = []] = [before, after].map((timings) => {
+    const traffic = computeTraffic(timings);
+    return signals.flatMap((signal) => assessSignal(signal, traffic));
+  });
+  return sumOf(
+    old.map(({ approach, flowVph, delayS }, k) => {
+      const saving = flowVph * (delayS - (current[k]?.delayS ?? delayS));
+      if (!approach.feeder) return saving;
+      return saving > 0 ? saving / PLATOON_ERROR_FACTOR : saving * PLATOON_ERROR_FACTOR;
+    }),
+  );
 };
 
 const computeDelayS = (signals: readonly Signal[], timings: Timings): number => {

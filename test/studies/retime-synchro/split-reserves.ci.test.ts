@@ -1,8 +1,10 @@
-/** The search leaves a split the time whose loss the analysis cannot judge. */
+/** The search makes no trade whose cost the analysis cannot judge. */
 
+import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { assert } from '../../../protocol/assert.ts';
 import { computeReservesS } from '../../../studies/retime-synchro/search/split-reserves.ts';
+import { externalData } from '../../external-data.ts';
 import { editCorridor } from '../scenario/corridor-fixture.ts';
 import { retimeWith, street } from './street-fixture.ts';
 
@@ -96,3 +98,16 @@ test('no green of an approach is shortened if its queue overflows, today or with
     isShortened: false,
   });
 });
+
+const TEMPE = externalData('field/tempe/UTDF.csv');
+
+test.runIf(existsSync(TEMPE))(
+  'offsets that move the delay of a platoon to the next signal are not proposed',
+  () => {
+    // On Rural Road North, such offsets have a predicted gain of 9 %, and add 3 % in SUMO.
+    const { signals } = retimeWith(readFileSync(TEMPE, 'utf8'), { signals: ['93', '82', '76'] });
+    expect(signals.map(({ kept }) => kept?.message)).toEqual(
+      Array(3).fill(expect.stringContaining('the gain is uncertain')),
+    );
+  },
+);
