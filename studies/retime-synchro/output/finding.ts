@@ -66,7 +66,7 @@ const describePrediction = ({ signals, skipped, delayS, isAnalysisOnly }: UtdfSu
 
 const describeExpectedGain = ({ expectedGainPercent: gain }: UtdfSummary): string | undefined =>
   gain && gain.most >= 1
-    ? `Expect the delay per trip to fall by ${Math.floor(gain.least)} to ${Math.ceil(gain.most)} %, or by more if the street is overloaded today; simulations of other streets support that range.`
+    ? `Simulations of other streets support a gain of ${Math.floor(gain.least)} to ${Math.ceil(gain.most)} % per trip, most often less than predicted.`
     : undefined;
 
 const describeUnreadColumns = ({ warnings }: UtdfSummary): string | undefined =>

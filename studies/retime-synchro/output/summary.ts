@@ -29,11 +29,10 @@ const NOT_MODELLED = [
 ];
 
 /**
- * The parts of a predicted gain that SUMO shows in the delay per trip, on the streets of the benchmark
- * that are not overloaded. A trip also loses time between signals, which no timing saves, and real
- * platoons are less regular than those of the analysis.
+ * The multiples of a predicted gain that SUMO shows in the delay per trip, on all but one of the
+ * benchmark's streets that are not overloaded.
  */
-const REALISED_SHARES = { least: 0.1, most: 0.8 };
+const REALISED_SHARES = { least: 0, most: 1.5 };
 
 export const mapSides = <T, U>(
   { before, after }: BeforeAndAfter<T>,

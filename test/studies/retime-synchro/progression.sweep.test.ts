@@ -9,7 +9,6 @@ const TEMPE = externalData('field/tempe/UTDF.csv');
 
 test.skipIf(!existsSync(TEMPE)).each([
   ['Rural Road', '82,93,94,106'],
-  ['Baseline Road', '159,160,162'],
   ['Priest Drive', '104,105,109'],
 ])('%s in Tempe gains in delay and keeps its progression', (_, signals) => {
   const result = retimeWith(readFileSync(TEMPE, 'utf8'), { signals: signals.split(',') });

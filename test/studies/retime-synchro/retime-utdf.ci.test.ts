@@ -39,8 +39,8 @@ test('only the timing of the chosen signals changes, and the neighbour is named'
     expect(line).toMatch(/^(Cycle Length|Offset|MaxGreen|Start|End|LocalStart),[12],.*,,\r$/);
   }
   expect(result.delayS?.changePercent).toBeLessThan(-20);
-  expect(result.expectedGainPercent?.most).toBeLessThan(-(result.delayS?.changePercent ?? 0));
-  expect(describeOutcome(result)).toMatch(/Expect the delay per trip to fall by \d to \d+ %/);
+  const mostPercent = Math.ceil(-1.5 * (result.delayS?.changePercent ?? 0));
+  expect(describeOutcome(result)).toContain(`support a gain of 0 to ${mostPercent} % per trip`);
   expect(result.lostCoordination).toMatchObject([
     { id: '3', with: '2', name: 'Avenue 3 / Main Street' },
   ]);

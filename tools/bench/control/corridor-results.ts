@@ -59,7 +59,8 @@ export const compareCounted: typeof compareControls = (rows, controls) =>
 
 /**
  * Returns the mean change in delay of the table on `retime`, over the streets that count in
- * `corridorRows`. A street that keeps its timing has no change. Undefined unless all were retimed or kept.
+ * `corridorRows`. A street that keeps its timing has no change. Returns undefined if a street is
+ * missing from `rows`.
  */
 export const averageRetimingChange = (
   rows: readonly Row[],
