@@ -83,7 +83,8 @@ export const createTimingRules = (intersection: Intersection): TimingRules => {
     circular: listCircular(enforced),
     leadingIntervals: yields.flatMap(([turn, crossing]) => {
       const leadS = groups.find(({ id }) => id === crossing)?.leadingIntervalS;
-      if (leadS === undefined) return [];
+      const isWalk = groups.some(({ id, kind }) => id === turn && kind === 'pedestrian');
+      if (leadS === undefined || isWalk) return [];
       const leadMs = leadS * 1000;
       return [{ crossing, turn, leadMs, hasOneCommander: hasOneCommander(turn, crossing) }];
     }),

@@ -10,10 +10,10 @@ import { sharedFacesOf } from './shared-faces.ts';
 import { acceptedTrapsOf, type GroupPair, opposingPairsOf } from './signal-rules.ts';
 
 /** Returns the pairs [turn, crossing] in which a turn yields to pedestrians. */
-export const listCrossingPairs = ({ groups, yields }: Intersection): GroupPair[] =>
-  yields.filter(([, other]) =>
-    groups.some(({ id, kind }) => id === other && kind === 'pedestrian'),
-  );
+export const listCrossingPairs = ({ groups, yields }: Intersection): GroupPair[] => {
+  const crossings = groups.filter(({ kind }) => kind === 'pedestrian').map(({ id }) => id);
+  return yields.filter(([turn, other]) => crossings.includes(other) && !crossings.includes(turn));
+};
 
 /**
  * States the defaults that the controller keeps. A crossing gets none if the program starts its walk
