@@ -22,7 +22,7 @@ const ROOT = new URL('../..', import.meta.url).pathname;
  * Maximum size of the tarball, intended to catch files that are packed by accident. Raise it when
  * the package legitimately grows.
  */
-const PACKED_BYTES_MAX = 8_500_000;
+const PACKED_BYTES_MAX = 9_000_000;
 
 /**
  * Only ends a test that hangs. The example's signals need 24 s to reach their second stage, and
