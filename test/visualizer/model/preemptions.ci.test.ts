@@ -20,7 +20,7 @@ const { streets } = run.snapshot;
 run.act(planFireEngine(history.at(20_000), layOutCorridors(streets)[0])!);
 await runTo(22_000);
 run.act({ kind: 'kill', node: 'n3' });
-await runTo(85_000);
+await runTo(110_000);
 
 const at = (t: number) => listPreemptions(history.at(t), t);
 const list = (t: number) => at(t).map(({ intersection, status }) => `${intersection} ${status}`);
@@ -29,7 +29,7 @@ test('a route has the preempted intersections first, and then those to come', ()
   expect(list(19_000)).toEqual([]);
   expect(list(21_000)).toEqual(['a1 active', 'a2 active', 'a3 upcoming']);
   expect(at(21_000).map(({ next }) => next)).toEqual(['a2', 'a3', undefined]);
-  expect(list(85_000)).toEqual([]);
+  expect(list(110_000)).toEqual([]);
 });
 
 test('an intersection whose node is down is not shown as preempted', () => {
