@@ -54,19 +54,19 @@ const installArchive = async (cabinet: Container) => {
 
 /** Follows the tutorial of a checkout, without the steps that only try the crossing out. */
 const followTutorial = async (cabinet: Container, root = ROOT) => {
-  for (const text of [
+  const blocks = [
     'greenwave new',
     'unreviewed',
     'cat > pins.sh',
     'cat > wiring',
     'key init',
     'systemctl enable',
-  ])
-    await cabinet.run(
-      findBlock(TUTORIAL, text, root)
-        // Without real-time priority, a busy host would trip the watchdog, which is optional.
-        .replace(/^pin 25 .*\n/m, ''),
-    );
+  ].map((text) => findBlock(TUTORIAL, text, root));
+  // The tutorial of 0.10.0 creates the keys in its last block.
+  for (const block of new Set(blocks)) {
+    // Without real-time priority, a busy host would trip the watchdog, which is optional.
+    await cabinet.run(block.replace(/^pin 25 .*\n/m, ''));
+  }
 };
 
 const readProperty = (cabinet: Container, service: string, property: string) =>
